@@ -33,14 +33,20 @@ record InfoAnswer(ServerAddress address, InfoFields info, String failure) {
             InfoFields info = address.isHttp()
                     ? askAdminPort(address, timeoutMillis)
                     : askRedisPort(address, login, timeoutMillis);
-            return new InfoAnswer(address, info, "");
+            return info.has("limited_right")
+                    ? denied(address, "the right " + info.text("limited_right") + " does not cover all groups")
+                    : new InfoAnswer(address, info, "");
         } catch (ServerLogin.NotAdmittedException e) {
-            return new InfoAnswer(address, new InfoFields(Map.of()), "no access to " + address + ": " + e.getMessage());
+            return denied(address, String.valueOf(e.getMessage()));
         } catch (UnknownHostException e) {
             return failed(address, "unknown host");
         } catch (IOException e) {
             return failed(address, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static InfoAnswer denied(ServerAddress address, String cause) {
+        return new InfoAnswer(address, new InfoFields(Map.of()), "no access to " + address + ": " + cause);
     }
 
     static InfoAnswer failed(ServerAddress address, String cause) {

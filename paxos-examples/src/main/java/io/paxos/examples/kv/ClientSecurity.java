@@ -94,7 +94,7 @@ final class ClientSecurity implements AutoCloseable {
     /** @throws IOException if the TLS files have become unusable since the server began to start */
     NettyClientEndpointBuilder applyTo(NettyClientEndpointBuilder endpoint) throws IOException {
         if (users != null) {
-            endpoint.guard(users).userSessionsMax(userSessionsMax);
+            users.applyTo(endpoint).userSessionsMax(userSessionsMax);
         }
         try {
             return tlsFiles == null

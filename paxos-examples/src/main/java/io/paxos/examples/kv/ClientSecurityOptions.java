@@ -100,7 +100,7 @@ final class ClientSecurityOptions {
      * @param host the address on which the server listens for clients
      * @throws LastingFailure if a file is unusable, or protected mode forbids the start
      */
-    ClientSecurity load(NodeId node, String host, TlsOptions memberTls) throws LastingFailure {
+    ClientSecurity load(NodeId node, String host, TlsOptions memberTls, boolean hasGroups) throws LastingFailure {
         boolean isExposed = !isLoopback(host);
         boolean needsLogins = isExposed && OptionSwitch.parse(protectedMode).orElseThrow();
         if (needsLogins && users == null) {
@@ -109,7 +109,7 @@ final class ClientSecurityOptions {
         }
         UsersFile usersFile;
         try {
-            usersFile = users == null ? null : new UsersFile(users, needsLogins);
+            usersFile = users == null ? null : new UsersFile(users, needsLogins, hasGroups);
         } catch (IOException unusable) {
             throw new LastingFailure("--users: " + unusable.getMessage());
         }

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.paxos.GroupLayout;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.examples.login.UserRight;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +29,7 @@ final class ClusterRequests {
     private final Channel channel;
     private final Transaction transaction;
     private final ClientRouting client;
-    private final ListingScope scope;
+    private final RedisLogin login;
 
     /** The groups whose writes {@link UnixTimeWrites} currently holds. */
     private final Map<KvReplica, NodeRequests> holding = new HashMap<>();
@@ -36,13 +37,13 @@ final class ClusterRequests {
     /** The hash slot of the transaction's queued commands and watched keys, or {@link KeySlots#SEVERAL}. */
     private int transactionSlot = KeySlots.NONE;
 
-    ClusterRequests(ClusterRoutes routes, Channel channel, Transaction transaction) {
+    ClusterRequests(ClusterRoutes routes, Channel channel, Transaction transaction, RedisLogin login) {
         this.routes = routes;
         this.channel = channel;
         this.transaction = transaction;
         SlotMap map = routes.map();
         this.client = new ClientRouting(map == null ? 0 : map.epoch());
-        this.scope = new ListingScope(routes, client, channel.eventLoop());
+        this.login = login;
     }
 
     /** Returns the action, or its rejection. Call it for each request, before the {@link Transaction} sees it. */
@@ -56,6 +57,10 @@ final class ClusterRequests {
         int slot = KeySlots.of(action);
         if (slot == KeySlots.SEVERAL) {
             return action instanceof Action.Once ? CROSS_SLOT_ONCE : CROSS_SLOT;
+        }
+        Action denial = slot != KeySlots.NONE && login.isLimited() ? denialOf(action, slot) : null;
+        if (denial != null) {
+            return denial;
         }
         boolean joinsTransaction = transaction.isOpen() != action instanceof Action.Watch;
         if (!joinsTransaction) {
@@ -77,22 +82,36 @@ final class ClusterRequests {
         return action;
     }
 
+    /** Returns null if the user's groups include that of the hash slot. */
+    private @Nullable Action denialOf(Action action, int slot) {
+        SlotMap map = routes.map();
+        if (map == null) {
+            return action instanceof Action.Once
+                    ? new Action.Local(options -> NodeLog.STARTING_ONCE)
+                    : new Action.Reject(ClusterRoutes.STARTING);
+        }
+        int group = map.rangeOf(slot).group().number();
+        return login.right().covers(group) ? null : login.denial("but the key belongs to group " + group);
+    }
+
     /**
      * Works like {@link NodeRequests#send}. It finds the group again, because the request may have waited.
      *
+     * @param right selects the groups of a request without keys. {@link #check} has checked the keys of the others
      * @param host takes the requests that concern no keys
      */
-    CompletableFuture<byte[]> send(Action requested, ReadLevel level, KvLog.ReadGate gate, NodeRequests host) {
+    CompletableFuture<byte[]> send(
+            Action requested, ReadLevel level, UserRight right, KvLog.ReadGate gate, NodeRequests host) {
         Action action = requested instanceof Action.Commit commit
                 ? new Action.Submit(commit.command().get())
                 : requested;
         if (action instanceof Action.Flush) {
-            return flush();
+            return flush(scopeOf(right));
         }
         int slot = KeySlots.of(action);
         if (slot == KeySlots.NONE) {
             return action instanceof Action.Read read
-                    ? new GroupListings(scope, level, gate).read(read.command())
+                    ? new GroupListings(scopeOf(right), level, gate).read(read.command())
                     : host.send(action, level, gate);
         }
         KvReplica replica = replicaFor(slot);
@@ -106,7 +125,11 @@ final class ClusterRequests {
         });
     }
 
-    private CompletableFuture<byte[]> flush() {
+    private ListingScope scopeOf(UserRight right) {
+        return new ListingScope(routes, client, right, channel.eventLoop());
+    }
+
+    private CompletableFuture<byte[]> flush(ListingScope scope) {
         return scope.begin(ReadLevel.LINEARIZABLE, groups -> {
             List<KvLog> logs = new ArrayList<>();
             for (GroupLayout group : groups.list()) {

@@ -15,6 +15,9 @@ final class CommandRights {
     private static final Set<String> BEFORE_LOGIN = Set.of("AUTH", "HELLO", "QUIT");
 
     private static final Set<String> LISTINGS = Set.of("MEMBER", "HOST", "GROUP");
+    /** These commands act on the hosts, or describe the groups and the readers of other users. */
+    private static final Set<String> OF_OPERATORS = Set.of("BGSAVE", "FAILOVER", "MEMBER", "HOST", "GROUP");
+
     private static final Map<String, ClientRight> RIGHTS = new HashMap<>();
 
     static {
@@ -35,6 +38,11 @@ final class CommandRights {
 
     static Set<String> names() {
         return Set.copyOf(RIGHTS.keySet());
+    }
+
+    /** Returns whether the command is denied to a user who is limited to groups. */
+    static boolean needsAllGroups(String name) {
+        return OF_OPERATORS.contains(name) || !RIGHTS.containsKey(name);
     }
 
     static boolean isAllowedBeforeLogin(String name) {

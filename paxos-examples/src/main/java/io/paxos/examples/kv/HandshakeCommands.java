@@ -177,7 +177,8 @@ final class HandshakeCommands {
     }
 
     byte[] info(ClientOptions client) {
-        return client.encodeText(info.get());
+        RedisLogin login = client.login();
+        return client.encodeText(login.isLimited() ? InfoPage.limit(info.get(), login.right()) : info.get());
     }
 
     static Action unknownSubcommand(String command, List<String> arguments) {

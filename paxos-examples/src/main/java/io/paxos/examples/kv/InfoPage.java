@@ -1,15 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.login.UserRight;
 import io.paxos.transport.netty.admin.report.InfoWriter;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Builds the reply to {@code INFO}: {@code name:value} lines under headings, as in Redis. Thread-safe. */
 final class InfoPage {
 
     /** The Redis release whose command options this server follows. Clients read it to decide which commands to use. */
     private static final String REDIS_VERSION = "7.0.0";
+
+    /** The lines that clients need to connect. Others may describe the size, load or failures of any group. */
+    private static final Pattern FOR_EVERY_USER = Pattern.compile("# (Server|Persistence|Cluster)"
+            + "|(redis_version|redis_mode|paxos_kv_version|tcp_port|uptime_in_seconds|loading|cluster_enabled):.*");
 
     private final KvServer.Settings settings;
     private final KvBackend backend;
@@ -43,6 +50,13 @@ final class InfoPage {
 
     String text() {
         return fields().text();
+    }
+
+    /** Returns the part of the text that a user who is limited to groups may read, and adds that user's right. */
+    static String limit(String text, UserRight right) {
+        return text.lines()
+                .filter(FOR_EVERY_USER.asMatchPredicate())
+                .collect(Collectors.joining("\r\n", "", "\r\n# User\r\nlimited_right:" + right + "\r\n"));
     }
 
     InfoWriter fields() {

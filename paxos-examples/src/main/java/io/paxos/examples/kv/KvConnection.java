@@ -12,6 +12,7 @@ import io.paxos.examples.kv.resp.RespDecoder;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.kv.resp.RespRequest;
+import io.paxos.examples.login.UserRight;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.MemoryAccount;
 import io.paxos.transport.netty.guard.MemoryBudget;
@@ -116,7 +117,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         this.transaction = new Transaction(client);
         this.table = port.table();
         this.node = new NodeRequests(port.log(), channel);
-        this.cluster = port.routes == null ? null : new ClusterRequests(port.routes, channel, transaction);
+        this.cluster =
+                port.routes == null ? null : new ClusterRequests(port.routes, channel, transaction, client.login());
         this.refusals = port.refusals();
         this.memory = port.memory().open(channel, new MemoryUse(), GRANT_BYTES);
         this.decoder = new RespDecoder(() -> client.login().restrict(port.limits()), this::mayDecode);
@@ -200,13 +202,14 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             reply.memoryBytes += argumentBytes;
             requestBytes += reply.requestBytes;
             ReadLevel level = readLevel;
-            reply.request = () -> startRequest(action, level, reply);
+            UserRight right = client.login().right(); // a later AUTH must not widen a request that waits
+            reply.request = () -> startRequest(action, level, right, reply);
             lanes.add(node.laneOf(action), reply.request);
             startReady();
         }
     }
 
-    private void startRequest(Action action, ReadLevel level, PendingReply reply) {
+    private void startRequest(Action action, ReadLevel level, UserRight right, PendingReply reply) {
         // Twice the reservation is a quarter of the largest reply. Such replies then fit into a quarter of the heap.
         int reservedBytes = 2 * NodeRequests.reservationOf(action);
         if (reservedBytes > 0 && !reply.tryReserve(reservedBytes)) {
@@ -215,7 +218,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             return;
         }
         try {
-            var result = cluster == null ? node.send(action, level, reply) : cluster.send(action, level, reply, node);
+            var result =
+                    cluster == null ? node.send(action, level, reply) : cluster.send(action, level, right, reply, node);
             result.whenComplete((bytes, failure) -> {
                 reply.complete(bytes, failure);
                 onEnded();

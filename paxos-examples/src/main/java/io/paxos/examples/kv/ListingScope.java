@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.GroupLayout;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.examples.login.UserRight;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -14,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the groups that a connection's {@code DBSIZE}, {@code KEYS}, {@code SCAN} and {@code FLUSHALL} cover. They
  * cover the groups that the host owns, so all masters together cover each key once. They fail if the host has a reason
- * to doubt that. The connection's event loop owns it.
+ * to doubt that. They omit the groups that the user's right does not cover. The connection's event loop owns it.
  */
-record ListingScope(ClusterRoutes routes, ClientRouting client, Executor eventLoop) {
+record ListingScope(ClusterRoutes routes, ClientRouting client, UserRight right, Executor eventLoop) {
 
     static final String IGNORES_MAP = "CLUSTERDOWN not applied: this connection uses keys of other masters, which this"
             + " command would omit. Reconnect with a cluster client, or start the server with --list-all-groups";
@@ -52,27 +53,30 @@ record ListingScope(ClusterRoutes routes, ClientRouting client, Executor eventLo
         if (map == null) {
             return CompletableFuture.completedFuture(LogErrors.LOADING);
         }
+        List<SlotMap.Range> allowed = map.ranges().stream()
+                .filter(range -> right.covers(range.group().number()))
+                .toList();
         if (routes.listsAllGroups()) {
             return command.apply(
-                    new Groups(map.ranges().stream().map(SlotMap.Range::group).toList(), 0));
+                    new Groups(allowed.stream().map(SlotMap.Range::group).toList(), 0));
         }
+        List<GroupLayout> owned = allowed.stream()
+                .filter(range -> range.owner().planned().equals(routes.self()))
+                .map(SlotMap.Range::group)
+                .toList();
         if (begins) {
-            for (SlotMap.Range range : map.ranges()) {
+            for (SlotMap.Range range : allowed) {
                 if (!range.owner().isAgreed()) {
                     return refuse(ClusterRoutes.down(range.group()));
                 }
             }
-            if (client.ignoresMap() && !map.ownsAll()) {
+            if (client.ignoresMap() && owned.size() < allowed.size()) {
                 return refuse(IGNORES_MAP);
             }
         }
         if (client.report(map.lossEpoch())) {
             return refuse(OWNERS_CHANGED);
         }
-        List<GroupLayout> owned = map.ranges().stream()
-                .filter(range -> range.owner().planned().equals(routes.self()))
-                .map(SlotMap.Range::group)
-                .toList();
         return command.apply(new Groups(owned, FIRST_VERSION + map.epoch()));
     }
 

@@ -5,12 +5,14 @@ import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.login.PasswordHash;
+import io.paxos.examples.login.UserRight;
 import io.paxos.examples.login.UsersFile;
 import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +46,7 @@ final class RedisLogin {
     private PasswordHash password = PasswordHash.EMPTY;
 
     /** Null until the client logs in, unless the user {@code default} needs no password. */
-    private @Nullable ClientRight right;
+    private @Nullable UserRight right;
 
     private int earlyRequests;
 
@@ -53,7 +55,7 @@ final class RedisLogin {
         this.users = users;
         this.address = address;
         this.right = users == null
-                ? ClientRight.ADMIN
+                ? UserRight.EVERYTHING
                 : users.rightOf(user, password).orElse(null);
     }
 
@@ -67,6 +69,21 @@ final class RedisLogin {
 
     boolean isLoggedIn() {
         return right != null;
+    }
+
+    /** Returns the right of a client that is logged in. */
+    UserRight right() {
+        return Objects.requireNonNull(right);
+    }
+
+    /** Returns whether the client is logged in, and may use only some groups. */
+    boolean isLimited() {
+        return right != null && right.isLimited();
+    }
+
+    /** Rejects a request that exceeds the user's groups. */
+    Action denial(String reason) {
+        return new Action.Reject("NOPERM user '" + user + "' has the right " + right + ", " + reason);
     }
 
     /** Returns the limits for the next request. */
@@ -104,7 +121,7 @@ final class RedisLogin {
             return NO_PASSWORDS;
         }
         PasswordHash presented = PasswordHash.of(secret.getBytes(StandardCharsets.ISO_8859_1));
-        ClientRight granted = users.logIn(name, presented, address.get()).orElse(null);
+        UserRight granted = users.logIn(name, presented, address.get()).orElse(null);
         if (granted == null) {
             return WRONG_PASSWORD;
         }
@@ -117,14 +134,14 @@ final class RedisLogin {
     /**
      * Follows a change of the users.
      *
-     * @return false if the client has lost a right. The caller then closes the connection, because requests that wait
-     *     or belong to a transaction were checked against the old right
+     * @return false if the client has lost a right or a group. The caller then closes the connection, because requests
+     *     that wait or belong to a transaction were checked against the old right
      */
     boolean recheck() {
         if (users == null) {
             return true;
         }
-        ClientRight before = right;
+        UserRight before = right;
         right = users.rightOf(user, password).orElse(null);
         return before == null || (right != null && right.includes(before));
     }
@@ -151,8 +168,11 @@ final class RedisLogin {
         }
         if (table.has(name)) {
             ClientRight needed = CommandRights.of(name, call);
-            if (!right.includes(needed)) {
-                return new Action.Reject("NOPERM " + ClientMessage.LoggedIn.denial(user, right, name, needed));
+            if (!right.level().includes(needed)) {
+                return new Action.Reject("NOPERM " + ClientMessage.LoggedIn.denial(user, right.level(), name, needed));
+            }
+            if (right.isLimited() && CommandRights.needsAllGroups(name)) {
+                return denial(name + " needs a right for all groups");
             }
             if (needed == ClientRight.ADMIN) {
                 users.auditCommand(user, name, address.get());

@@ -267,7 +267,7 @@ final class ServerCommand implements Callable<Integer> {
                 log,
                 Main.Version.text());
         try {
-            return KvServer.start(settings, tls, security.load(id, host, tls), admin);
+            return KvServer.start(settings, tls, security.load(id, host, tls, settings.groups() != null), admin);
         } catch (IllegalArgumentException refused) { // the library checks some combinations of settings
             throw new LastingFailure(String.valueOf(refused.getMessage()));
         }

@@ -2,11 +2,9 @@
 package io.paxos.examples.login;
 
 import io.paxos.session.SessionUser;
-import io.paxos.transport.netty.ClientRight;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * One line of the users file.
@@ -14,7 +12,7 @@ import java.util.stream.Stream;
  * @param passwords any of them is accepted, so that a password can be replaced without downtime. Empty if the user
  *     needs none, which only {@code default} may
  */
-record User(String name, ClientRight right, List<PasswordHash> passwords) {
+record User(String name, UserRight right, List<PasswordHash> passwords) {
 
     static final String NO_PASSWORD = "none";
 
@@ -36,13 +34,6 @@ record User(String name, ClientRight right, List<PasswordHash> passwords) {
 
     static boolean isName(String text) {
         return NAME.matcher(text).matches();
-    }
-
-    static ClientRight parseRight(String word) {
-        return Stream.of(ClientRight.values())
-                .filter(right -> right.name().equalsIgnoreCase(word))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("the right must be read, write or admin"));
     }
 
     boolean accepts(PasswordHash password) {

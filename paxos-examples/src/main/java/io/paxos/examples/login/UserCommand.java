@@ -58,7 +58,11 @@ public final class UserCommand implements Runnable {
             description = "Adds a user with a new password to a users file. To change or remove a user, edit the file.")
     int add(
             @Parameters(paramLabel = "NAME", description = "The user's name.") String name,
-            @Option(names = "--right", required = true, paramLabel = "RIGHT", description = "read, write or admin.")
+            @Option(
+                            names = "--right",
+                            required = true,
+                            paramLabel = "RIGHT",
+                            description = "read, write or admin. write:1-3,7 covers only these groups.")
                     String right,
             @Option(
                             names = "--users",
@@ -100,7 +104,7 @@ public final class UserCommand implements Runnable {
         }
         User user;
         try {
-            user = new User(name, User.parseRight(right), List.of(PasswordHash.of(password.getBytes(UTF_8))));
+            user = new User(name, UserRight.parse(right), List.of(PasswordHash.of(password.getBytes(UTF_8))));
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(command, String.valueOf(invalid.getMessage()));
         }

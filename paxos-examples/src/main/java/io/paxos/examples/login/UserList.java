@@ -2,7 +2,6 @@
 package io.paxos.examples.login;
 
 import io.paxos.session.SessionUser;
-import io.paxos.transport.netty.ClientRight;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,9 +16,10 @@ import java.util.stream.Collectors;
 /**
  * The content of a users file. Immutable.
  * <pre>
- * # name    right  passwords
- * billing   write  sha256:5be1… sha256:c09e…
- * default   read   none
+ * # name    right        passwords
+ * billing   write        sha256:5be1… sha256:c09e…
+ * tenant    write:1-3,7  sha256:77af…
+ * default   read         none
  * </pre>
  */
 record UserList(Map<String, User> byName) {
@@ -66,7 +66,7 @@ record UserList(Map<String, User> byName) {
         if (words.size() < 3) {
             throw new IllegalArgumentException("expected a name, a right and a password hash, separated by spaces");
         }
-        ClientRight right = User.parseRight(words.get(1));
+        UserRight right = UserRight.parse(words.get(1));
         if (words.size() == 3 && words.get(2).equalsIgnoreCase(User.NO_PASSWORD)) {
             return new User(words.get(0), right, List.of());
         }
@@ -80,7 +80,7 @@ record UserList(Map<String, User> byName) {
     }
 
     /** Returns the user's right, or empty if there is no such user or the password is wrong. */
-    Optional<ClientRight> rightOf(String name, PasswordHash password) {
+    Optional<UserRight> rightOf(String name, PasswordHash password) {
         return Optional.ofNullable(byName.get(name))
                 .filter(user -> user.accepts(password))
                 .map(User::right);

@@ -8,6 +8,8 @@ import io.paxos.transport.RestartHazard;
 import io.paxos.transport.netty.ClientGuard;
 import io.paxos.transport.netty.ClientLogin;
 import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.GroupGuard;
+import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,13 +26,14 @@ import org.slf4j.LoggerFactory;
  * The users of a running server. If a changed file is unusable, the old users stay in force. One thread at a time
  * calls {@link #reload}. Any thread may call the other methods.
  */
-public final class UsersFile implements ClientGuard, EndpointStatus {
+public final class UsersFile implements ClientGuard, GroupGuard, EndpointStatus {
 
     private static final Logger LOG = LoggerFactory.getLogger(UsersFile.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.paxos.audit");
 
     private final Path file;
     private final boolean needsLogins;
+    private final boolean hasGroups;
     private final RateLimitedLog refusals = new RateLimitedLog(AUDIT, System::nanoTime);
     private volatile UserList users;
     private volatile String rejection = "";
@@ -44,11 +47,13 @@ public final class UsersFile implements ClientGuard, EndpointStatus {
      * Reads the file.
      *
      * @param needsLogins whether the file is unusable if it admits clients without a password
+     * @param hasGroups whether the server has groups. Otherwise the file is unusable if it limits a user to some
      * @throws IOException with a message that names the file and the reason
      */
-    public UsersFile(Path file, boolean needsLogins) throws IOException {
+    public UsersFile(Path file, boolean needsLogins, boolean hasGroups) throws IOException {
         this.file = file;
         this.needsLogins = needsLogins;
+        this.hasGroups = hasGroups;
         this.lastContent = read();
         this.users = parse(lastContent);
         this.checksum = users.checksum();
@@ -73,6 +78,12 @@ public final class UsersFile implements ClientGuard, EndpointStatus {
         }
         if (needsLogins && parsed.allowsAnonymous()) {
             throw new IOException(file + ": the user default has no password, which --protected-mode forbids");
+        }
+        for (User user : parsed.byName().values()) {
+            if (!hasGroups && user.right().isLimited()) {
+                throw new IOException(
+                        file + ": the user " + user.name() + " is limited to groups, but this server has no --groups");
+            }
         }
         return parsed;
     }
@@ -137,20 +148,25 @@ public final class UsersFile implements ClientGuard, EndpointStatus {
         return checksum;
     }
 
+    /** Adds the users to the client port. */
+    public NettyClientEndpointBuilder applyTo(NettyClientEndpointBuilder endpoint) {
+        return hasGroups ? endpoint.guard(this, this) : endpoint.guard(this);
+    }
+
     /** Returns whether clients need no password. */
     public boolean allowsAnonymous() {
         return users.allowsAnonymous();
     }
 
     /** Returns the user's right, or empty if there is no such user or the password is wrong. */
-    public Optional<ClientRight> rightOf(String name, PasswordHash password) {
+    public Optional<UserRight> rightOf(String name, PasswordHash password) {
         return users.rightOf(name, password);
     }
 
     /** Like {@link #rightOf}, and writes a refusal to the audit log. */
-    public Optional<ClientRight> logIn(String name, PasswordHash password, String address) {
+    public Optional<UserRight> logIn(String name, PasswordHash password, String address) {
         UserList current = users;
-        Optional<ClientRight> right = current.rightOf(name, password);
+        Optional<UserRight> right = current.rightOf(name, password);
         if (right.isEmpty()) {
             String user = current.byName().containsKey(name) ? "user '" + name + "'" : "an unknown user";
             refusals.warn(RateLimitedLog.Kind.REFUSED, "refused the login of " + user + " from " + address);
@@ -165,12 +181,21 @@ public final class UsersFile implements ClientGuard, EndpointStatus {
 
     @Override
     public Optional<ClientRight> check(ClientLogin login) {
-        return login.isAnonymous()
+        Optional<UserRight> right = login.isAnonymous()
                 ? rightOf(login.user(), PasswordHash.EMPTY)
-                : logIn(
-                        login.user(),
-                        PasswordHash.of(login.password().getBytes(UTF_8)),
-                        login.address().toString());
+                : logIn(login.user(), hashOf(login), login.address().toString());
+        return right.map(UserRight::level);
+    }
+
+    @Override
+    public Optional<ClientRight> check(ClientLogin login, int group) {
+        return rightOf(login.user(), hashOf(login))
+                .filter(right -> right.covers(group))
+                .map(UserRight::level);
+    }
+
+    private static PasswordHash hashOf(ClientLogin login) {
+        return PasswordHash.of(login.password().getBytes(UTF_8));
     }
 
     @Override

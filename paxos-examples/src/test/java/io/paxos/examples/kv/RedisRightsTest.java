@@ -75,7 +75,7 @@ class RedisRightsTest {
     }
 
     private UsersFile users(String more) throws IOException {
-        return new UsersFile(Files.writeString(home.resolve("users"), SecuredServer.USERS + more), false);
+        return new UsersFile(Files.writeString(home.resolve("users"), SecuredServer.USERS + more), false, false);
     }
 
     private EmbeddedChannel connect(@Nullable UsersFile users) {

@@ -18,6 +18,7 @@ import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.login.PasswordHash;
+import io.paxos.examples.login.UserRight;
 import io.paxos.examples.login.UsersFile;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
@@ -268,7 +269,7 @@ class SecuredServerTest {
         ClientSecurityOptions options =
                 CommandLine.populateCommand(new ClientSecurityOptions(), arguments.toArray(String[]::new));
         String outcome;
-        try (ClientSecurity security = options.load(new NodeId(1), host, new TlsOptions())) {
+        try (ClientSecurity security = options.load(new NodeId(1), host, new TlsOptions(), false)) {
             security.warnIfUnprotected();
             outcome = log().isEmpty() ? "" : "warns: " + log();
         } catch (Main.OperatorException refused) {
@@ -293,10 +294,13 @@ class SecuredServerTest {
                 "",
                 CommandRun.of("user", "add", "root", "--right=ADMIN", "--users=" + file, own)
                         .assertSucceeded());
-        UsersFile users = new UsersFile(file, true);
+        UsersFile users = new UsersFile(file, true, false);
         assertEquals(
-                Optional.of(ClientRight.WRITE), users.rightOf("billing", PasswordHash.of(password.getBytes(UTF_8))));
-        assertEquals(Optional.of(ClientRight.ADMIN), users.rightOf("root", PasswordHash.of(PASSWORD.getBytes(UTF_8))));
+                Optional.of(new UserRight(ClientRight.WRITE, List.of())),
+                users.rightOf("billing", PasswordHash.of(password.getBytes(UTF_8))));
+        assertEquals(
+                Optional.of(new UserRight(ClientRight.ADMIN, List.of())),
+                users.rightOf("root", PasswordHash.of(PASSWORD.getBytes(UTF_8))));
 
         assertEquals(
                 SecuredServer.userLine("a read").strip(),

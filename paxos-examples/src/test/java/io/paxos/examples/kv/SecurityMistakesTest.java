@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.EndpointStatus;
 import io.paxos.examples.login.PasswordHash;
+import io.paxos.examples.login.UserRight;
 import io.paxos.examples.login.UsersFile;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ClientRight;
@@ -116,7 +117,7 @@ class SecurityMistakesTest {
     @Test
     void openDefaultUserInProtectedModeForbidsARestart() throws IOException {
         Path file = Files.writeString(home.resolve("users"), SecuredServer.USERS);
-        UsersFile users = new UsersFile(file, true);
+        UsersFile users = new UsersFile(file, true, false);
         Files.writeString(file, SecuredServer.USERS + "default admin none");
         users.reload();
         users.reload();
@@ -193,8 +194,8 @@ class SecurityMistakesTest {
 
         assertEquals(1, Files.readAllLines(users).size());
         assertEquals(
-                Optional.of(ClientRight.READ),
-                new UsersFile(users, true).rightOf("a", PasswordHash.of(Files.readAllBytes(file))));
+                Optional.of(new UserRight(ClientRight.READ, List.of())),
+                new UsersFile(users, true, false).rightOf("a", PasswordHash.of(Files.readAllBytes(file))));
         if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         }

@@ -22,13 +22,18 @@ class UserListFuzzTest {
                     "expected a name, a right and a password hash, separated by spaces",
                     "has a control character; save the file as plain text in UTF-8",
                     "the right must be read, write or admin",
+                    "the groups of a right are numbers or ascending ranges from 1 to 1000000, without spaces, as in"
+                            + " write:1-3,7",
                     "a name needs 1 to 64 ASCII letters, digits or . _ @ -, and begins with a letter or digit",
                     "only the user default, in lower case, may have the password none",
                     "this is the hash of an empty password")
             + ")");
 
     static Stream<byte[]> files() {
-        return UserListTest.savedFiles();
+        return Stream.concat(
+                UserListTest.savedFiles(),
+                Stream.of("7,1-3,2-4", "3-1", "1,", "9999999")
+                        .map(groups -> ("default write:" + groups + " none").getBytes(UTF_8)));
     }
 
     @MethodSource("files")

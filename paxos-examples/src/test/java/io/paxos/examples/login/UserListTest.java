@@ -4,6 +4,7 @@ package io.paxos.examples.login;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,13 +41,49 @@ class UserListTest {
     @Test
     void sampleFileGivesEachUserItsRight() throws IOException {
         UserList users = UserList.parse(Files.readAllBytes(Path.of("src/test/resources/login/users.txt")));
-        assertEquals(Optional.of(ClientRight.WRITE), users.rightOf("billing", PASSWORD));
-        assertEquals(Optional.of(ClientRight.ADMIN), users.rightOf("root", PASSWORD));
-        assertEquals(Optional.of(ClientRight.ADMIN), users.rightOf("root", PasswordHash.of("abd".getBytes(UTF_8))));
-        assertEquals(Optional.of(ClientRight.READ), users.rightOf("default", PasswordHash.EMPTY));
+        assertEquals(Optional.of(new UserRight(ClientRight.WRITE, List.of())), users.rightOf("billing", PASSWORD));
+        assertEquals(Optional.of(new UserRight(ClientRight.ADMIN, List.of())), users.rightOf("root", PASSWORD));
+        assertEquals(
+                Optional.of(new UserRight(ClientRight.ADMIN, List.of())),
+                users.rightOf("root", PasswordHash.of("abd".getBytes(UTF_8))));
+        assertEquals(
+                Optional.of(new UserRight(ClientRight.READ, List.of())), users.rightOf("default", PasswordHash.EMPTY));
         assertEquals(Optional.empty(), users.rightOf("billing", PasswordHash.EMPTY));
         assertEquals(Optional.empty(), users.rightOf("Billing", PASSWORD));
         assertEquals(Optional.empty(), users.rightOf("billing", PasswordHash.of(HASH.getBytes(UTF_8))));
+    }
+
+    @Test
+    void groupsAreMergedAndCountForTheChecksum() {
+        UserRight right = UserRight.parse("Write:7,2-4,1,3");
+        assertEquals("write:1-4,7", right.toString());
+        assertEquals(
+                List.of(1, 2, 3, 4, 7),
+                IntStream.rangeClosed(0, 9).filter(right::covers).boxed().toList());
+        assertNotEquals(
+                parse("default write none").checksum(),
+                parse("default write:1 none").checksum());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            write       | write:1   | true
+            write:1,2-3 | read:1-2  | true
+            write:1,3   | write:1-3 | false
+            admin:1     | read      | false
+            read        | write:1   | false
+            """)
+    void rightIncludesAnotherOnlyWithAllOfItsGroups(String right, String other, boolean expected) {
+        assertEquals(expected, UserRight.parse(right).includes(UserRight.parse(other)));
+    }
+
+    @Test
+    void serverWithOneLogRefusesAUserWithGroups(@TempDir Path home) throws IOException {
+        Path file = Files.writeString(home.resolve("users"), "billing write:1 " + HASH);
+        assertEquals(
+                file + ": the user billing is limited to groups, but this server has no --groups",
+                assertThrows(IOException.class, () -> new UsersFile(file, false, false))
+                        .getMessage());
     }
 
     static Stream<byte[]> savedFiles() {
@@ -80,6 +118,12 @@ class UserListTest {
             orders write hunter2             | word 3 is not sha256:
             orders write sha256:hunter2      | word 3 is not sha256:
             orders write HASH hunter2        | word 4 is not sha256:
+            orders write: HASH               | the groups of a right
+            orders write:0 HASH              | the groups of a right
+            orders write:3-1 HASH            | the groups of a right
+            orders write:1, 2 HASH           | the groups of a right
+            orders write:1000001 HASH        | the groups of a right
+            orders write:hunter2 HASH        | the groups of a right
             orders hunter2 HASH              | the right must be read, write or admin
             orders \033[1mwrite HASH          | has a control character
             hunter2! write HASH              | a name needs
@@ -97,7 +141,7 @@ class UserListTest {
     @Test
     void unusableFileLeavesTheOldUsersInForce(@TempDir Path home) throws IOException {
         Path file = Files.writeString(home.resolve("users"), "billing write " + HASH);
-        UsersFile users = new UsersFile(file, true);
+        UsersFile users = new UsersFile(file, true, false);
         Map<String, String> reasons =
                 Map.of("\nbilling hunter2", "line 2: ", "# none", "has no user", PLAIN, "--protected-mode forbids");
         for (Map.Entry<String, String> each : reasons.entrySet()) {
@@ -109,12 +153,12 @@ class UserListTest {
         Files.delete(file);
         assertFalse(users.reload());
         assertEquals(List.of("kept the old users: " + file + ": no such file"), users.problems());
-        assertEquals(Optional.of(ClientRight.WRITE), users.rightOf("billing", PASSWORD));
+        assertEquals(Optional.of(new UserRight(ClientRight.WRITE, List.of())), users.rightOf("billing", PASSWORD));
 
         Files.writeString(file, "billing read " + HASH);
         assertFalse(users.reload(), "the file may be incomplete");
         assertTrue(users.reload());
-        assertEquals(Optional.of(ClientRight.READ), users.rightOf("billing", PASSWORD));
+        assertEquals(Optional.of(new UserRight(ClientRight.READ, List.of())), users.rightOf("billing", PASSWORD));
         assertEquals(List.of(), users.problems());
     }
 }

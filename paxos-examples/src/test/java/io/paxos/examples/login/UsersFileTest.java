@@ -22,7 +22,7 @@ class UsersFileTest {
     Path home;
 
     private UsersFile load(String text) throws IOException {
-        return new UsersFile(Files.writeString(home.resolve("users"), text), false);
+        return new UsersFile(Files.writeString(home.resolve("users"), text), false, false);
     }
 
     @Test
