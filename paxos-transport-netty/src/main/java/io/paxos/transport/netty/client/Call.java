@@ -8,9 +8,9 @@ import io.paxos.session.client.OutcomeQuery;
 import io.paxos.session.client.PendingCommand;
 import java.util.function.Consumer;
 
-/** A request that a caller passes to the event loop. {@link LogClient} executes it. */
+/** A request that a caller passes to the event loop. {@link LogClient} or {@link RouteQueries} executes it. */
 sealed interface Call extends QueuedCall
-        permits Call.Submission, Call.Lookup, Call.WatchUpdate, PendingRead, LogCall, ReadyWaiter {
+        permits Call.Submission, Call.Lookup, Call.WatchUpdate, PendingRead, LogCall, ReadyWaiter, RouteQuery {
     String CLOSED_TEXT = "the client is closed";
 
     /** Returns when the call fails, on the client's clock. */

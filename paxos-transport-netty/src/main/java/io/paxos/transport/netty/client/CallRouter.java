@@ -47,6 +47,7 @@ final class CallRouter {
     private final LogClient root;
     private final BooleanSupplier isRootReady;
     private final RouteLoader routes;
+    private final RouteQueries queries;
     private final Map<Integer, InFlightLimiter> limiters = new ConcurrentHashMap<>();
     private final Map<Integer, GroupClient> groups = new ConcurrentHashMap<>();
     private final ArrayDeque<GroupClient> changedGroups = new ArrayDeque<>();
@@ -67,6 +68,7 @@ final class CallRouter {
         this.rootLimiter = new InFlightLimiter(settings);
         this.root = new LogClient(settings, links, rootLimiter, completer, hosts::describe);
         this.routes = new RouteLoader(hosts, settings.nowMillis());
+        this.queries = new RouteQueries(routes, hosts, rootLimiter, completer);
         this.isRootReady = () -> hasGroups() ? routes.table() != null : root.isLeaderKnown();
     }
 
@@ -131,6 +133,10 @@ final class CallRouter {
     // ---- calls ------------------------------------------------------------------------------------------------------
 
     void offer(QueuedCall queued) {
+        if (queued instanceof RouteQuery<?> query) {
+            queries.add(query);
+            return;
+        }
         if (queued instanceof Call bare && parked.isEmpty()) {
             root.offer(bare);
             return;
@@ -166,7 +172,7 @@ final class CallRouter {
         }
         int number = groupOf(call.target());
         if (number == 0) {
-            deny(call, "no group of this cluster owns keys; call group");
+            deny(call, RouteTable.NO_KEYS);
             return true;
         }
         GroupClient group = groups.get(number);
@@ -259,8 +265,9 @@ final class CallRouter {
                 busyGroups.add(group);
             }
         }
+        queries.flush(mode == Mode.ONE_LOG, denials, nowMillis);
         if (hasGroups()) {
-            routes.flush(!parked.isEmpty(), nowMillis);
+            routes.flush(!parked.isEmpty() || !queries.isEmpty(), nowMillis);
         }
     }
 
@@ -302,6 +309,7 @@ final class CallRouter {
         groups.values().forEach(group -> group.log().abandon());
         parked.forEach(next -> refuseAsClosed(next.call));
         parked.clear();
+        queries.abandon();
     }
 
     // ---- events of the connections ----------------------------------------------------------------------------------
@@ -359,6 +367,7 @@ final class CallRouter {
         RouteTable table = routes.table();
         if (answer.confirmation() != 0 && table != null && table.revision() >= answer.revision()) {
             sweepParked(each -> denyIfOlder(each, answer.confirmation()));
+            queries.onConfirmed(answer.confirmation(), table);
         }
     }
 

@@ -19,9 +19,7 @@ sealed interface LogCall extends Call {
 
     @Override
     default void refuse(Outcome.Reason reason, String text, FutureCompleter completer) {
-        RuntimeException failure = reason == Outcome.Reason.INVALID
-                ? RemoteReadException.permanent(text)
-                : LogCompleter.exceptionOf(reason, text);
+        RuntimeException failure = LogCompleter.refusalOf(reason, text);
         completer.add(() -> future().completeExceptionally(failure));
     }
 

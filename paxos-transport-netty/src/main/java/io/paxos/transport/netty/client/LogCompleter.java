@@ -84,6 +84,11 @@ final class LogCompleter {
                 .toList();
     }
 
+    /** Returns the failure of a read for {@link Call#refuse}. */
+    static PaxosException refusalOf(Outcome.Reason reason, String text) {
+        return reason == Outcome.Reason.INVALID ? RemoteReadException.permanent(text) : exceptionOf(reason, text);
+    }
+
     /** The core creates its exceptions only from outcomes. */
     static PaxosException exceptionOf(Outcome.Reason reason, String detail) {
         try {

@@ -10,6 +10,7 @@ import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.ReadResult;
+import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.callback.CallbackDispatcher;
@@ -17,6 +18,7 @@ import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.OutcomeQuery;
 import io.paxos.transport.netty.connect.SettingRange;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +62,7 @@ import org.slf4j.LoggerFactory;
  * {@link PaxosClientBuilder#executor}. Their callbacks may block, and may call the client. A timeout outside the range
  * of 1 ms to 1 day causes an {@link IllegalArgumentException}.
  */
-public final class PaxosClient implements ReplicatedLog, AutoCloseable {
+public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosClient.class);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -109,11 +112,13 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
      * Returns a client for the group that owns the key; see {@link HashSlots}. In a cluster with one log, it uses that
      * log. Never blocks, and is cheap enough for each call. {@link #group} describes the result.
      */
+    @Override
     public PaxosClient forKey(byte[] key) {
         return views.ofHashSlot(HashSlots.of(key));
     }
 
     /** Same as {@link #forKey(byte[])}, for the key's UTF-8 bytes. */
+    @Override
     public PaxosClient forKey(String key) {
         return views.ofHashSlot(HashSlots.of(key));
     }
@@ -130,6 +135,50 @@ public final class PaxosClient implements ReplicatedLog, AutoCloseable {
      */
     public PaxosClient group(int number) {
         return views.ofGroup(number);
+    }
+
+    /** Same as {@link #group}. */
+    @Override
+    public PaxosClient log(int group) {
+        return group(group);
+    }
+
+    /**
+     * Lists the groups, as {@link ReplicatedGroups#groupNumbers} describes. Every login may call this.
+     *
+     * @return fails with a {@link NoLeaderException} after the {@link PaxosClientBuilder#timeout}. In a cluster with
+     *     one log, it fails with a {@link RemoteReadException} that is not transient
+     */
+    @Override
+    public CompletableFuture<List<Integer>> groupNumbers() {
+        return queryRoutes(true, RouteTable::groupNumbers);
+    }
+
+    /**
+     * Returns the number of the group that owns the key. The answer never changes, so it needs no quorum. The client
+     * asks a host only until it knows the groups.
+     *
+     * @return fails like {@link #groupNumbers}, and also permanently if no group owns keys
+     */
+    public CompletableFuture<Integer> groupOf(byte[] key) {
+        int hashSlot = HashSlots.of(key);
+        return queryRoutes(false, table -> table.requireOwnerOf(hashSlot));
+    }
+
+    /** Same as {@link #groupOf(byte[])}, for the key's UTF-8 bytes. */
+    public CompletableFuture<Integer> groupOf(String key) {
+        return groupOf(key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private <T> CompletableFuture<T> queryRoutes(boolean needsConfirmation, Function<RouteTable, T> answer) {
+        InFlightLimiter limiter = loop.limiter(CallTarget.ONLY_LOG);
+        if (loop.isSaturated() || !limiter.reserveRead()) {
+            return CompletableFuture.failedFuture(tooManyReads());
+        }
+        CompletableFuture<T> future = new CompletableFuture<>();
+        long deadlineMillis = loop.nowMillis() + settings.timeoutMillis();
+        loop.submit(CallTarget.ONLY_LOG, limiter, new RouteQuery<>(needsConfirmation, answer, deadlineMillis, future));
+        return future;
     }
 
     // ---- commands ---------------------------------------------------------------------------------------------------

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One revision of the {@link Routes}, indexed by group and by hash slot. Immutable. */
 final class RouteTable {
+    static final String NO_KEYS = "no group of this cluster owns keys; call group";
+
     private final long revision;
     private final List<HostRoute> hosts;
     private final Map<Integer, GroupRoute> groups = new HashMap<>();
@@ -37,9 +39,23 @@ final class RouteTable {
         return groups.get(number);
     }
 
+    /** Returns the numbers of the groups in ascending order. */
+    List<Integer> groupNumbers() {
+        return groups.keySet().stream().sorted().toList();
+    }
+
     /** Returns the number of the group that owns the hash slot, or 0. */
     int ownerOf(int hashSlot) {
         GroupRoute owner = keys.ownerOf(hashSlot);
         return owner == null ? 0 : owner.number();
+    }
+
+    /** Like {@link #ownerOf}, but throws a {@link RemoteReadException} in place of 0. */
+    int requireOwnerOf(int hashSlot) {
+        int owner = ownerOf(hashSlot);
+        if (owner == 0) {
+            throw RemoteReadException.permanent(NO_KEYS);
+        }
+        return owner;
     }
 }

@@ -10,6 +10,6 @@ record RoutedCall(CallTarget target, InFlightLimiter limiter, Call request) impl
 
     /** Returns whether the limiter counts the request as a read. */
     boolean isRead() {
-        return request instanceof PendingRead || request instanceof LogCall;
+        return request instanceof PendingRead || request instanceof LogCall || request instanceof RouteQuery;
     }
 }

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Reaches each group of a cluster with groups, wherever its replicas run. {@link PaxosHost} implements this interface
+ * inside a host, and {@code PaxosClient} in any other process. Thread-safe. No method blocks.
+ */
+public interface ReplicatedGroups {
+
+    /** Returns the log of the group that owns the key; see {@link io.paxos.model.HashSlots}. */
+    ReplicatedLog forKey(byte[] key);
+
+    /** Same as {@link #forKey(byte[])}, for the key's UTF-8 bytes. */
+    default ReplicatedLog forKey(String key) {
+        return forKey(key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns the log of a group. It follows the group's moves. If the group does not exist, the log's calls fail.
+     *
+     * @param group from 1 to 1,000,000
+     * @throws IllegalArgumentException if the number is out of range
+     */
+    ReplicatedLog log(int group);
+
+    /**
+     * Returns the numbers of the groups in ascending order, without group 0. The list contains every group whose
+     * creation was complete before this call, because group 0 confirms it.
+     *
+     * @return fails with a {@link PaxosException} if group 0 has no quorum
+     */
+    CompletableFuture<List<Integer>> groupNumbers();
+}
