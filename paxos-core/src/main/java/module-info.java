@@ -17,6 +17,7 @@ module io.paxos {
     requires static org.jspecify;
 
     exports io.paxos;
+    exports io.paxos.consumer;
     exports io.paxos.journal;
     exports io.paxos.message;
     exports io.paxos.micrometer;

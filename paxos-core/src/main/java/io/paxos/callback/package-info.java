@@ -6,6 +6,7 @@
  * executor or on a thread of the library.
  *
  * <p>{@code BackgroundCall} gives {@code StateMachineCheck} a second thread for a store. No simulated run uses it.
+ * {@code ConsumerThreads} runs a {@code LogConsumer} and its store.
  *
  * <p>What must never happen: a blocked callback stalls the protocol, or prevents another future from completing.
  */

@@ -85,6 +85,7 @@ final class LayerTable {
         simulated.add("wallclock");
         MAY_USE.put("typed", Set.of(HOST, "model"));
         simulated.add("typed");
+        MAY_USE.put("consumer", Set.of(HOST, "model", "callback"));
         MAY_USE.put("testing", Set.of(HOST, "model", "transport", "instance"));
         MAY_USE.put("simulation", Set.copyOf(simulated));
         // No layer may use this one, because Micrometer can be absent at run time.

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.consumer;
+
+import io.paxos.callback.ConsumerThreads;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.event.Level;
+
+/** The parts that all groups of a consumer share. Runs on the loop, and passes each result back to it. */
+final class ConsumerContext {
+    private static final long PAUSE_MILLIS_MIN = 100;
+    private static final long PAUSE_MILLIS_MAX = 2_000;
+
+    /** Maximum number of warnings in one period, because an outage affects all groups at once. */
+    private static final int WARNINGS_MAX = 10;
+
+    private static final long WARNING_PERIOD_MILLIS = 10_000;
+
+    final String name;
+    final PageStore store;
+    final ConsumerThreads threads;
+    final PageTurns turns;
+    private int warnings;
+
+    ConsumerContext(String name, PageStore store, ConsumerThreads threads) {
+        this.name = name;
+        this.store = store;
+        this.threads = threads;
+        this.turns = new PageTurns(threads);
+    }
+
+    /** Makes a call that does not block. Returns its future, which the caller may cancel. */
+    <T> CompletableFuture<T> request(
+            Supplier<CompletableFuture<T>> call, Consumer<T> onResult, Consumer<Throwable> onFailure) {
+        CompletableFuture<T> future;
+        try {
+            future = call.get();
+        } catch (RuntimeException thrown) {
+            future = CompletableFuture.failedFuture(thrown);
+        }
+        var unused = future.whenComplete((result, thrown) -> threads.execute(() -> {
+            if (thrown == null) {
+                onResult.accept(result);
+            } else {
+                onFailure.accept(causeOf(thrown));
+            }
+        }));
+        return future;
+    }
+
+    /** Like {@link #request}, for a call that is never cancelled. */
+    <T> void ask(Supplier<CompletableFuture<T>> call, Consumer<T> onResult, Consumer<Throwable> onFailure) {
+        var unused = request(call, onResult, onFailure);
+    }
+
+    /** Calls the store on a worker. */
+    <T> void callStore(Callable<T> call, Consumer<T> onResult, Consumer<Throwable> onFailure) {
+        threads.executeBlocking(() -> {
+            try {
+                T result = call.call();
+                threads.execute(() -> onResult.accept(result));
+            } catch (Throwable thrown) {
+                threads.execute(() -> onFailure.accept(thrown));
+            }
+        });
+    }
+
+    /** Runs the next attempt after a pause, which doubles with each consecutive failure. */
+    void retry(long failures, Runnable attempt) {
+        long doublings = Math.min(failures - 1, 8);
+        threads.schedule(Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << doublings), attempt);
+    }
+
+    /** Returns the level of the next warning: debug if the period has had enough of them. */
+    Level nextWarningLevel() {
+        if (warnings == WARNINGS_MAX) {
+            return Level.DEBUG;
+        }
+        if (warnings++ == 0) {
+            threads.schedule(WARNING_PERIOD_MILLIS, () -> warnings = 0);
+        }
+        return Level.WARN;
+    }
+
+    private static Throwable causeOf(Throwable thrown) {
+        return thrown instanceof CompletionException ? Objects.requireNonNullElse(thrown.getCause(), thrown) : thrown;
+    }
+}

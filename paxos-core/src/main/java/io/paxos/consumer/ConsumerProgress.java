@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.consumer;
+
+import io.paxos.LogPage;
+import io.paxos.callback.ConsumerThreads;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Measures the lag of one log, and publishes its {@link ConsumerStatus}. Thread-safe. */
+final class ConsumerProgress {
+    /** A node had applied this slot at this time. */
+    private record AppliedMark(long slot, long nanos) {}
+
+    private final int group;
+    private final ConsumerThreads threads;
+
+    // Guarded by this object's monitor.
+    private Optional<ConsumerPosition> stored = Optional.empty();
+    private long appliedSlot;
+    private long completeAtNanos;
+    /** The oldest observation that the store has not reached. It lets a reader that never reaches the end show lag. */
+    private @Nullable AppliedMark mark;
+
+    private @Nullable Throwable failure;
+    private boolean isStopped;
+
+    ConsumerProgress(int group, ConsumerThreads threads) {
+        this.group = group;
+        this.threads = threads;
+        this.completeAtNanos = threads.nowNanos();
+    }
+
+    synchronized void onLoaded(Optional<ConsumerPosition> position) {
+        if (!position.map(ConsumerPosition::log).equals(stored.map(ConsumerPosition::log))) {
+            appliedSlot = 0; // The slots of another log mean nothing.
+            mark = null;
+        }
+        stored = position;
+    }
+
+    synchronized void onRead(LogPage page) {
+        appliedSlot = Math.max(appliedSlot, page.appliedSlot());
+        if (mark == null || page.next().slot() > page.appliedSlot()) {
+            mark = new AppliedMark(page.appliedSlot(), threads.nowNanos());
+        }
+    }
+
+    /** Records that the last page is stored, or had nothing to store. */
+    synchronized void onConsumed(Optional<ConsumerPosition> position) {
+        stored = position;
+        failure = null;
+        isStopped = false;
+        if (mark != null && nextSlot() > mark.slot) {
+            completeAtNanos = mark.nanos;
+            mark = null;
+        }
+    }
+
+    synchronized void onFailed(Throwable thrown, boolean stops) {
+        failure = thrown;
+        isStopped = stops;
+    }
+
+    private long nextSlot() {
+        return stored.map(position -> position.next().slot()).orElse(1L);
+    }
+
+    synchronized ConsumerStatus status() {
+        return new ConsumerStatus(
+                group,
+                stored,
+                Math.max(0, appliedSlot + 1 - nextSlot()),
+                Duration.ofNanos(threads.nowNanos() - completeAtNanos),
+                Optional.ofNullable(failure),
+                isStopped);
+    }
+}
