@@ -1,23 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.consumer;
 
-import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
 import io.paxos.PaxosException;
-import io.paxos.model.NodeId;
+import io.paxos.consumer.ConsumerPosition;
+import io.paxos.consumer.LogConsumer;
+import io.paxos.consumer.PageStore;
+import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Copies each entry of the log into a file exactly once, despite crashes of the nodes and of this process. */
 public final class LogCopier {
-
     private static final Logger LOG = LoggerFactory.getLogger(LogCopier.class);
     private static final long RETRY_MILLIS = 500;
 
@@ -25,6 +27,31 @@ public final class LogCopier {
     private final String name;
     private final CopyFile file;
     private final boolean awaitsMembers;
+
+    /** The consumer's view of the file. The file's lock excludes a second consumer. */
+    private final class FilePages implements PageStore {
+        /** A failed write ends the copy, because the file must be opened again. */
+        private final CompletableFuture<Void> failure = new CompletableFuture<>();
+
+        @Override
+        public Optional<ConsumerPosition> position(int group) {
+            return file.next().map(next -> new ConsumerPosition(file.logId().orElseThrow(), next));
+        }
+
+        @Override
+        public void store(int group, List<Entry> entries, Optional<ConsumerPosition> previous, ConsumerPosition next)
+                throws IOException {
+            if (failure.isDone()) {
+                throw new IOException("an earlier write has failed");
+            }
+            try {
+                file.append(entries, next.next()); // atomic and durable, so each entry counts once
+            } catch (IOException | RuntimeException thrown) {
+                failure.completeExceptionally(thrown);
+                throw thrown;
+            }
+        }
+    }
 
     /**
      * Creates a copier whose hold has the given name. Each copy needs its own name.
@@ -50,7 +77,7 @@ public final class LogCopier {
                 if (file.next().isEmpty()) {
                     storeStart(start);
                 }
-                copyPages(end);
+                consume(end);
                 return;
             } catch (RuntimeException failure) {
                 pauseOrThrow(failure);
@@ -58,41 +85,40 @@ public final class LogCopier {
         }
     }
 
-    /** A restart must not choose a later start, because the entries in between would be missing. */
-    private void storeStart(Position start) throws IOException {
-        reader.hold(name, start).join(); // fails if the position is trimmed or beyond the end
-        file.begin(reader.logId().join(), start);
+    /** A consumer begins at its stored position. A restart must not choose a later one, and so miss entries. */
+    private void storeStart(Position start) throws IOException, InterruptedException {
+        await(reader.hold(name, start)); // fails if the position is trimmed or beyond the end
+        file.begin(await(reader.logId()), start);
     }
 
-    private void copyPages(Position end) throws IOException, InterruptedException {
-        reader.requireLog(file.logId().orElseThrow()).join();
-        Position from = file.next().orElseThrow();
-        warnAbout(reader.hold(name, from).join().missed());
-        while (from.compareTo(end) < 0) {
-            LogPage page = reader.readAndWait(from, Duration.ofSeconds(1));
-            file.append(page.entries(), page.next()); // atomic and durable, so each entry counts once
-            from = page.next();
-            reader.hold(name, from).join(); // only now may the nodes trim the page
+    @SuppressWarnings("try") // A failed write closes the consumer early.
+    private void consume(Position end) throws IOException, InterruptedException {
+        FilePages pages = new FilePages();
+        try (LogConsumer consumer = LogConsumer.ofLog(name, reader, pages)) {
+            var outcome = CompletableFuture.anyOf(pages.failure, consumer.ended(), consumer.reached(0, end));
+            var unused = pages.failure.whenComplete((never, thrown) -> consumer.close()); // before it retries
+            await(outcome);
         }
     }
 
-    private void warnAbout(List<NodeId> missed) {
-        if (!missed.isEmpty()) {
-            LOG.warn("{}: the hold has not reached {}, which may trim entries that the copy lacks", name, missed);
+    private static <T> T await(CompletableFuture<T> future) throws IOException, InterruptedException {
+        try {
+            return future.get();
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof IOException cause) {
+                throw cause;
+            }
+            throw failed.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failed);
         }
     }
 
     private void pauseOrThrow(RuntimeException failure) throws InterruptedException {
-        RuntimeException cause =
-                failure instanceof CompletionException && failure.getCause() instanceof RuntimeException wrapped
-                        ? wrapped
-                        : failure;
-        boolean mayExistElsewhere = cause instanceof LogTrimmedException trimmed
+        boolean mayExistElsewhere = failure instanceof LogTrimmedException trimmed
                 && !trimmed.uncheckedMembers().isEmpty();
-        if (!LogReader.canRetry(cause) && !(awaitsMembers && mayExistElsewhere)) {
-            throw cause;
+        if (!LogReader.canRetry(failure) && !(awaitsMembers && mayExistElsewhere)) {
+            throw failure;
         }
-        LOG.warn("{}: cannot read the log, retrying: {}", name, cause.getMessage());
+        LOG.warn("{}: cannot read the log, retrying: {}", name, failure.getMessage());
         TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
     }
 }

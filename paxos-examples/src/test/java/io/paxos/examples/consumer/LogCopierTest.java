@@ -3,13 +3,17 @@ package io.paxos.examples.consumer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
+import io.paxos.StateMachine;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
+import io.paxos.testing.TestCluster;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -17,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** n1 has trimmed the position. n2 is unreachable at first, and then reports the same. */
 class LogCopierTest {
     private static final NodeId N1 = new NodeId(1);
     private static final NodeId N2 = new NodeId(2);
@@ -25,6 +28,7 @@ class LogCopierTest {
     @TempDir
     Path root;
 
+    /** n1 has trimmed the position. n2 is unreachable at first, and then reports the same. */
     private LogTrimmedException failureOfCopy(boolean awaitsMembers) throws IOException {
         Iterator<LogTrimmedException> answers = List.of(
                         new LogTrimmedException(Position.FIRST, 9, List.of(N1), List.of(N2)),
@@ -43,6 +47,26 @@ class LogCopierTest {
     @Test
     void aFollowingCopyFailsOnlyOnceAllMembersHaveAnswered() throws IOException {
         assertEquals(List.of(), failureOfCopy(true).uncheckedMembers());
+    }
+
+    @Test
+    void aFailedWriteEndsTheCopy() throws Exception {
+        try (var cluster = TestCluster.builder(() -> StateMachine.NONE)
+                        .voters(1)
+                        .configure(node -> node.logRetainedBytes(1 << 20))
+                        .start();
+                CopyFile file = CopyFile.open(root.resolve("copy"), entry -> "")) {
+            LogReader reader = cluster.leader().reader();
+            cluster.leader().submit(new byte[1]).join();
+            file.begin(reader.logId().join(), Position.FIRST);
+            Files.delete(root.resolve("copy"));
+
+            LogCopier copier = new LogCopier(reader, "audit", file, true);
+            IOException failure =
+                    assertThrows(IOException.class, () -> copier.copy(Position.FIRST, new Position(1_000, 0)));
+
+            assertTrue(failure.getMessage().contains("was renamed or removed"), failure::getMessage);
+        }
     }
 
     @Test

@@ -75,6 +75,7 @@ class ApiPageTest {
             "transport.",
             "micrometer.",
             "typed.",
+            "consumer.",
             "testing.",
             "transport.netty.admin.",
             "simulation.",

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.manual;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,27 +12,31 @@ class LogPageTest {
     private final List<String> snippets = MarkdownPage.read("docs/log.md").codeBlocks("java");
 
     @Test
-    void theConsumerIsTheLoopOfTheExample() throws IOException {
-        String source = Files.readString(Path.of("src/main/java/io/paxos/examples/consumer/LogCopier.java"));
-
-        assertTrue(source.contains(snippets.get(0).indent(8)), snippets.get(0));
-    }
-
-    @Test
-    void theOtherSnippetsCompile(@TempDir Path project) throws IOException {
+    void theSnippetsCompile(@TempDir Path project) throws IOException {
         SnippetCompiler.compile(List.of("""
                 import io.paxos.*;
+                import io.paxos.consumer.*;
                 import io.paxos.model.*;
+                import io.paxos.transport.netty.client.PaxosClient;
                 import io.paxos.typed.*;
                 import java.time.Duration;
+                import java.util.*;
                 import java.util.concurrent.Flow;
 
                 final class Reading {
+                    interface Rows {
+                        void replacePosition(int group, Optional<String> expected, String next);
+                        void insert(Entry entry);
+                    }
+                    interface Database {
+                        Optional<String> position(int group);
+                        void transaction(java.util.function.Consumer<Rows> body);
+                    }
                     void run(PaxosNode node, NodeBuilder builder, Codecs<Long, Long, Long, Long> codecs,
-                            Flow.Subscriber<Entry> subscriber) throws Exception {
+                            Flow.Subscriber<Entry> subscriber, PaxosClient client, Database database) throws Exception {
                         %s
                     }
                 }
-                """.formatted(String.join("", snippets.subList(1, snippets.size())))), project);
+                """.formatted(String.join("", snippets))), project);
     }
 }
