@@ -56,7 +56,7 @@ public interface DiskStateMachine extends StateMachine {
      * Commits the open transaction and the metadata atomically, and begins the next transaction. Needs no fsync.
      *
      * @param metadata the values to store under their keys; an empty array deletes its key. Keys can be negative. A
-     *     value has at most a few MiB, plus the size of one slot's results. Do not change the arrays or keep the map
+     *     value has at most a few MiB, plus one slot's results and events. Do not change the arrays or keep the map
      */
     void commit(Map<Long, byte[]> metadata) throws Exception;
 

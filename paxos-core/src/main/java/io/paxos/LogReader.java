@@ -16,7 +16,8 @@ import java.util.concurrent.Flow;
  * share one instance.
  *
  * <p>A reader gets exactly the entries that {@link StateMachine#apply} gets. It sees no duplicates of retried commands,
- * and no internal commands. A position means the same entry on every member, also after restarts.
+ * and no internal commands. Each entry has the {@linkplain Entry#events events} that {@code apply} has emitted. A
+ * position means the same entry on every member, also after restarts.
  *
  * <p>A position belongs to one log. Store the {@link #logId} with it, and call {@link #requireLog} before you continue.
  *

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.io.IOException;
+import io.paxos.storage.IoFailures;
+import io.paxos.apply.LogSlice;
 import io.paxos.apply.ReadFailure;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.LogAnswer;
@@ -323,11 +326,20 @@ final class NodeLogReader implements LogReader {
         }
 
         private void onSlots(Position from, LogAnswer.Slots slots) {
-            List<Entry> entries = slots.slice().entriesFrom(from);
-            if (entries.isEmpty()) {
-                request(slots.slice().next());
+            LogSlice.Page read;
+            try {
+                read = slots.slice().pageFrom(from, runtime.events());
+            } catch (IOException failure) {
+                fail(new ReadTimedOutException("the events from " + from + " cannot be read on "
+                        + node.configuration().node() + "; read from another node: " + IoFailures.describe(failure)));
+                return;
+            }
+            if (read == null) {
+                fail(exceptionOf(from, new LogAnswer.Trimmed(runtime.events().start() + 1)));
+            } else if (read.entries().isEmpty()) {
+                request(read.next());
             } else {
-                complete(new LogPage(entries, slots.slice().next(), slots.appliedSlot()));
+                complete(new LogPage(read.entries(), read.next(), slots.appliedSlot()));
             }
         }
 

@@ -74,7 +74,8 @@ public interface StateMachine {
     /**
      * Applies one command. Must not throw, even for a malformed command.
      *
-     * @param entry the command with its position, its agreed time and its session; its bytes belong to the callee
+     * @param entry the command with its position, its agreed time and its session; its bytes belong to the callee.
+     *     {@link Entry#emit} adds events for the readers of the log
      * @return the result for the command's submitter; may be empty, but not null. The library takes ownership of it
      */
     byte[] apply(Entry entry);

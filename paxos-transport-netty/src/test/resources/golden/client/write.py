@@ -79,7 +79,11 @@ MESSAGES = {
     32: ("not_hosted", u64(3) + u64(-4)),
 }
 
-for kind, (name, body) in MESSAGES.items():
+PAGE_WITH_EVENTS = ("page_with_events", u64(9) + u8(1) + position(1001, 0) + u64(1005) + text("") + u32(1)
+                    + position(1000, 2) + u64(123_456) + SESSION + u32(2**32 - 2) + data(b"added") + data(b"")
+                    + data(b"add 5") + u64(0) + u64(0) + u32(0))
+
+for kind, (name, body) in [*MESSAGES.items(), (24, PAGE_WITH_EVENTS)]:
     header = b"\xf1PXA" + u16(1) + u16(kind) + u32(20 + len(body)) + u32(crc32c(body))
     header += u32(crc32c(header))
     with open(name + ".hex", "w", encoding="ascii") as out:

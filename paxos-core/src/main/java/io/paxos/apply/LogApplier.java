@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.model.emitted.EmittedEvents;
+import io.paxos.event.EventRecord;
+import io.paxos.event.EventLog;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
@@ -60,6 +63,7 @@ public final class LogApplier {
     private final long digestEverySlots;
     private final AttachedSession ownAttachment;
     private final AttachedSessions attached;
+    private final EventRecording events = new EventRecording();
     private volatile ReplicatedTables tables = new ReplicatedTables();
     private StateHashChain chain = new StateHashChain(0, true);
 
@@ -128,6 +132,7 @@ public final class LogApplier {
         if (stored != null) {
             stored.commit(chain);
         }
+        events.endBatch();
         broken = false;
         AppliedReport report = new AppliedReport(
                 applied,
@@ -172,7 +177,7 @@ public final class LogApplier {
             throw new IllegalStateException("slot " + slot + " was passed to apply after slot " + applied);
         }
         if (stored != null && slot <= stored.storeSlot()) {
-            applyBatch(proposal, stored.readResultsOf(proposal), true);
+            applyBatch(proposal, stored.readResultsOf(proposal, events::add), true);
             continueHashesOfStore();
             return;
         }
@@ -211,6 +216,7 @@ public final class LogApplier {
             applyCommand(new Position(slot, index), commands.get(index));
             nodeReturned |= isOpeningAfterRestart(commands.get(index));
         }
+        logIndex.addBytes(events.endSlot());
         logIndex.endSlot(
                 proposal,
                 agreedTimeMillis,
@@ -224,7 +230,7 @@ public final class LogApplier {
         if (intervalEnds || nodeReturned) {
             StateDigest digest =
                     chain.digest(slot, release, holdsResults ? OptionalLong.empty() : application.digest());
-            digests.add(digest);
+            digests.add(events.hasSeenEvents() ? digest.withEvents() : digest);
             if (stored != null && !holdsResults) {
                 stored.hashes().add(digest);
             }
@@ -323,9 +329,11 @@ public final class LogApplier {
     }
 
     private byte[] callStateMachine(Position position, Command command) {
+        EmittedEvents emitted = new EmittedEvents();
         byte[] result;
         try {
-            result = application.apply(new Entry(position, agreedTimeMillis, command.session(), command.payload()));
+            result = application.apply(
+                    new Entry(position, agreedTimeMillis, command.session(), command.payload(), emitted));
         } catch (Throwable thrown) {
             throw new ApplyFailedException(position, thrown);
         }
@@ -333,10 +341,22 @@ public final class LogApplier {
             throw new IllegalStateException("position " + position + ": the state machine returned null");
         }
         appliedCommands++;
+        emitted.seal();
+        if (!emitted.isEmpty()) {
+            recordEvents(new EventRecord(position, emitted));
+        }
         if (stored != null) {
             stored.addResult(position.index(), result);
         }
         return result;
+    }
+
+    private void recordEvents(EventRecord record) {
+        chain.addEvents(record.events());
+        events.add(record);
+        if (stored != null) {
+            stored.addEvents(record);
+        }
     }
 
     // ---- sessions -------------------------------------------------------------------------------------------
@@ -407,6 +427,7 @@ public final class LogApplier {
 
     /** Marks the last applied slot as a possible floor, and returns the index. */
     LogIndex sampleLogIndex() {
+        events.seal();
         logIndex.sample(applied, agreedTimeMillis);
         return logIndex.build();
     }
@@ -419,6 +440,19 @@ public final class LogApplier {
     /** Continues with the stored index. Call it after the restore at startup, before the first slot. */
     public void restoreLogIndex(LogIndex stored) {
         logIndex = new LogIndexBuilder(stored.cutAt(applied, agreedTimeMillis));
+    }
+
+    /** Stores all later events in the log, which is open. Call it after {@link #restoreLogIndex}. */
+    public void recordEventsIn(EventLog log) {
+        events.startWith(log);
+        if (log.start() > logIndex().start()) {
+            logIndex.trim(log.start());
+        }
+    }
+
+    /** Returns the size of the events since the last call. */
+    public long takeEventBytes() {
+        return events.takeUnreportedBytes();
     }
 
     /** Removes the slots up to the journal's floor from the index. */
@@ -495,6 +529,7 @@ public final class LogApplier {
         applied = slot;
         chain = new StateHashChain(snapshotChain, slot % digestEverySlots == 0);
         logIndex = new LogIndexBuilder(LogIndex.startingAfter(slot, agreedTimeMillis));
+        events.clear();
         digests.clear(); // they describe the replaced state
         continueHashesOfStore();
         broken = false;

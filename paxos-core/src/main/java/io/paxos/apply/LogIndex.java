@@ -25,7 +25,7 @@ public final class LogIndex {
     /**
      * The size and time of the log at a slot. The log can be trimmed there.
      *
-     * @param bytes the size of the journal up to the slot, from an arbitrary origin
+     * @param bytes the size of the journal and the events up to the slot, from an arbitrary origin
      */
     public record Sample(long slot, long bytes, long agreedTimeMillis) {}
 

@@ -50,6 +50,11 @@ final class LogIndexBuilder {
         }
     }
 
+    /** Counts the events of the current slot, which are retained with it. */
+    void addBytes(long eventBytes) {
+        bytes += eventBytes;
+    }
+
     /** @param hasLateTimestamp whether the slot has entries whose agreed time exceeds the batch's timestamp */
     void endSlot(Proposal applied, long agreedTimeMillis, boolean hasLateTimestamp) {
         bytes += LogIndex.journalBytesOf(applied.value(), agreedTimeMillis - lastSlotMillis);

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import org.jspecify.annotations.Nullable;
+import java.io.IOException;
+import io.paxos.event.EventLog;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.Entry;
@@ -21,7 +24,30 @@ public record LogSlice(List<Proposal> slots, LogIndex index) {
         return new Position(slots.get(slots.size() - 1).slot() + 1, 0);
     }
 
-    /** Returns the entries that the state machine got, from the position inclusive. */
+    /**
+     * Entries with their events.
+     *
+     * @param next the position of the next read
+     */
+    public record Page(List<Entry> entries, Position next) {}
+
+    /**
+     * Returns the entries from the position inclusive, or only the leading ones if their events are large.
+     *
+     * @return null if the events were trimmed after this slice was read
+     * @throws IOException if the events are damaged or unreadable
+     */
+    public @Nullable Page pageFrom(Position from, EventLog events) throws IOException {
+        List<Entry> bare = entriesFrom(from);
+        List<Entry> entries = bare.isEmpty() ? bare : events.addTo(bare);
+        if (entries == null) {
+            return null;
+        }
+        return new Page(
+                entries, entries.size() < bare.size() ? bare.get(entries.size()).position() : next());
+    }
+
+    /** Returns the entries that the state machine got, from the position inclusive. They lack their events. */
     public List<Entry> entriesFrom(Position from) {
         List<Entry> entries = new ArrayList<>();
         BitSet skipped = new BitSet();
@@ -38,7 +64,7 @@ public record LogSlice(List<Proposal> slots, LogIndex index) {
                 Command command = commands.get(i);
                 if (command.kind() == Command.Kind.COMMAND && !skipped.get(i)) {
                     Position position = new Position(chosen.slot(), i);
-                    entries.add(new Entry(position, agreedTimeMillis, command.session(), command.payload()));
+                    entries.add(new Entry(position, agreedTimeMillis, command.session(), command.payload(), List.of()));
                 }
             }
         }

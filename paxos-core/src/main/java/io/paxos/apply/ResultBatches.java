@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import java.util.function.Consumer;
+import io.paxos.event.EventRecord;
 import io.paxos.model.Batch;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Proposal;
@@ -40,6 +42,7 @@ final class ResultBatches {
     // The open transaction.
     private final List<StoredSlot> slots = new ArrayList<>();
     private final TreeMap<Integer, byte[]> payloads = new TreeMap<>();
+    private final List<EventRecord> slotEvents = new ArrayList<>();
     private int batchBytes;
     private long batchResultBytes;
 
@@ -71,6 +74,10 @@ final class ResultBatches {
 
     /** Returns the next slot to replay, which is at most {@link #storeSlot}. */
     StoredSlot read(long slot) {
+        return read(slot, events -> {});
+    }
+
+    private StoredSlot read(long slot, Consumer<EventRecord> events) {
         try {
             while (true) {
                 if (!unread.hasRemaining()) {
@@ -79,6 +86,8 @@ final class ResultBatches {
                 StoredSlot stored = StoredSlot.decode(unread);
                 if (stored.slot() == slot) {
                     return stored;
+                } else if (stored.holdsEventsOf(slot)) {
+                    stored.readEvents(events);
                 } else if (stored.slot() > slot) {
                     throw new IOException("the result batches continue with slot " + stored.slot());
                 }
@@ -88,9 +97,9 @@ final class ResultBatches {
         }
     }
 
-    /** Like {@link #read}, and checks that the store has applied this value. */
-    Batch readResultsOf(Proposal chosen) {
-        StoredSlot stored = read(chosen.slot());
+    /** Like {@link #read(long)}, and checks that the store has applied this value. Passes on the slot's events. */
+    Batch readResultsOf(Proposal chosen, Consumer<EventRecord> events) {
+        StoredSlot stored = read(chosen.slot(), events);
         if (stored.valueChecksum() != chosen.value().checksum()) {
             throw StoreFailedException.ofDivergence("the store applied another value in slot " + chosen.slot()
                     + " than the log holds; keep both for diagnosis");
@@ -110,7 +119,18 @@ final class ResultBatches {
         }
     }
 
+    /** Commits the events with the state, because the state machine never gets their command again. */
+    void addEvents(EventRecord record) {
+        slotEvents.add(record);
+    }
+
     void endSlot(Proposal chosen, Batch batch, StateHashChain chain) {
+        if (!slotEvents.isEmpty()) {
+            StoredSlot events = StoredSlot.ofEvents(chosen.slot(), slotEvents);
+            slotEvents.clear();
+            slots.add(events);
+            batchBytes += events.encodedLength();
+        }
         StoredSlot stored = StoredSlot.of(chosen, batch, payloads);
         payloads.clear();
         slots.add(stored);

@@ -18,9 +18,16 @@ import java.util.OptionalLong;
  * @param digest the state machine's own {@link Application#digest()}, if it has one
  * @param isInherited whether some results came from another member, with its store. Their hash can prove this member
  *     wrong. It is not sent, because that member's mistake would count twice towards a majority
+ * @param hasEvents whether this process has seen events. The hash of the results covers them, and no digest does
  */
 public record StateDigest(
-        long slot, int release, OptionalLong log, OptionalLong results, OptionalLong digest, boolean isInherited) {
+        long slot,
+        int release,
+        OptionalLong log,
+        OptionalLong results,
+        OptionalLong digest,
+        boolean isInherited,
+        boolean hasEvents) {
 
     /** Slots between two regular comparisons. */
     public static final long EVERY_SLOTS = 256;
@@ -28,6 +35,16 @@ public record StateDigest(
     /** Creates hashes that this member has computed alone. */
     public StateDigest(long slot, int release, OptionalLong log, OptionalLong results, OptionalLong digest) {
         this(slot, release, log, results, digest, false);
+    }
+
+    /** Creates the hashes of a state machine without events. */
+    public StateDigest(
+            long slot, int release, OptionalLong log, OptionalLong results, OptionalLong digest, boolean isInherited) {
+        this(slot, release, log, results, digest, isInherited, false);
+    }
+
+    StateDigest withEvents() {
+        return new StateDigest(slot, release, log, results, digest, isInherited, true);
     }
 
     /**

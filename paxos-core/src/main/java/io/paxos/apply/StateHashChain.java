@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import java.util.List;
 import io.paxos.session.SessionTable;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
  * Hashes the applied values, the session table's <em>verdicts</em> (whether each command was applied or skipped), and
- * the results of the state machine.
+ * the results and events of the state machine.
  *
  * <p>Members compare the hashes of the current <em>interval</em>: the slots since the last regular comparison.
  *
@@ -51,6 +52,14 @@ final class StateHashChain {
 
     void addResult(byte[] result) {
         resultsChecksum.update(result, 0, result.length);
+    }
+
+    /** Includes their lengths, so that the hash shows where each event ends. */
+    void addEvents(List<byte[]> events) {
+        for (int i = 0; i < events.size(); i++) {
+            intervalResultsHash = 31 * intervalResultsHash + events.get(i).length + 1;
+            addResult(events.get(i));
+        }
     }
 
     /** Leaves out the hash of this interval's results. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import java.util.function.Consumer;
+import io.paxos.event.EventRecord;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.Proposal;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The payload of a {@code COMMAND} is the byte 1 and the result. It is empty if the command was skipped, or its
  * result omitted. Other commands are unchanged.
+ *
+ * <p>If a slot has events, another record precedes it. That has the negated slot, which older releases skip, the
+ * checksum 0, and {@link EventRecord}s instead of a batch.
  *
  * @param valueChecksum the checksum of the chosen value
  */
@@ -49,6 +54,23 @@ record StoredSlot(long slot, int valueChecksum, Value results) {
         }
         Value results = new Batch(batch.group(), batch.agreedTimeMillis(), batch.featureLevel(), commands).encode();
         return new StoredSlot(chosen.slot(), chosen.value().checksum(), results);
+    }
+
+    static StoredSlot ofEvents(long slot, List<EventRecord> records) {
+        long length = records.stream().mapToLong(EventRecord::encodedLength).sum();
+        ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(length));
+        records.forEach(record -> record.encode(bytes));
+        return new StoredSlot(-slot, 0, Value.of(bytes.array()));
+    }
+
+    boolean holdsEventsOf(long otherSlot) {
+        return slot == -otherSlot;
+    }
+
+    void readEvents(Consumer<EventRecord> receiver) throws IOException {
+        for (ByteBuffer in = ByteBuffer.wrap(results.bytes()); in.hasRemaining(); ) {
+            receiver.accept(EventRecord.decode(in));
+        }
     }
 
     static byte[] payloadOf(byte[] result) {

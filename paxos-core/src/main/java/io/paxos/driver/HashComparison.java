@@ -74,7 +74,7 @@ final class HashComparison {
     /** @param others the hashes of the same slot that other voters have sent so far */
     void compare(Membership membership, StateDigest own, Map<MemberId, StateDigest> others) {
         for (Finding finding : findings) {
-            if (hashOf(own, finding.subject).isPresent() && !compare(finding, membership, own, others)) {
+            if (hashOf(own, finding.subject, own).isPresent() && !compare(finding, membership, own, others)) {
                 return;
             }
         }
@@ -84,7 +84,7 @@ final class HashComparison {
     private boolean compare(
             Finding finding, Membership membership, StateDigest own, Map<MemberId, StateDigest> others) {
         Subject subject = finding.subject;
-        long ownHash = hashOf(own, subject).getAsLong();
+        long ownHash = hashOf(own, subject, own).getAsLong();
         int majority = membership.voters().size() / 2 + 1;
         Map<MemberId, Long> hashes = comparableHashes(subject, own, others);
         Divergence difference = null;
@@ -118,7 +118,7 @@ final class HashComparison {
         Map<MemberId, Long> hashes = new TreeMap<>();
         others.forEach((member, other) -> {
             if (subject == Subject.LOG || other.release() == own.release()) {
-                hashOf(other, subject).ifPresent(hash -> hashes.put(member, hash));
+                hashOf(other, subject, own).ifPresent(hash -> hashes.put(member, hash));
             }
         });
         return hashes;
@@ -195,14 +195,12 @@ final class HashComparison {
         return null;
     }
 
-    /**
-     * Returns the hash to compare, if there is one. If the state machine provides a digest, results are not compared.
-     */
-    private static OptionalLong hashOf(StateDigest hashes, Divergence.Subject subject) {
+    /** Returns the hash to compare, if there is one. A digest replaces the results, unless they include events. */
+    private static OptionalLong hashOf(StateDigest hashes, Divergence.Subject subject, StateDigest own) {
         return switch (subject) {
             case LOG -> hashes.log();
             case DIGEST -> hashes.digest();
-            case RESULTS -> hashes.digest().isPresent() ? OptionalLong.empty() : hashes.results();
+            case RESULTS -> hashes.digest().isPresent() && !own.hasEvents() ? OptionalLong.empty() : hashes.results();
         };
     }
 }

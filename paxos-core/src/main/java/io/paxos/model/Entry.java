@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import io.paxos.model.emitted.EmittedEvents;
+import java.util.List;
+
 /**
  * A command as the state machine receives it.
  *
@@ -15,13 +18,36 @@ package io.paxos.model;
  * @param agreedTimeMillis the leader's timestamp in milliseconds. It is the same on every replica and never decreases
  * @param session the session that submitted the command
  * @param command the submitted bytes. The state machine owns the array
+ * @param events for a reader, the events that {@code apply} has {@linkplain #emit emitted} for this command, in order.
+ *     During {@code apply}, the events so far; {@code clear()} withdraws them
  */
 @SuppressWarnings("ArrayRecordComponent") // Entries are not compared.
-public record Entry(Position position, long agreedTimeMillis, SessionId session, byte[] command) {
+public record Entry(Position position, long agreedTimeMillis, SessionId session, byte[] command, List<byte[]> events) {
+
+    /** Maximum size of all events of one command: 4 MiB. Each event counts four bytes more than its length. */
+    public static final int EVENT_BYTES_MAX = EmittedEvents.BYTES_MAX;
+
+    /** Creates an entry that accepts events, for example to test a state machine without a node. */
+    public Entry(Position position, long agreedTimeMillis, SessionId session, byte[] command) {
+        this(position, agreedTimeMillis, session, command, new EmittedEvents());
+    }
+
+    /**
+     * Adds an event, which readers of the log get with this entry. Call it during {@code apply}. Events must be as
+     * deterministic as results. The method copies the array.
+     *
+     * @throws IllegalArgumentException beyond {@link #EVENT_BYTES_MAX}, on every replica alike. Catch it if a command
+     *     can cause that, because an exception from {@code apply} stops the node
+     * @throws IllegalStateException after {@code apply} has returned
+     * @throws UnsupportedOperationException if the entry comes from a reader
+     */
+    public void emit(byte[] event) {
+        events.add(event);
+    }
 
     @Override
     public String toString() {
         return "Entry[position=" + position + ", agreedTimeMillis=" + agreedTimeMillis + ", session=" + session
-                + ", command=" + BytesPreview.of(command) + "]";
+                + ", command=" + BytesPreview.of(command) + (events.isEmpty() ? "" : ", events=" + events.size()) + "]";
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.node;
 
+import io.paxos.event.EventLog;
 import io.paxos.driver.Driver;
 import io.paxos.driver.JournalRead;
 import io.paxos.hostlog.HostLog;
@@ -55,6 +56,7 @@ public final class JournalTasks {
     public static final long NO_WORK_MILLIS = Long.MAX_VALUE;
 
     private final Journal journal;
+    private final EventLog events;
     private final ReportInbox inbox;
     private final LongSupplier clockMillis;
 
@@ -79,9 +81,13 @@ public final class JournalTasks {
     /** The last write that the driver knows as forced. Only the thread that runs the core uses this field. */
     private long reportedSequence;
 
-    /** @param clockMillis a monotonic clock */
-    public JournalTasks(Journal journal, ReportInbox inbox, LongSupplier clockMillis) {
+    /**
+     * @param events is trimmed after the journal
+     * @param clockMillis a monotonic clock
+     */
+    public JournalTasks(Journal journal, EventLog events, ReportInbox inbox, LongSupplier clockMillis) {
         this.journal = journal;
+        this.events = events;
         this.inbox = inbox;
         this.clockMillis = clockMillis;
         this.ownershipCheckedMillis = clockMillis.getAsLong();
@@ -119,8 +125,23 @@ public final class JournalTasks {
         deferred = isComplete
                 ? null
                 : new JournalWrite(sequence, new ArrayList<>(records.subList(forcedCount, records.size())));
-        observer.afterAppend(isComplete ? records : records.subList(0, forcedCount));
+        List<DurableRecord> forced = isComplete ? records : records.subList(0, forcedCount);
+        observer.afterAppend(forced);
+        long floor = floorOfEvents(forced);
+        if (floor > 0) {
+            events.trim(floor);
+        }
         return deferred == null ? driver -> reportForced(driver, sequence) : null;
+    }
+
+    /** Returns the floor that the records set, or 0 if they set none or there are no events. */
+    private long floorOfEvents(List<DurableRecord> records) {
+        for (int i = events.isEmpty() ? -1 : records.size() - 1; i >= 0; i--) {
+            if (records.get(i) instanceof DurableRecord.Trimmed trimmed) {
+                return trimmed.floor();
+            }
+        }
+        return 0;
     }
 
     /** An append also forces the earlier shared writes, so its report can overtake theirs. */
@@ -143,7 +164,7 @@ public final class JournalTasks {
      */
     public boolean tryShare(List<JournalWrite> writes, Observer observer) throws IOException {
         JournalWrite batch = hasHostLog() && !hasDeferred() ? merge(null, writes) : null;
-        if (batch == null || !journal.tryShare(batch.records(), new SharedWrite(batch.sequence(), observer))) {
+        if (batch == null || floorOfEvents(batch.records()) > 0 || !journal.tryShare(batch.records(), new SharedWrite(batch.sequence(), observer))) {
             return false;
         }
         sharedSequence = batch.sequence();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.node;
 
+import io.paxos.event.EventManifest.EventFile;
+import io.paxos.event.EventManifest;
 import io.paxos.apply.LogIndex;
 import io.paxos.model.Batch;
 import io.paxos.model.FoundingId;
@@ -24,17 +26,29 @@ final class LogFileFormat {
     private static final byte[] INDEX_MAGIC = "PAXOSIDX".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] HOLDS_MAGIC = "PAXOSHLD".getBytes(StandardCharsets.US_ASCII);
     private static final short VERSION = 1;
+
+    /** The version of an index that ends with an {@link EventManifest}. */
+    private static final short VERSION_WITH_EVENTS = 2;
+
+    private static final int EVENT_FILE_BYTES = 3 * 8;
     private static final int HEADER_BYTES = 8 + 2;
     private static final int NOTE_BYTES = 8 + 4 + 4 + 8;
     private static final int SAMPLE_BYTES = 3 * 8;
 
     private LogFileFormat() {}
 
-    static ByteBuffer encodeIndex(FoundingId founding, LogIndex index) {
+    /** The content of the file {@code log-index}. */
+    record StoredIndex(LogIndex index, EventManifest events) {}
+
+    static ByteBuffer encodeIndex(FoundingId founding, StoredIndex stored) {
+        LogIndex index = stored.index;
+        boolean hasEvents = !stored.events.equals(EventManifest.EMPTY);
         List<LogIndex.Note> notes = index.notes();
         int length =
                 16 + 8 + 4 + notes.size() * NOTE_BYTES + 4 + index.samples().size() * SAMPLE_BYTES;
-        ByteBuffer out = begin(INDEX_MAGIC, length);
+        ByteBuffer out = hasEvents
+                ? begin(INDEX_MAGIC, VERSION_WITH_EVENTS, length + 8 + 4 + stored.events.files().size() * EVENT_FILE_BYTES)
+                : begin(INDEX_MAGIC, VERSION, length);
         out.putLong(founding.high())
                 .putLong(founding.low())
                 .putLong(index.start())
@@ -47,18 +61,25 @@ final class LogFileFormat {
         for (LogIndex.Sample sample : index.samples()) {
             out.putLong(sample.slot()).putLong(sample.bytes()).putLong(sample.agreedTimeMillis());
         }
+        if (hasEvents) {
+            out.putLong(stored.events.start()).putInt(stored.events.files().size());
+            for (EventFile file : stored.events.files()) {
+                out.putLong(file.firstSlot()).putLong(file.lastSlot()).putLong(file.bytes());
+            }
+        }
         return finish(out);
     }
 
-    static LogIndex decodeIndex(ByteBuffer file, FoundingId founding) throws IOException {
-        ByteBuffer in = bodyOf(file, INDEX_MAGIC);
+    static StoredIndex decodeIndex(ByteBuffer file, FoundingId founding) throws IOException {
+        ByteBuffer in = bodyOf(file, INDEX_MAGIC, VERSION_WITH_EVENTS);
         try {
             require(new FoundingId(in.getLong(), in.getLong()).equals(founding), "it belongs to another cluster");
             long start = in.getLong();
             require(start >= 0, "its start is negative");
             LogIndex index = LogIndex.of(start, readNotes(in, start), readSamples(in));
+            EventManifest events = file.getShort(INDEX_MAGIC.length) == VERSION ? EventManifest.EMPTY : readEvents(in);
             require(!in.hasRemaining(), "bytes are left over");
-            return index;
+            return new StoredIndex(index, events);
         } catch (BufferUnderflowException | IllegalArgumentException malformed) {
             throw new IOException("it is malformed", malformed);
         }
@@ -90,12 +111,22 @@ final class LogFileFormat {
         return samples;
     }
 
+    private static EventManifest readEvents(ByteBuffer in) throws IOException {
+        long start = in.getLong();
+        List<EventFile> files = new ArrayList<>();
+        for (long left = Integer.toUnsignedLong(in.getInt()); left > 0; left--) {
+            files.add(new EventFile(in.getLong(), in.getLong(), in.getLong()));
+        }
+        require(start > 0 || !files.isEmpty(), "its list of events is empty");
+        return new EventManifest(start, files);
+    }
+
     static ByteBuffer encodeHolds(SortedMap<HoldName, Long> holds) {
         int length = 2;
         for (HoldName name : holds.keySet()) {
             length += 1 + name.text().length() + 8;
         }
-        ByteBuffer out = begin(HOLDS_MAGIC, length).putShort((short) holds.size());
+        ByteBuffer out = begin(HOLDS_MAGIC, VERSION, length).putShort((short) holds.size());
         holds.forEach((name, slot) -> out.put((byte) name.text().length())
                 .put(name.text().getBytes(StandardCharsets.US_ASCII))
                 .putLong(slot));
@@ -103,7 +134,7 @@ final class LogFileFormat {
     }
 
     static SortedMap<HoldName, Long> decodeHolds(ByteBuffer file) throws IOException {
-        ByteBuffer in = bodyOf(file, HOLDS_MAGIC);
+        ByteBuffer in = bodyOf(file, HOLDS_MAGIC, VERSION);
         TreeMap<HoldName, Long> holds = new TreeMap<>();
         try {
             for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
@@ -120,8 +151,8 @@ final class LogFileFormat {
         return holds;
     }
 
-    private static ByteBuffer begin(byte[] magic, int bodyBytes) {
-        return ByteBuffer.allocate(HEADER_BYTES + bodyBytes + 4).put(magic).putShort(VERSION);
+    private static ByteBuffer begin(byte[] magic, short version, int bodyBytes) {
+        return ByteBuffer.allocate(HEADER_BYTES + bodyBytes + 4).put(magic).putShort(version);
     }
 
     private static ByteBuffer finish(ByteBuffer out) {
@@ -129,11 +160,12 @@ final class LogFileFormat {
     }
 
     /** Checks the header and the checksum, and returns the bytes between them. */
-    private static ByteBuffer bodyOf(ByteBuffer file, byte[] magic) throws IOException {
+    private static ByteBuffer bodyOf(ByteBuffer file, byte[] magic, short versionMax) throws IOException {
         int end = file.limit() - 4;
         require(end >= HEADER_BYTES && file.getInt(end) == Crc32c.of(file, 0, end), "its checksum is wrong");
         require(file.slice(0, magic.length).equals(ByteBuffer.wrap(magic)), "it is another kind of file");
-        require(file.getShort(magic.length) == VERSION, "its version is unknown to this release");
+        short version = file.getShort(magic.length);
+        require(version >= VERSION && version <= versionMax, "its version is unknown to this release");
         return file.slice(HEADER_BYTES, end - HEADER_BYTES);
     }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.node;
 
+import io.paxos.node.LogFileFormat.StoredIndex;
+import io.paxos.event.EventManifest;
+import io.paxos.event.EventLog;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.LogIndex;
 import io.paxos.driver.LogRetention;
@@ -15,14 +18,14 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the {@link LogIndex} and the holds. Thread-safe.
+ * Stores the {@link LogIndex}, the events and the holds. Thread-safe.
  *
  * <p>While the node has a retention or a hold, the stored index reaches at least the newest snapshot. Otherwise the
- * node writes no index, and reading starts after the snapshot that it restores.
+ * node writes no index, and reading starts after the snapshot that it restores. The events are durable before the
+ * index that lists them.
  */
 final class LogFiles {
     static final String INDEX_FILE = "log-index";
@@ -33,32 +36,45 @@ final class LogFiles {
 
     private final Storage storage;
     private final LogRetention retention;
+    private final EventLog events;
     private SortedMap<HoldName, Long> holds = Collections.emptySortedMap();
 
-    /** The encoder of the latest snapshot's index, if that is not stored. The first hold stores it. */
-    private @Nullable Supplier<ByteBuffer> unstoredIndex;
+    /** The latest snapshot's index, if that is not stored. The first hold stores it. */
+    private @Nullable UnstoredIndex unstoredIndex;
+
+    private record UnstoredIndex(FoundingId founding, LogIndex index) {}
 
     LogFiles(Storage storage, LogRetention retention) {
         this.storage = storage;
         this.retention = retention;
+        this.events = new EventLog(storage);
+    }
+
+    EventLog events() {
+        return events;
     }
 
     /**
-     * Loads both files at startup, after the restore. A damaged file counts as missing, and is reported.
+     * Loads the files at startup, after the restore. A damaged file counts as missing, and is reported.
      *
      * @throws IOException if a file cannot be read. The error may be temporary, and a start would trim the retained log
      */
     synchronized void load(DurableState recovered, LogApplier applier, BiConsumer<String, IOException> onUnusable)
             throws IOException {
         Founding founding = recovered.founding();
+        EventManifest manifest = EventManifest.EMPTY;
         if (founding != null && storage.status(INDEX_FILE) != null) {
             ByteBuffer content = read(INDEX_FILE);
             try {
-                applier.restoreLogIndex(LogFileFormat.decodeIndex(content, founding.id()));
+                StoredIndex stored = LogFileFormat.decodeIndex(content, founding.id());
+                applier.restoreLogIndex(stored.index());
+                manifest = stored.events();
             } catch (IOException damaged) {
                 onUnusable.accept(INDEX_FILE, damaged);
             }
         }
+        events.open(manifest, Math.max(recovered.floor(), applier.logIndex().start()), applier.applied(), onUnusable);
+        applier.recordEventsIn(events);
         if (storage.status(HOLDS_FILE) != null) {
             ByteBuffer content = read(HOLDS_FILE);
             try {
@@ -75,7 +91,7 @@ final class LogFiles {
 
     /** Stores the index if readers need the log before the snapshot. Returns whether they do. */
     synchronized boolean beforeSnapshot(FoundingId founding, LogIndex index) throws IOException {
-        unstoredIndex = () -> LogFileFormat.encodeIndex(founding, index);
+        unstoredIndex = new UnstoredIndex(founding, index);
         boolean isWanted = retention.isEnabled() || !holds.isEmpty();
         if (isWanted) {
             storeIndex();
@@ -90,8 +106,10 @@ final class LogFiles {
     }
 
     private void storeIndex() throws IOException {
-        if (unstoredIndex != null) {
-            replace(INDEX_FILE, unstoredIndex.get());
+        UnstoredIndex unstored = unstoredIndex;
+        if (unstored != null) {
+            EventManifest manifest = events.force(unstored.index.newestSample().slot());
+            replace(INDEX_FILE, LogFileFormat.encodeIndex(unstored.founding, new StoredIndex(unstored.index, manifest)));
             unstoredIndex = null;
         }
     }

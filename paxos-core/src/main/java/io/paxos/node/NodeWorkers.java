@@ -82,7 +82,7 @@ public record NodeWorkers(
         }
         SnapshotTasks snapshots = new SnapshotTasks(keeper, inbox, snapshotHost);
         return new NodeWorkers(
-                new JournalTasks(journal, inbox, clockMillis),
+                new JournalTasks(journal, snapshots.events(), inbox, clockMillis),
                 new TaskApplier(logApplier, snapshots, inbox, clockMillis),
                 snapshots,
                 recovered,

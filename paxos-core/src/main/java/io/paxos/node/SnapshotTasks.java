@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.node;
 
+import io.paxos.event.EventLog;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.PreparedRestore;
 import io.paxos.apply.SnapshotFiles;
@@ -114,6 +115,11 @@ public final class SnapshotTasks {
         return keeper.files().log();
     }
 
+    /** Returns the events for the readers of the log. */
+    public EventLog events() {
+        return logFiles().events();
+    }
+
     SnapshotFiles files() {
         return files;
     }
@@ -152,6 +158,7 @@ public final class SnapshotTasks {
     /** Closes the file of an incoming snapshot, and releases a capture that waits. */
     public void close() {
         keeper.close();
+        events().close();
         stopReceiving();
     }
 

@@ -144,6 +144,10 @@ public final class TaskApplier {
             AppliedReport report = applyOrMark(chunk);
             host.afterSlots(report);
             keeper.onSlotsApplied();
+            long eventBytes = logApplier.takeEventBytes();
+            if (eventBytes > 0) { // Only a snapshot lets the node delete events, so they bring it forward.
+                inbox.putWithoutWakeup(driver -> driver.snapshots().onResultsStored(eventBytes));
+            }
             // The core completes the futures, so it must run at once if a caller waits for these results.
             if ((report.concernsOwnSession() || reportsAtOnce) && !host.runsCoreNext()) {
                 inbox.putAndRun(driver -> driver.onApplied(report));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.event.EventLog;
 import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
@@ -79,6 +80,7 @@ public final class NodeRuntime {
     private final NodeInstruments instruments;
     private final LeaderTasks leaderTasks;
     private final JournalTasks journalTasks;
+    private final EventLog events;
 
     /**
      * Assembles a node and restores the state machine from the newest snapshot. Starts no thread.
@@ -141,6 +143,7 @@ public final class NodeRuntime {
                 workers.tasks().applier().diskState());
         shutdown.runAtEnd(volume::close);
         this.journalTasks = workers.tasks().journal();
+        this.events = workers.tasks().snapshots().events();
         workers.addTo(threads, stop, environment.limits());
         threads.add(ThreadRole.CORE, loop);
         threads.add(ThreadRole.STOP, newWatchdog(loop, workers.reader(), leaderReporter));
@@ -342,6 +345,11 @@ public final class NodeRuntime {
     public void requestLog(BiConsumer<Driver, Consumer<LogAnswer>> request, Consumer<LogAnswer> receiver) {
         LogRequest reader = new LogRequest(receiver);
         openRead(reader, true, ticket -> driver -> request.accept(driver, answer -> reader.complete(ticket, answer)));
+    }
+
+    /** Returns the events that belong to the pages of {@link #requestLog}. */
+    public EventLog events() {
+        return events;
     }
 
     private void openRead(ReadTask.Reader reader, boolean onExecutor, Function<OpenReads.Ticket, DriverInput> input) {

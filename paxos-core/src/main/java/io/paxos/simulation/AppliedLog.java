@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.event.EventRecord;
+import java.util.Map;
 import io.paxos.apply.LogIndex;
 import io.paxos.model.Batch;
 import io.paxos.model.Entry;
@@ -21,6 +23,9 @@ final class AppliedLog {
     private final List<Prefix> prefixes = new ArrayList<>(List.of(new Prefix(0, 0)));
     private final TreeMap<Position, Entry> entries = new TreeMap<>();
 
+    /** The total size of the events, after each slot that has any. */
+    private final TreeMap<Long, Long> eventBytes = new TreeMap<>();
+
     void add(Proposal applied) {
         if (applied.slot() == prefixes.size()) {
             Prefix before = prefixOf(applied.slot() - 1);
@@ -31,16 +36,26 @@ final class AppliedLog {
     }
 
     void add(Entry applied) {
-        entries.putIfAbsent(applied.position(), applied);
+        if (entries.putIfAbsent(applied.position(), applied) == null
+                && !applied.events().isEmpty()) {
+            long slot = applied.position().slot();
+            int bytes = new EventRecord(applied.position(), applied.events()).encodedLength();
+            eventBytes.put(slot, eventBytesUpTo(slot) + bytes);
+        }
+    }
+
+    private long eventBytesUpTo(long slot) {
+        Map.Entry<Long, Long> last = eventBytes.floorEntry(slot);
+        return last == null ? 0 : last.getValue();
     }
 
     private Prefix prefixOf(long slot) {
         return prefixes.get((int) Math.min(slot, prefixes.size() - 1));
     }
 
-    /** Returns the size of the journal up to the slot. */
+    /** Returns the size of the journal and the events up to the slot. */
     long bytesUpTo(long slot) {
-        return prefixOf(slot).bytes;
+        return prefixOf(slot).bytes + eventBytesUpTo(slot);
     }
 
     long agreedTimeMillisAt(long slot) {
@@ -64,6 +79,7 @@ final class AppliedLog {
         return one.position().equals(other.position())
                 && one.agreedTimeMillis() == other.agreedTimeMillis()
                 && one.session().equals(other.session())
-                && Arrays.equals(one.command(), other.command());
+                && Arrays.equals(one.command(), other.command())
+                && Arrays.deepEquals(one.events().toArray(), other.events().toArray());
     }
 }

@@ -67,7 +67,7 @@ final class DeterminismCheck {
         firstEndMillis = subject.progress().elapsedMillis();
         delay();
         MachineOutputs second = MachineOutputs.ofAllMethods(subject.newMachine(), script.commands());
-        String sideEffect = script.outputs().difference(first, Source.APPLY, Source.DIGEST);
+        String sideEffect = script.outputs().difference(first, Source.APPLY, Source.EVENTS, Source.DIGEST);
         if (sideEffect != null || first.differenceInBehavior(second) != null) {
             compareResults(); // rules out a clock in apply before query or snapshot is blamed
         }

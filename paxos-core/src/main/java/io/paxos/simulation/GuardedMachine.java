@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.model.emitted.EmittedEvents;
+import java.util.List;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
@@ -31,6 +33,7 @@ final class GuardedMachine {
     private final Supplier<byte[]> stateBytes;
     private final Runnable beforeApply;
     private int lastCommandNumber;
+    private List<byte[]> lastEvents = List.of();
 
     GuardedMachine(StateMachine machine, Supplier<byte[]> stateBytes, Runnable beforeApply) {
         this.beforeApply = beforeApply;
@@ -70,7 +73,15 @@ final class GuardedMachine {
                 1_000L * lastCommandNumber,
                 SESSION,
                 command.bytes().clone());
+        lastEvents = entry.events();
         return MachineCallException.guard("apply", () -> "for " + command, () -> machine.apply(entry));
+    }
+
+    /** Returns the events of the last command, each after its length. */
+    byte[] lastEvents() {
+        ByteBuffer all = ByteBuffer.allocate(EmittedEvents.bytesOf(lastEvents));
+        lastEvents.forEach(event -> all.putInt(event.length).put(event));
+        return all.array();
     }
 
     byte[] query(ScriptedCommand read) {

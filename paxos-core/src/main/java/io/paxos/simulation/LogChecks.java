@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import java.util.SplittableRandom;
+import java.util.ArrayList;
+import java.io.IOException;
+import io.paxos.event.EventLog;
 import io.paxos.apply.LogSlice;
 import io.paxos.driver.LogAnswer;
 import io.paxos.driver.LogRetention;
@@ -21,10 +25,16 @@ final class LogChecks implements LogObserver {
     private static final String PAGES = "ReadersSeeTheLog";
     private static final String RETENTION = "LogIsRetained";
     private static final String HISTORY = "OldestSnapshotIsServed";
+    private static final int LARGE_EVENT_ONE_IN = 100;
+    private static final int LARGE_EVENT_BYTES = 24 << 10;
 
     private final EventRecorder recorder;
     private final LogRetention retention;
     private final AppliedLog log = new AppliedLog();
+
+    /** The number of operations per operation with events, on average, or 0 in a run without events. */
+    private final int emitsOneIn;
+
     private final Map<MemberId, RetentionPromises> promises = new HashMap<>();
     /** The slot that the snapshot must cover, for each request that names no snapshot. */
     private final Map<Long, Long> neededSlotsByNonce = new HashMap<>();
@@ -32,6 +42,8 @@ final class LogChecks implements LogObserver {
     LogChecks(SimulatedCluster cluster) {
         this.recorder = cluster.recorder();
         this.retention = cluster.driverOptions().retention();
+        SplittableRandom random = cluster.scheduler().independentRandom("events");
+        this.emitsOneIn = retention.isLogTheState() || random.nextBoolean() ? 0 : 1 << random.nextInt(4);
     }
 
     /** Returns the promises of the node's current directory. */
@@ -60,15 +72,34 @@ final class LogChecks implements LogObserver {
         }
     }
 
-    void checkPage(SimulatedNode node, Position from, LogSlice slice) {
-        List<Entry> page = slice.entriesFrom(from);
-        recorder.addToFingerprint(slice.next().slot());
-        recorder.addToFingerprint(page.size());
-        String difference =
-                slice.next().slot() > from.slot() ? log.findDifference(page, from, slice.next()) : "does not advance";
+    /** Decodes and checks a page. Returns the position after it, or null if its events cannot be read. */
+    @Nullable
+    Position checkPage(SimulatedNode node, EventLog events, Position from, LogSlice slice) {
+        LogSlice.Page page;
+        try {
+            page = slice.pageFrom(from, events);
+        } catch (IOException failure) {
+            if (!node.disk().hasEverFailed() && !node.isDamaged()) {
+                recorder.reportViolation(PAGES, node.id() + " cannot read its events, without a fault: " + failure);
+            }
+            return null;
+        }
+        if (page == null) {
+            if (events.start() >= promisesOf(node).firstSlot()
+                    && events.start() > promisesOf(node).receivedSlot()) {
+                recorder.reportViolation(RETENTION, node.id() + " has deleted the events of slot " + events.start());
+            }
+            return null;
+        }
+        recorder.addToFingerprint(page.next().slot());
+        recorder.addToFingerprint(page.entries().size());
+        String difference = page.next().compareTo(from) > 0
+                ? log.findDifference(page.entries(), from, page.next())
+                : "does not advance";
         if (difference != null) {
             recorder.reportViolation(PAGES, "the page of " + node.id() + " from " + from + " " + difference);
         }
+        return page.next();
     }
 
     // ---- observations ---------------------------------------------------------------------------------------
@@ -76,6 +107,19 @@ final class LogChecks implements LogObserver {
     @Override
     public void onSlot(Proposal applied) {
         log.add(applied);
+    }
+
+    /** Most events are small. Some are large enough to cause a write of their own. */
+    @Override
+    public List<byte[]> eventsOf(long operation) {
+        SplittableRandom random = new SplittableRandom(operation);
+        List<byte[]> events = new ArrayList<>();
+        for (int left = emitsOneIn > 0 && random.nextInt(emitsOneIn) == 0 ? random.nextInt(1, 4) : 0; left > 0; left--) {
+            byte[] event = new byte[random.nextInt(random.nextInt(LARGE_EVENT_ONE_IN) == 0 ? LARGE_EVENT_BYTES : 40)];
+            random.nextBytes(event);
+            events.add(event);
+        }
+        return events;
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import java.util.List;
 import io.paxos.message.Message;
 import io.paxos.model.Entry;
 import io.paxos.model.Proposal;
@@ -12,6 +13,12 @@ interface LogObserver {
     /** Precedes the entries of the slot. */
     default void onSlot(Proposal applied) {}
 
+    /** Returns the events that the state machine emits for an operation, besides its own. */
+    default List<byte[]> eventsOf(long operation) {
+        return List.of();
+    }
+
+    /** Reports an entry with its events. */
     default void onEntry(Entry applied) {}
 
     /** Reports the node's first readable slot after an iteration. */

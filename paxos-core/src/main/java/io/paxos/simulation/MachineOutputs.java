@@ -24,6 +24,7 @@ final class MachineOutputs implements Serializable {
     /** The method that produced an output. */
     enum Source {
         APPLY("the result of the last one"),
+        EVENTS("the list of events of the last one"),
         DIGEST("the digest after the last one"),
         QUERY("the answer of query to the last one"),
         SNAPSHOT("the snapshot after the last one");
@@ -87,10 +88,11 @@ final class MachineOutputs implements Serializable {
         return recorded;
     }
 
-    /** Applies a command, records its result and the digest, and returns the result. */
+    /** Applies a command, records its result, its events and the digest, and returns the result. */
     byte[] apply(GuardedMachine machine, ScriptedCommand command) {
         byte[] result = machine.apply(command);
         add(Source.APPLY, command, result);
+        add(Source.EVENTS, command, machine.lastEvents());
         add(Source.DIGEST, command, machine.digest());
         return result;
     }
@@ -113,7 +115,7 @@ final class MachineOutputs implements Serializable {
     /** Like {@link #difference}, for everything except snapshots. */
     @Nullable
     String differenceInBehavior(MachineOutputs other) {
-        return difference(other, Source.APPLY, Source.DIGEST, Source.QUERY);
+        return difference(other, Source.APPLY, Source.EVENTS, Source.DIGEST, Source.QUERY);
     }
 
     /**

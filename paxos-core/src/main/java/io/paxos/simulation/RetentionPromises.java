@@ -47,6 +47,10 @@ final class RetentionPromises {
         receivedSlot = Math.max(receivedSlot, slot);
     }
 
+    long receivedSlot() {
+        return receivedSlot;
+    }
+
     void onLogFileUnusable() {
         hasLostFile = true;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import org.jspecify.annotations.Nullable;
 import io.paxos.driver.LogAnswer;
 import io.paxos.driver.LogRead;
 import io.paxos.model.HoldName;
@@ -109,11 +110,12 @@ final class SimulatedLogReader {
             checks.checkAnswer(asked, requested.slot(), answer, driver.log().firstSlot());
             // The node continues before the reader decodes the page, as with a real reader's thread.
             cluster.scheduler().after(random.nextLong(1, FAST_PAUSE_MICROS_MAX), () -> {
-                if (answer instanceof LogAnswer.Slots slots) {
-                    checks.checkPage(asked, requested, slots.slice());
-                }
+                boolean isReadable = asked.process() == process || process.events().isEmpty();
+                Position next = answer instanceof LogAnswer.Slots slots && isReadable
+                        ? checks.checkPage(asked, process.events(), requested, slots.slice())
+                        : null;
                 if (attempt == current) {
-                    onAnswer(answer);
+                    onAnswer(answer, next);
                 }
             });
         })));
@@ -125,9 +127,10 @@ final class SimulatedLogReader {
         readAfter(RETRY_MICROS);
     }
 
-    private void onAnswer(LogAnswer answer) {
-        if (answer instanceof LogAnswer.Slots slots) {
-            continueFrom(slots.slice().next());
+    /** @param next the position after the page, or null without one */
+    private void onAnswer(LogAnswer answer, @Nullable Position next) {
+        if (next != null) {
+            continueFrom(next);
         } else if (answer instanceof LogAnswer.Trimmed trimmed && (isFinishing() || random.nextBoolean())) {
             continueFrom(new Position(trimmed.firstSlot(), 0));
         } else {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.event.EventLog;
 import io.paxos.StateMachine;
 import io.paxos.apply.Application;
 import io.paxos.apply.ApplyTask;
@@ -326,6 +327,10 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
 
     long appliedSlot() {
         return workers.applier().state().applied();
+    }
+
+    EventLog events() {
+        return workers.snapshots().events();
     }
 
     void stallStateMachine(long micros) {

@@ -113,9 +113,12 @@ final class TracedApplication implements Application {
 
     @Override
     public byte[] apply(Entry entry) {
-        cluster.logObserver().onEntry(entry);
         long operation = OperationPayload.operationOf(entry.command());
-        byte[] result = machine.apply(unwrap(entry));
+        Entry unwrapped = unwrap(entry);
+        byte[] result = machine.apply(unwrapped);
+        unwrapped.events().forEach(entry::emit);
+        cluster.logObserver().eventsOf(operation).forEach(entry::emit);
+        cluster.logObserver().onEntry(entry);
         if (entry.position().slot() < cluster.firstSlot()) {
             return release.mark(result);
         }

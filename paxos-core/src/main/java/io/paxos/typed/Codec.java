@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.typed;
 
+import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -88,6 +89,11 @@ public final class Codec<T> {
             throw new IllegalArgumentException(
                     "cannot decode " + bytes.length + " bytes: " + describe(refused), refused);
         }
+    }
+
+    /** Decodes each element, for example of {@code entry.events()}. Throws like {@link #decode}. */
+    public List<T> decodeAll(List<byte[]> encoded) {
+        return encoded.stream().map(this::decode).toList();
     }
 
     /** Omits the exception's package, because a remote client receives only the start of the text. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.typed;
 
+import java.util.List;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 
@@ -11,6 +12,13 @@ import io.paxos.model.SessionId;
  * @param agreedTimeMillis the leader's timestamp in milliseconds. It is not a time of day
  * @param session the session that submitted the command
  * @param command the decoded command
+ * @param events the events that the command has emitted; see {@link Codec#decodeAll}
  * @param <C> commands
  */
-public record TypedEntry<C>(Position position, long agreedTimeMillis, SessionId session, C command) {}
+public record TypedEntry<C>(Position position, long agreedTimeMillis, SessionId session, C command, List<byte[]> events) {
+
+    /** Creates an entry without events. */
+    public TypedEntry(Position position, long agreedTimeMillis, SessionId session, C command) {
+        this(position, agreedTimeMillis, session, command, List.of());
+    }
+}

@@ -35,7 +35,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
     /**
      * Applies one command. Must be deterministic. Return a business failure as a result, and throw only storage errors.
      *
-     * @param entry the command's position, agreed time and session
+     * @param entry the command's position, agreed time and session. It also {@linkplain Entry#emit emits} events
      * @return never null
      */
     protected abstract R execute(C command, Entry entry);

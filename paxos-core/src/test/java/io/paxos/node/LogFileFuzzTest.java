@@ -19,6 +19,7 @@ final class LogFileFuzzTest {
     static Stream<byte[]> files() throws IOException {
         return Stream.of(
                 GoldenFile.read("readers", "log-index-v1.hex"),
+                GoldenFile.read("readers", "log-index-v2.hex"),
                 GoldenFile.read("readers", "log-holds-v1.hex"),
                 new byte[0]);
     }

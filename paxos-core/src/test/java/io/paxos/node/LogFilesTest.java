@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.node;
 
+import io.paxos.node.LogFileFormat.StoredIndex;
+import io.paxos.event.EventManifest.EventFile;
+import io.paxos.event.EventManifest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -33,6 +36,7 @@ class LogFilesTest {
             10,
             List.of(new LogIndex.Note(12, 3, 2, 500)),
             List.of(new LogIndex.Sample(10, 0, 400), new LogIndex.Sample(20, 4_096, 900)));
+    private static final StoredIndex WITHOUT_EVENTS = new StoredIndex(INDEX, EventManifest.EMPTY);
     private static final SortedMap<HoldName, Long> HOLDS =
             new TreeMap<>(Map.of(new HoldName("audit"), 11L, new HoldName("b-2"), 17L));
 
@@ -44,15 +48,24 @@ class LogFilesTest {
         ByteBuffer index = ByteBuffer.wrap(GoldenFile.read("readers", "log-index-v1.hex"));
         ByteBuffer holds = ByteBuffer.wrap(GoldenFile.read("readers", "log-holds-v1.hex"));
 
-        assertEquals(index, LogFileFormat.encodeIndex(FOUNDING, INDEX));
+        assertEquals(index, LogFileFormat.encodeIndex(FOUNDING, WITHOUT_EVENTS));
         assertEquals(holds, LogFileFormat.encodeHolds(HOLDS));
         assertEquals(index, LogFileFormat.encodeIndex(FOUNDING, LogFileFormat.decodeIndex(index, FOUNDING)));
         assertEquals(HOLDS, LogFileFormat.decodeHolds(holds));
     }
 
     @Test
+    void versionTwoAddsTheFilesOfTheEvents() throws IOException {
+        ByteBuffer file = ByteBuffer.wrap(GoldenFile.read("readers", "log-index-v2.hex"));
+        var events = new EventManifest(9, List.of(new EventFile(11, 14, 300), new EventFile(17, 20, 48)));
+
+        assertEquals(file, LogFileFormat.encodeIndex(FOUNDING, new StoredIndex(INDEX, events)));
+        assertEquals(events, LogFileFormat.decodeIndex(file, FOUNDING).events());
+    }
+
+    @Test
     void everyChangedByteAndAnotherClusterAreRefused() {
-        byte[] index = LogFileFormat.encodeIndex(FOUNDING, INDEX).array();
+        byte[] index = LogFileFormat.encodeIndex(FOUNDING, WITHOUT_EVENTS).array();
         for (int at = 0; at < index.length; at++) {
             ByteBuffer damaged = ByteBuffer.wrap(index.clone()).put(at, (byte) (index[at] ^ 1));
             assertThrows(IOException.class, () -> LogFileFormat.decodeIndex(damaged, FOUNDING));
@@ -98,7 +111,7 @@ class LogFilesTest {
                 if (isStored || found.list().contains(LogFiles.HOLDS_FILE)) {
                     assertEquals(HOLDS, LogFileFormat.decodeHolds(ByteBuffer.wrap(found.bytes(LogFiles.HOLDS_FILE))));
                     assertEquals(
-                            LogFileFormat.encodeIndex(FOUNDING, INDEX),
+                            LogFileFormat.encodeIndex(FOUNDING, WITHOUT_EVENTS),
                             ByteBuffer.wrap(found.bytes(LogFiles.INDEX_FILE)));
                 }
             }

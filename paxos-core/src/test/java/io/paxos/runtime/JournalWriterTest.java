@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.journal.MemoryStorage;
+import io.paxos.event.EventLog;
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -61,7 +63,7 @@ class JournalWriterTest {
     private final ScriptedJournal journal = new ScriptedJournal();
     private final NodeClock clock = new NodeClock();
     private final JournalWriter writer = new JournalWriter(
-            new JournalTasks(journal, inbox, clock::nowMillis),
+            new JournalTasks(journal, new EventLog(new MemoryStorage()), inbox, clock::nowMillis),
             inbox,
             stop,
             new NodeInstruments("n1", clock, 20),

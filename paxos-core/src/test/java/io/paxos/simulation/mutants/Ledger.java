@@ -39,6 +39,7 @@ final class Ledger {
         all.addAll(LoadingMutants.all());
         all.addAll(LogReaderMutants.all());
         all.addAll(StoreMutants.all());
+        all.addAll(EventMutants.all());
         all.addAll(HostMutants.all());
         all.addAll(HostLogMutants.all());
         all.addAll(LearnerMutants.all());

@@ -50,8 +50,11 @@ public final class ClientCodec {
     /** The first protocol version with {@link ClientMessage.Group}. */
     public static final int VERSION_WITH_GROUPS = 4;
 
+    /** The first protocol version whose pages carry events. */
+    public static final int VERSION_WITH_EVENTS = 5;
+
     /** The newest protocol version. */
-    public static final int VERSION_MAX = 4;
+    public static final int VERSION_MAX = 5;
 
     public static final int HEADER_BYTES = 20;
 

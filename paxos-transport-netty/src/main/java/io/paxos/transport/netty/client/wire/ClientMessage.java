@@ -190,7 +190,7 @@ public sealed interface ClientMessage {
             implements ClientMessage {
 
         /** Maximum length of a frame with one entry. Such a frame may exceed the client's limit. */
-        public static final int FRAME_BYTES_MAX = 65 << 20;
+        public static final int FRAME_BYTES_MAX = (65 << 20) + Entry.EVENT_BYTES_MAX;
 
         public Page(long id, LogStatus status, Position next, long appliedSlot, String text, List<Entry> entries) {
             this(id, status, next, appliedSlot, text, entries, FoundingId.NONE, List.of());

@@ -44,7 +44,15 @@ public final class LogFields {
     }
 
     private static long lengthOf(Entry entry) {
-        return ENTRY_OVERHEAD_BYTES + (long) entry.command().length;
+        return ENTRY_OVERHEAD_BYTES + (long) entry.command().length + EventFields.lengthOf(entry);
+    }
+
+    /** Returns the page for a client that cannot read events. */
+    public static LogPage withoutEvents(LogPage page) {
+        List<Entry> entries = page.entries().stream()
+                .map(each -> new Entry(each.position(), each.agreedTimeMillis(), each.session(), each.command(), List.of()))
+                .toList();
+        return new LogPage(entries, page.next(), page.appliedSlot());
     }
 
     static long length(ClientMessage message) {
@@ -92,7 +100,7 @@ public final class LogFields {
             ClientFields.write(entry.position(), out);
             out.putLong(entry.agreedTimeMillis());
             ClientFields.write(entry.session(), out);
-            out.putInt(entry.command().length).put(entry.command());
+            EventFields.writeCommandAndEvents(entry, out);
         }
         out.putLong(page.log().high()).putLong(page.log().low());
         out.putInt(page.otherMembers().size());
@@ -145,11 +153,11 @@ public final class LogFields {
         int count = readCount(in, "entries", ENTRY_OVERHEAD_BYTES);
         List<Entry> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            entries.add(new Entry(
+            entries.add(EventFields.readCommandAndEvents(
                     requirePosition(in),
                     ClientFields.requireNotNegative("agreed time", in.getLong()),
                     ClientFields.readSession(in),
-                    ClientFields.readBytes(in)));
+                    in));
         }
         return entries;
     }

@@ -89,6 +89,23 @@ class EndpointLogTest {
     }
 
     @Test
+    void eventsCountTowardsTheFrameAndAnOlderClientGetsNone() {
+        node.append(1, List.of(new byte[2_500], new byte[1]));
+        node.append(1, List.of(new byte[2_500]));
+        EmbeddedClient current = connect();
+        EmbeddedClient older = connect(ClientCodec.VERSION_WITH_EVENTS - 1, FRAME_BYTES);
+        current.send(new Fetch(1, Position.FIRST, 0));
+        older.send(new Fetch(1, Position.FIRST, 0));
+
+        assertEquals(List.of(2), eventCountsOf(onlyPage(current.received())));
+        assertEquals(List.of(0, 0), eventCountsOf(onlyPage(older.received())));
+    }
+
+    private static List<Integer> eventCountsOf(Page page) {
+        return page.entries().stream().map(entry -> entry.events().size()).toList();
+    }
+
+    @Test
     void pageIsCutToTheFrameButKeepsOneEntry() {
         List.of(2_000, 1_941, 0, 9_000, 1).forEach(node::append);
         EmbeddedClient client = connect();

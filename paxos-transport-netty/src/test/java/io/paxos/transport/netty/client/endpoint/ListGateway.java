@@ -31,7 +31,11 @@ class ListGateway extends SilentGateway implements LogReader {
     private final List<Entry> entries = new ArrayList<>();
 
     void append(int commandBytes) {
-        entries.add(new Entry(new Position(entries.size() + 1, 0), 0, SessionId.NONE, new byte[commandBytes]));
+        append(commandBytes, List.of());
+    }
+
+    void append(int commandBytes, List<byte[]> events) {
+        entries.add(new Entry(new Position(entries.size() + 1, 0), 0, SessionId.NONE, new byte[commandBytes], events));
         watchers.forEach(watcher -> watcher.accept(entries.size()));
     }
 

@@ -102,6 +102,11 @@ public final class ClientSamples {
                         entries,
                         new FoundingId(3, -4),
                         List.of(new NodeId(2), new NodeId(5))));
+        List<byte[]> events = List.of(ascii("added"), new byte[0]);
+        Entry withEvents = new Entry(new Position(1_000, 2), 123_456, SESSION, ascii("add 5"), events);
+        all.put(
+                "page_with_events",
+                new ClientMessage.Page(9, LogStatus.ANSWERED, new Position(1_001, 0), 1_005, "", List.of(withEvents)));
         all.put("login", new ClientMessage.Login("billing", "s\u00e9same".getBytes(StandardCharsets.UTF_8)));
         all.put("logged_in", new ClientMessage.LoggedIn(ClientRight.WRITE));
         FoundingId log = new FoundingId(3, -4);

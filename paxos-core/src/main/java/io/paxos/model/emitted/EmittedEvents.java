@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.model.emitted;
+
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the events of one command, within the limits. Not thread-safe. */
+public final class EmittedEvents extends AbstractList<byte[]> {
+
+    /** Maximum size of one command's events. Never change it, because a replay must refuse the same events. */
+    public static final int BYTES_MAX = 4 << 20;
+
+    /** The bytes that each event counts besides its own, so that empty events are bounded too. */
+    public static final int OVERHEAD_BYTES = Integer.BYTES;
+
+    /** Null until the first event, so that a command without events allocates no more. */
+    private @Nullable List<byte[]> events;
+
+    private int bytes;
+    private boolean isSealed;
+
+    /** Returns the size that counts against {@link #BYTES_MAX}. */
+    public static int bytesOf(List<byte[]> events) {
+        int bytes = 0;
+        for (int i = 0; i < events.size(); i++) {
+            bytes += OVERHEAD_BYTES + events.get(i).length;
+        }
+        return bytes;
+    }
+
+    /** Adds a copy of the event. */
+    @Override
+    public boolean add(byte[] event) {
+        requireUnsealed();
+        long total = (long) bytes + OVERHEAD_BYTES + Objects.requireNonNull(event, "event").length;
+        if (total > BYTES_MAX) {
+            throw new IllegalArgumentException("event: " + event.length + " bytes would take the events of this command"
+                    + " to " + total + " bytes, above the limit of " + BYTES_MAX + "; emit a key instead of the data");
+        }
+        if (events == null) {
+            events = new ArrayList<>(2);
+        }
+        bytes = (int) total;
+        return events.add(event.clone());
+    }
+
+    @Override
+    public void clear() {
+        requireUnsealed();
+        events = null;
+        bytes = 0;
+    }
+
+    /** Refuses all later changes, which no reader would see. */
+    public void seal() {
+        isSealed = true;
+    }
+
+    private void requireUnsealed() {
+        if (isSealed) {
+            throw new IllegalStateException("the events of an entry can change only while apply handles that entry");
+        }
+    }
+
+    @Override
+    public byte[] get(int index) {
+        return (events == null ? List.<byte[]>of() : events).get(index);
+    }
+
+    @Override
+    public int size() {
+        return events == null ? 0 : events.size();
+    }
+}
