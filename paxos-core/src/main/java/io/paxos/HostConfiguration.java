@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.callback.CallbackDispatcher;
+import java.util.concurrent.Executor;
+import java.time.Duration;
+import io.paxos.relay.RelaySettings;
 import io.paxos.host.AgentSettings;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostSettings;
@@ -46,6 +50,8 @@ final class HostConfiguration<M extends StateMachine> {
 
     private static final int PLACEMENT_PAGE_SLOTS_MAX = 256;
     private static final int CONCURRENT_MAX = 64;
+    private static final Duration RELAY_SESSION_TIMEOUT = Duration.ofMinutes(20);
+    private static final int RELAY_CHUNK_BYTES_MAX = 64 << 10;
 
     /** Small files and buffers, because a host has many replicas. */
     static final JournalOptions JOURNAL = new JournalOptions(8 << 20, true, 32 << 10);
@@ -172,7 +178,27 @@ final class HostConfiguration<M extends StateMachine> {
                 backlogBytesMax,
                 snapshotWritersMax,
                 JOURNAL,
-                hostLog);
+                hostLog,
+                relaySettings());
+    }
+
+    RelaySettings relaySettings() {
+        return new RelaySettings(
+                template.electionTimeoutMax.toMillis(),
+                RELAY_SESSION_TIMEOUT.toMillis(),
+                template.submittedCommandsMax,
+                (int) Math.min(Integer.MAX_VALUE, template.submittedBytesMax),
+                Math.min(RELAY_CHUNK_BYTES_MAX, transport.frameBytesMax() / 2));
+    }
+
+    Duration submitTimeout() {
+        return template.submitTimeout;
+    }
+
+    /** Returns the executor for the relay's futures, or null. They never run inline, because all groups would wait. */
+    @Nullable
+    Executor relayExecutor() {
+        return CallbackDispatcher.INLINE.equals(template.completionExecutor) ? null : template.completionExecutor;
     }
 
     long heartbeatMillis() {

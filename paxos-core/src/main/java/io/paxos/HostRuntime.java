@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.util.random.RandomGenerator;
+import io.paxos.relay.RelayTarget;
 import io.paxos.driver.DriverStatus;
 import io.paxos.host.CapacitySource;
 import io.paxos.host.HostCore;
@@ -57,6 +59,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     final PaxosNode placementNode;
     final HostReadiness readiness;
     final HostLeaderTasks<M> leaderTasks;
+    final HostRelay relay;
 
     private final SharedThreads threads;
     private final HostLogWriter logWriter;
@@ -82,6 +85,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         String name = configuration.node.toString();
         this.thread = new AgentThread(name, 2 * configuration.heartbeatMillis());
         this.machine = new PlacementStateMachine(thread::wake);
+        this.relay = new HostRelay(this, configuration);
         this.core = new HostCore<>(
                 configuration.coreSettings(),
                 directory.identity(),
@@ -306,6 +310,28 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     }
 
     @Override
+    public void executeInRelay(Runnable input) {
+        relay.execute(input);
+    }
+
+    @Override
+    public void confirmPlacement(Consumer<Boolean> result) {
+        var unused = placementNode
+                .read(ReadLevel.LINEARIZABLE, () -> true)
+                .whenComplete((state, thrown) -> result.accept(thrown == null));
+    }
+
+    @Override
+    public RelayTarget relayTargetOf(NodeHandle<M> replica) {
+        return new NodeRelayTarget(replica.group().node());
+    }
+
+    @Override
+    public RandomGenerator newRelayRandom() {
+        return new SecureRandom();
+    }
+
+    @Override
     public void stopAsCopy(String reason) {
         placementNode.runtime().stopAsCopy(reason);
     }
@@ -359,6 +385,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
                     .<Runnable>map(replica -> replica::close)
                     .toList());
         } finally {
+            relay.requestClose();
             placementHandle.close();
             logWriter.close();
             threads.close();

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <M> the type of the state machines
  */
-public final class PaxosHost<M extends StateMachine> implements PaxosServer, AutoCloseable {
+public final class PaxosHost<M extends StateMachine> implements PaxosServer, ReplicatedGroups, AutoCloseable {
     private static final int READY_ELECTIONS_MAX = 10;
 
     private record CachedLayout(@Nullable MembershipHistory members, ClusterLayout layout) {}
@@ -91,15 +91,40 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Aut
     // ---- groups ----
 
     /**
-     * Returns the group's replica, or empty if none runs here. {@code PaxosClient} reaches the other groups. If the
+     * Returns the group's replica, or empty if none runs here. {@link #log} reaches every group. If the
      * replica waits for its start, this call lets it start before the others.
      */
     public Optional<HostedGroup<M>> group(int number) {
         Optional<HostedGroup<M>> running = runtime.group(number);
-        if (running.isEmpty() && placement().replicaOf(number, node()) != null) {
-            runtime.core.agent().onRequested(number);
+        if (running.isEmpty()) {
+            runtime.core.requestStart(number);
         }
         return running;
+    }
+
+    /**
+     * Returns the log of a group, wherever its replicas run. This host uses its own replica, or else reaches one over
+     * the transport between the hosts. Commands take effect at most once and in order, also while the group moves.
+     *
+     * <p>The result needs no closing. For an unknown group, commands are refused as invalid, and reads fail with
+     * {@link ReadRefusedException}. Timeouts, limits and the executor are those of {@link HostBuilder#eachReplica}.
+     *
+     * @throws IllegalArgumentException unless the number is from 1 to 1,000,000
+     */
+    @Override
+    public ReplicatedLog log(int group) {
+        return runtime.relay.log(group);
+    }
+
+    /** Returns the {@link #log} of the group that owns the key. Throws like {@link #groupOf(byte[])}. */
+    @Override
+    public ReplicatedLog forKey(byte[] key) {
+        return log(groupOf(key));
+    }
+
+    @Override
+    public CompletableFuture<List<Integer>> groupNumbers() {
+        return runtime.relay.groupNumbers();
     }
 
     /** Returns the replicas that run here, in ascending order. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.relay.Relay;
 import io.paxos.beat.HostBeats;
 import io.paxos.hostlog.HostLog;
 import io.paxos.journal.Journal;
@@ -57,6 +58,7 @@ public final class HostCore<N extends HostedNode> {
     private final MemoryFailures memory;
     private final HostAgent agent;
     private final ReplicaFiles files;
+    private final Relay relay;
     private final AbandonedHoldWarnings holdWarnings = new AbandonedHoldWarnings();
 
     // Guarded by this object.
@@ -104,6 +106,10 @@ public final class HostCore<N extends HostedNode> {
         this.memory = new MemoryFailures(root);
         var directories = new ReplicaDirectories(storage, journals, identity.cluster(), self);
         this.agent = new HostAgent(settings.agent(), identity, root, directories, new AgentPorts(), random);
+        this.relay = new Relay(
+                self, settings.relay(), new HostRelayPorts<>(this, platform, transport), platform.newRelayRandom());
+        links.passRelayedTo(
+                (from, frame) -> platform.executeInRelay(() -> relay.receive(from, frame, clockMillis.getAsLong())));
     }
 
     public HostLinks links() {
@@ -120,6 +126,18 @@ public final class HostCore<N extends HostedNode> {
 
     public HostAgent agent() {
         return agent;
+    }
+
+    /** Returns the relay, which only inputs of {@link HostPlatform#executeInRelay} may use. */
+    public Relay relay() {
+        return relay;
+    }
+
+    /** Lets the group's replica start before the others, if it waits for its start. */
+    public void requestStart(int group) {
+        if (platform.placement().replicaOf(group, self) != null) {
+            agent.onRequested(group);
+        }
     }
 
     /** The node of group 0 shares only the links, so that overloaded replicas cannot stall the placement. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import java.util.function.BiConsumer;
 import io.paxos.beat.HostBeats;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
@@ -43,6 +44,7 @@ public final class HostLinks implements Transport.Receiver {
     private volatile boolean hasUnflushedFrames;
     private volatile @Nullable Introduction introduction;
     private volatile @Nullable HostBeats beats;
+    private volatile BiConsumer<NodeId, Message.Relayed> relay = (from, message) -> {};
     private volatile Transport.Receiver placementReceiver = frame -> {};
 
     HostLinks(Transport transport, Senders senders, LongSupplier clockNanos) {
@@ -69,6 +71,10 @@ public final class HostLinks implements Transport.Receiver {
 
     void passBeatsTo(HostBeats receiver) {
         beats = receiver;
+    }
+
+    void passRelayedTo(BiConsumer<NodeId, Message.Relayed> receiver) {
+        relay = receiver;
     }
 
     synchronized void add(int group, FoundingId founding, ReplicaTransport replica) {
@@ -100,10 +106,15 @@ public final class HostLinks implements Transport.Receiver {
     }
 
     void sendBeats(List<HostBeats.Addressed> due) {
+        due.forEach(each -> sendAsHost(each.to(), each.beat()));
+        flush();
+    }
+
+    /** Queues a message that belongs to no group. Before the transport's start, it is dropped. */
+    void sendAsHost(NodeId to, Message message) {
         Introduction self = introduction;
         if (self != null) {
-            due.forEach(each -> send(each.to(), new Frame(FoundingId.NONE, 0, self.self(), self.boot(), each.beat())));
-            flush();
+            send(to, new Frame(FoundingId.NONE, 0, self.self(), self.boot(), message));
         }
     }
 
@@ -111,7 +122,7 @@ public final class HostLinks implements Transport.Receiver {
         senders.passOfCurrentThread().runAtEnd(flush);
     }
 
-    private void flush() {
+    void flush() {
         if (!hasUnflushedFrames) {
             return;
         }
@@ -130,6 +141,10 @@ public final class HostLinks implements Transport.Receiver {
     public void receive(Frame frame) {
         if (frame.message() instanceof Message.Beat beat && beats != null) {
             beats.receive(frame.sender().node(), frame.boot(), beat);
+            return;
+        }
+        if (frame.message() instanceof Message.Relayed relayed) {
+            relay.accept(frame.sender().node(), relayed);
             return;
         }
         Transport.Receiver receiver = receiverOf(frame);

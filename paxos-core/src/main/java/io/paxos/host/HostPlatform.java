@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import java.util.random.RandomGenerator;
+import java.util.function.Consumer;
+import io.paxos.relay.RelayTarget;
+import io.paxos.relay.RelayPorts;
 import io.paxos.hostlog.HostLog;
 import io.paxos.journal.Journal;
 import io.paxos.node.NodeEnvironment;
@@ -53,6 +57,17 @@ public interface HostPlatform<N extends HostedNode> extends HostLinks.Senders, H
 
     /** Reports that {@link HostCore#replica} now returns this replica. */
     default void onStarted(N replica) {}
+
+    /** See {@link RelayPorts#execute}. The relay's clock is {@link #nowNanos}, in milliseconds. */
+    void executeInRelay(Runnable input);
+
+    /** See {@link RelayPorts#confirmPlacement}. */
+    void confirmPlacement(Consumer<Boolean> result);
+
+    RelayTarget relayTargetOf(N replica);
+
+    /** Returns the source of the relay's session ids. It must differ at each start. */
+    RandomGenerator newRelayRandom();
 
     /** Marks the directory of group 0 as a copy, and stops its node. */
     void stopAsCopy(String reason);

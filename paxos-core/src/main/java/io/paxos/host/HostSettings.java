@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.relay.RelaySettings;
 import io.paxos.hostlog.HostLogOptions;
 import io.paxos.journal.JournalOptions;
 import io.paxos.protocol.Timing;
@@ -21,7 +22,8 @@ public record HostSettings(
         long backlogBytesMax,
         int stateWritersMax,
         JournalOptions journal,
-        HostLogOptions hostLog) {
+        HostLogOptions hostLog,
+        RelaySettings relay) {
     public static final int UNCROWDED_REPLICAS_MAX = 8;
 
     public long heartbeatMillis() {

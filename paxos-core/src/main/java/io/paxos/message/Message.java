@@ -790,4 +790,23 @@ public sealed interface Message {
             }
         }
     }
+
+    /**
+     * A part of the stream through which one host uses the replicas of another.
+     *
+     * @param isAnswer whether the serving host sends this message
+     * @param callerEnd the calling host's random number for the stream
+     * @param serverEnd the serving host's number. With 0, the caller opens the stream, or the server ends it
+     * @param offset the place of the chunk in the sender's bytes
+     * @param acknowledged how many bytes the sender has received
+     * @param chunk may be empty
+     */
+    record Relayed(boolean isAnswer, long callerEnd, long serverEnd, long offset, long acknowledged, Value chunk)
+            implements Message {
+
+        public Relayed {
+            AllowedRange.require("relayed offset", offset, 0, Long.MAX_VALUE);
+            AllowedRange.require("acknowledged offset", acknowledged, 0, Long.MAX_VALUE);
+        }
+    }
 }

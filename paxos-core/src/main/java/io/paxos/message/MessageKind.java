@@ -360,7 +360,19 @@ enum MessageKind {
                     .putLong(m.afterChange())
                     .putClaims(m.claims()),
             in -> new Message.Beat(
-                    in.getCount(), in.getCount(), in.getBoolean(), in.getBoolean(), in.getLong(), in.getClaims()));
+                    in.getCount(), in.getCount(), in.getBoolean(), in.getBoolean(), in.getLong(), in.getClaims())),
+    RELAYED(
+            141,
+            FrameCodec.HOST_VERSION,
+            Message.Relayed.class,
+            (m, out) -> out.putBoolean(m.isAnswer())
+                    .putLong(m.callerEnd())
+                    .putLong(m.serverEnd())
+                    .putLong(m.offset())
+                    .putLong(m.acknowledged())
+                    .putValue(m.chunk()),
+            in -> new Message.Relayed(
+                    in.getBoolean(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getValue()));
 
     private static final MessageKind[] ALL = values();
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.session.SessionOpening;
+import io.paxos.relay.RelaySettings;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.host.AgentSettings;
@@ -53,6 +55,7 @@ final class HostCluster {
     private final List<String> zones = new ArrayList<>();
 
     private final boolean hasLimits;
+    private final boolean usesRelays;
     private final boolean hasSlowStateMachines;
     private final NodeId victim;
     private long lastOperation;
@@ -120,6 +123,8 @@ final class HostCluster {
                 SimulatedCluster.NAME,
                 PlacementMembers.foundingPlan(planned, settings.alpha()),
                 allHosts - firstHosts);
+        SplittableRandom relays = scheduler.independentRandom("relays");
+        this.usesRelays = relays.nextBoolean();
         this.hostSettings = new HostSettings(
                 agentSettings,
                 config.driverOptions().timing(),
@@ -127,12 +132,23 @@ final class HostCluster {
                 traits.nextInt(4) == 0 ? traits.nextLong(BACKLOG_BYTES_MIN, 8 * BACKLOG_BYTES_MIN) : Long.MAX_VALUE,
                 traits.nextInt(1, 3),
                 placementGroup.journalOptions(),
-                SimulatedHostLogWriter.drawOptions(scheduler.independentRandom("host log")));
+                SimulatedHostLogWriter.drawOptions(scheduler.independentRandom("host log")),
+                drawRelaySettings(relays, timeoutMillis));
         placementGroup.forbidStores();
         placementGroup.limitLossesTo(node -> isVictim(node.id()));
         this.beatFaults = new BeatFaults(this);
         this.checks = new HostChecks(this, groups);
         placementGroup.nodes().forEach(node -> hosts.add(new SimulatedHost(this, node, random.split())));
+    }
+
+    /** Sessions expire within a run, and most messages need several chunks in some runs. */
+    private static RelaySettings drawRelaySettings(SplittableRandom random, long timeoutMillis) {
+        return new RelaySettings(
+                timeoutMillis,
+                random.nextLong(SessionOpening.TIMEOUT_MILLIS_MIN, 4 * SessionOpening.TIMEOUT_MILLIS_MIN),
+                random.nextInt(2, 65),
+                1 << 20,
+                random.nextInt(4) == 0 ? random.nextInt(32, 256) : 64 << 10);
     }
 
     /** Most runs have one or two groups, because each further one makes a seed slower. */
@@ -213,6 +229,11 @@ final class HostCluster {
         return hasLimits;
     }
 
+    /** Returns whether clients submit some operations through any host, and not only through replicas. */
+    boolean usesRelays() {
+        return usesRelays;
+    }
+
     /** Returns whether state machines sometimes hang while the faults last. */
     boolean hasSlowStateMachines() {
         return hasSlowStateMachines;
@@ -277,7 +298,7 @@ final class HostCluster {
     public String toString() {
         return hosts.size() + " hosts, " + settings + (zones.isEmpty() ? "" : ", " + zones)
                 + ", shared force " + hostSettings.hostLog().sharing() + (hasLimits ? ", limits" : "")
-                + (hasSlowStateMachines ? ", slow state machines" : "")
+                + (usesRelays ? ", relays" : "") + (hasSlowStateMachines ? ", slow state machines" : "")
                 + (hostSettings.backlogBytesMax() < Long.MAX_VALUE ? ", small backlog" : "") + ", victim " + victim
                 + ", "
                 + config;

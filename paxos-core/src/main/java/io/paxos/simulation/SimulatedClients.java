@@ -48,6 +48,7 @@ final class SimulatedClients<I, O> {
     private final AnswerCounts counts = new AnswerCounts();
     private final Map<Integer, SimulatedSession> remoteSessions = new TreeMap<>();
     private final Map<Integer, @Nullable O> lastAnswers = new TreeMap<>();
+    private @Nullable RelayedClients relayed;
     private LongConsumer slotListener = slot -> {};
     private long pauseMicrosMax;
     private long lastOperation;
@@ -92,6 +93,10 @@ final class SimulatedClients<I, O> {
         remoteSessions.values().forEach(SimulatedSession::endFaults);
     }
 
+    void relayThrough(RelayedClients relays) {
+        relayed = relays;
+    }
+
     void limitOperations(int operationsMax) {
         operationsLeft = Math.min(operationsLeft, operationsMax);
     }
@@ -109,7 +114,7 @@ final class SimulatedClients<I, O> {
      */
     void submitExtra(SimulatedNode node, int bytesMin, Consumer<Boolean> listener) {
         if (node.isUp()) {
-            submit(1, node, bytesMin, outcome -> listener.accept(outcome instanceof CommandOutcome.Applied));
+            submit(1, node, bytesMin, true, outcome -> listener.accept(outcome instanceof CommandOutcome.Applied));
         } else {
             listener.accept(false);
         }
@@ -139,7 +144,7 @@ final class SimulatedClients<I, O> {
             return;
         }
         operationsLeft--;
-        submit(client, node, 0, outcome -> {
+        submit(client, node, 0, false, outcome -> {
             if (outcome instanceof CommandOutcome.Refused) {
                 operationsLeft++; // a refused operation does not count towards the total
                 if (counts.refused > REFUSALS_AT_FULL_RATE_MAX) {
@@ -159,7 +164,7 @@ final class SimulatedClients<I, O> {
         scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> submitNext(client));
     }
 
-    private void submit(int client, SimulatedNode node, int bytesMin, Consumer<CommandOutcome> listener) {
+    private void submit(int client, SimulatedNode node, int bytesMin, boolean isExtra, Consumer<CommandOutcome> listener) {
         long operation = ++lastOperation;
         boolean afterFaults = faultsEnded;
         I input = workload.nextInput(random, operation, lastAnswers.get(client));
@@ -183,6 +188,9 @@ final class SimulatedClients<I, O> {
             }
             listener.accept(outcome);
         };
+        if (relayed != null && !isExtra && relayed.trySubmit(payload, timeoutMillis, completion)) {
+            return;
+        }
         if (config.hasRemoteClients() && client % 2 == 0) {
             remoteSessions.computeIfAbsent(client, each -> newSession()).submit(payload, timeoutMillis, completion);
         } else {

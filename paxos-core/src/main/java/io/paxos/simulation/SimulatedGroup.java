@@ -34,6 +34,7 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
     private final Workload<S, I, O> workload;
     private final SimulatedCluster cluster;
     private final SimulatedClients<I, O> clients;
+    private final RelayedClients relayedClients;
     private final SimulatedReads<I, O> reads;
     private final SimulatedLogReaders logReaders;
     private @Nullable FaultInjector faults;
@@ -71,6 +72,8 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
             cluster.setFirstSlot(restored.firstSlot());
         }
         this.clients = new SimulatedClients<>(cluster, workload);
+        this.relayedClients = new RelayedClients(hosts, cluster, number);
+        clients.relayThrough(relayedClients);
         this.reads = new SimulatedReads<>(
                 cluster, workload, clients.historyBuilder(), hosts.scheduler().newRandom());
         boolean isBusy = number <= BUSY_GROUPS || number > hosts.settings().groups();
@@ -98,6 +101,10 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
 
     SimulatedClients<I, O> clients() {
         return clients;
+    }
+
+    RelayedClients relayedClients() {
+        return relayedClients;
     }
 
     int group() {

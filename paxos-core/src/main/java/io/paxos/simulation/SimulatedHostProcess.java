@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import java.util.random.RandomGenerator;
+import io.paxos.relay.RelayTarget;
+import java.util.function.Consumer;
+import java.util.IdentityHashMap;
 import io.paxos.host.CapacitySource;
 import io.paxos.host.HostCore;
 import io.paxos.host.HostIdentity;
@@ -39,6 +43,8 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
     private final SimulatedHostTransport transport;
     private final SimulatedHostThreads threads;
     private final SimulatedHostLogWriter logWriter;
+    private final SimulatedRelayThread relayThread;
+    private final IdentityHashMap<SimulatedHostedNode, SimulatedRelayTarget> relayTargets = new IdentityHashMap<>();
     private final Pass pass = new Pass();
     private final HostCore<SimulatedHostedNode> core;
 
@@ -54,6 +60,7 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
         this.transport = new SimulatedHostTransport(this, cluster, host.placementNode());
         this.threads = new SimulatedHostThreads(this, cluster);
         this.logWriter = new SimulatedHostLogWriter(this, host, cluster);
+        this.relayThread = new SimulatedRelayThread(this, cluster.scheduler());
         this.random = host.random();
         HostIdentity identity = HostIdentity.open(root, SimulatedCluster.NAME, host.id());
         this.core =
@@ -255,14 +262,46 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
         }
         var replica = new SimulatedHostedNode(group.cluster(), node, process);
         transport.setSender(start.group(), process);
-        process.setStatusListener(() -> core.agent().onStatus(start.group()));
+        var target = new SimulatedRelayTarget(group.relayedClients(), replica);
+        relayTargets.put(replica, target);
+        process.setStatusListener(() -> {
+            core.agent().onStatus(start.group());
+            target.onStatus();
+        });
         node.setEndListener(powerLost -> cluster.scheduler().after(1, () -> {
             if (!hasEnded()) {
                 core.onEnded(start.group(), replica);
+                target.onEnded();
                 wake();
             }
         }));
         return replica;
+    }
+
+    SimulatedRelayThread relayThread() {
+        return relayThread;
+    }
+
+    @Override
+    public void executeInRelay(Runnable input) {
+        relayThread.execute(input);
+    }
+
+    /** The answer is true as soon as this host sees the latest placement of the moment of the call. */
+    @Override
+    public void confirmPlacement(Consumer<Boolean> result) {
+        long revision = cluster.checks().latest().revision();
+        cluster.scheduler().after(WORK_MICROS_MAX, () -> result.accept(!hasEnded() && placement().revision() >= revision));
+    }
+
+    @Override
+    public RelayTarget relayTargetOf(SimulatedHostedNode replica) {
+        return Objects.requireNonNull(relayTargets.get(replica));
+    }
+
+    @Override
+    public RandomGenerator newRelayRandom() {
+        return cluster.scheduler().independentRandom("relay of " + host.id() + " at " + cluster.nowMicros());
     }
 
     @Override

@@ -59,6 +59,10 @@ final class SimulatedHostTransport implements Transport {
             unflushed.add(() -> carryBeat(cluster.host(to), frame));
             return;
         }
+        if (frame.message() instanceof Message.Relayed) {
+            unflushed.add(() -> carry(cluster.host(to), frame));
+            return;
+        }
         if (frame.group() != 0) {
             groupFrameMicros = cluster.nowMicros();
         }
@@ -67,14 +71,15 @@ final class SimulatedHostTransport implements Transport {
 
     private void carryBeat(SimulatedHost to, Frame beat) {
         if (!peersWithoutBeats.contains(to.id())) {
-            cluster.placementGroup()
-                    .network()
-                    .carryBetweenHosts(
-                            placementNode,
-                            to.placementNode(),
-                            FrameCodec.encodedLength(beat),
-                            () -> to.onArrival(beat));
+            carry(to, beat);
         }
+    }
+
+    private void carry(SimulatedHost to, Frame frame) {
+        cluster.placementGroup()
+                .network()
+                .carryBetweenHosts(
+                        placementNode, to.placementNode(), FrameCodec.encodedLength(frame), () -> to.onArrival(frame));
     }
 
     void loseBeatsTo(Set<NodeId> peers) {

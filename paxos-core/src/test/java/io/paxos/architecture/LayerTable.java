@@ -22,7 +22,7 @@ final class LayerTable {
 
     /** The packages that use no clock, thread, file, socket, logger, global randomness or hash order. */
     static final Set<String> PURE =
-            Set.of("model", "message", "protocol", "synod", "session.client", "figures", "placement");
+            Set.of("model", "message", "protocol", "synod", "session.client", "figures", "placement", "relay");
 
     private static final Map<String, Set<String>> MAY_USE = new LinkedHashMap<>();
 
@@ -40,7 +40,8 @@ final class LayerTable {
         MAY_USE.put("backup", Set.of("model", "storage", "journal", "snapshot"));
         MAY_USE.put("session", Set.of("model"));
         MAY_USE.put("transport", Set.of("model", "message"));
-        MAY_USE.put("apply", Set.of("model", "session", "storage", "snapshot"));
+        MAY_USE.put("event", Set.of("model", "storage"));
+        MAY_USE.put("apply", Set.of("model", "session", "storage", "snapshot", "event"));
         MAY_USE.put("driver", Set.of("model", "message", "protocol", "session", "transport", "apply"));
         MAY_USE.put(
                 "node",
@@ -53,11 +54,13 @@ final class LayerTable {
                         "hostlog",
                         "journal",
                         "snapshot",
+                        "event",
                         "apply",
                         "driver"));
         // The simulator and the runtime both run the node, and do not know each other.
         MAY_USE.put("beat", Set.of("model", "message", "protocol", "transport", "driver", "node"));
         MAY_USE.put("placement", Set.of("model"));
+        MAY_USE.put("relay", Set.of("model", "message", "session", "placement"));
         MAY_USE.put(
                 "host",
                 Set.of(
@@ -73,6 +76,7 @@ final class LayerTable {
                         "node",
                         "pass",
                         "beat",
+                        "relay",
                         "placement"));
         MAY_USE.put("instance", Set.of());
         Set<String> simulated = new HashSet<>(MAY_USE.keySet());

@@ -190,6 +190,15 @@ class FrameRoundTripTest {
                 Combinators.combine(Arbitraries.longs(), prefixes()).as(Message.SnapshotOrder::new);
             case SNAPSHOT_PENDING -> Arbitraries.longs().map(Message.SnapshotPending::new);
             case BEAT -> beats();
+            case RELAYED ->
+                Combinators.combine(
+                                Arbitraries.of(true, false),
+                                Arbitraries.longs(),
+                                Arbitraries.longs(),
+                                prefixes(),
+                                prefixes(),
+                                pieces())
+                        .as(Message.Relayed::new);
             case RECEIVING -> Arbitraries.just(new Message.Receiving());
             case ADDRESSES ->
                 Combinators.combine(addresses().list().ofMaxSize(5), Arbitraries.of(true, false))

@@ -138,7 +138,8 @@ final class SampleFrames {
                         List.of(
                                 new Claim.OfGroup(
                                         58, new Claim(Claim.State.IDLE, N2.incarnation(), new Ballot(59, N3), 60)),
-                                new Claim.OfGroup(61, Claim.NONE))));
+                                new Claim.OfGroup(61, Claim.NONE))),
+                new Message.Relayed(true, 62, 63, 64, 65, Value.of(new byte[] {66, 67})));
     }
 
     static Frame frame(Message message) {

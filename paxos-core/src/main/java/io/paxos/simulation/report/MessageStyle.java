@@ -36,6 +36,7 @@ enum MessageStyle {
     SNAPSHOT_ORDER(Message.SnapshotOrder.class, "learning", "#2f8f9d"),
     SNAPSHOT_PENDING(Message.SnapshotPending.class, "learning", "#7fcbd4"),
     BEAT(Message.Beat.class, "leading", "#b8b8c8"),
+    RELAYED(Message.Relayed.class, "leading", "#c8b8b8"),
     READ_ROUND(Message.ReadRound.class, "reads", "#0d7a6f"),
     READ_ROUND_ANSWER(Message.ReadRoundAnswer.class, "reads", "#6fbfb6"),
     READ_POINT_REQUEST(Message.ReadPointRequest.class, "reads", "#8a6d00"),

@@ -23,6 +23,7 @@ final class HostMutants {
         all.addAll(sharedParts());
         all.addAll(ScaleMutants.all());
         all.addAll(others());
+        all.addAll(RelayMutants.all());
         all.addAll(SleepMutants.all());
         all.addAll(PlanningMutants.all());
         return all.stream().map(Mutant::inRunsWithHosts).toList();

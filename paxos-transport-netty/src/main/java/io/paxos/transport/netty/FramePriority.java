@@ -29,7 +29,8 @@ enum FramePriority {
         boolean keepsOrder = message instanceof Message.Accept
                 || message instanceof Message.ChosenNotice
                 || message instanceof Message.ChosenValues
-                || message instanceof Message.Forward;
+                || message instanceof Message.Forward
+                || message instanceof Message.Relayed;
         return keepsOrder || bytes > TransportLimits.SMALL_FRAME_BYTES_MAX ? VALUES : URGENT;
     }
 }

@@ -37,7 +37,8 @@ class FramePriorityTest {
                         Message.Accept.class,
                         Message.ChosenNotice.class,
                         Message.ChosenValues.class,
-                        Message.Forward.class),
+                        Message.Forward.class,
+                        Message.Relayed.class),
                 FramePriority.URGENT,
                 Set.of(
                         Message.FoundingGreeting.class,

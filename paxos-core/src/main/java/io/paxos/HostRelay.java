@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.callback.CallbackDispatcher;
+import io.paxos.driver.SubmissionLimiter;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.model.range.AllowedRange;
+import io.paxos.placement.PlacementSettings;
+import io.paxos.relay.Relay;
+import io.paxos.relay.RelayCall;
+import io.paxos.runtime.RelayThread;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.OutcomeQuery;
+import io.paxos.session.client.PendingCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+
+/** Gives the {@link Relay} of a host its thread, its limits, and the executor of its futures. Thread-safe. */
+final class HostRelay implements RelayThread.Work {
+
+    /** Maximum number of open reads of all groups together. */
+    private static final int CALLS_MAX = 65_536;
+
+    final HostRuntime<?> host;
+    final Semaphore watchCapacity = new Semaphore(NodeWatch.WATCHES_MAX);
+
+    private final RelayThread thread;
+    private final CallbackDispatcher callbacks;
+    private final Map<Integer, RelayedLog> logs = new ConcurrentHashMap<>();
+    private final SubmissionLimiter allCommands;
+    private final SubmissionLimiter allCalls;
+
+    /** The completions of the current run. Only the relay's inputs and runs use this list. */
+    private List<Runnable> completions = new ArrayList<>();
+
+    /** The latest time that the relay has seen. It is used like {@link #completions}. */
+    private long runMillis = Long.MIN_VALUE;
+
+    HostRelay(HostRuntime<?> host, HostConfiguration<?> configuration) {
+        this.host = host;
+        this.thread = new RelayThread(configuration.node.toString(), this);
+        this.callbacks = new CallbackDispatcher(
+                "paxos-" + configuration.node + "-relay", configuration.relayExecutor(), this::onFailure);
+        this.allCommands = new SubmissionLimiter(Integer.MAX_VALUE, configuration.backlogBytesMax);
+        this.allCalls = new SubmissionLimiter(CALLS_MAX, configuration.backlogBytesMax);
+    }
+
+    RelayedLog log(int group) {
+        RelayedLog known = logs.get(group);
+        if (known != null) {
+            return known;
+        }
+        AllowedRange.require("group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
+        return logs.computeIfAbsent(group, number -> new RelayedLog(this, number));
+    }
+
+    /** See {@link ReplicatedGroups#groupNumbers}. */
+    CompletableFuture<List<Integer>> groupNumbers() {
+        CompletableFuture<List<Integer>> numbers = new CompletableFuture<>(); // A derived future would wrap failures.
+        var unused = host.placementNode.read(ReadLevel.LINEARIZABLE, host::placement).whenComplete((read, thrown) -> {
+            if (thrown != null) {
+                numbers.completeExceptionally(thrown);
+            } else if (read.value().settings() == null) {
+                numbers.completeExceptionally(new NoLeaderException("the cluster has not planned its groups yet"));
+            } else {
+                numbers.complete(List.copyOf(read.value().groups().keySet()));
+            }
+        });
+        return numbers;
+    }
+
+    void execute(Runnable input) {
+        thread.execute(input);
+    }
+
+    void runCallback(Runnable callback) {
+        callbacks.execute(callback);
+    }
+
+    // ---- commands ----
+
+    /** Submits a command, and passes its outcome to the completion on the executor. The array must not change. */
+    void submit(int group, SubmissionLimiter ofGroup, byte[] command, long timeoutMillis, Consumer<CommandOutcome> completion) {
+        if (!reserve(ofGroup, allCommands, command.length)) {
+            completion.accept(new CommandOutcome.Refused(
+                    CommandOutcome.Reason.OVERLOADED,
+                    "too many commands of this host are in flight, for group " + group + " or for all; try again later"));
+            return;
+        }
+        long nowMillis = RelayThread.nowMillis();
+        var pending = new PendingCommand(command, nowMillis + timeoutMillis, outcome -> completions.add(() -> {
+            ofGroup.release(command.length);
+            allCommands.release(command.length);
+            completion.accept(outcome);
+        }));
+        execute(() -> host.core.relay().submit(group, pending, advanceTo(nowMillis)));
+    }
+
+    private static boolean reserve(SubmissionLimiter ofGroup, SubmissionLimiter ofHost, int bytes) {
+        if (!ofGroup.tryReserve(bytes)) {
+            return false;
+        }
+        if (!ofHost.tryReserve(bytes)) {
+            ofGroup.release(bytes);
+            return false;
+        }
+        return true;
+    }
+
+    void ask(int group, CommandToken token, long timeoutMillis, Consumer<CommandOutcome> completion) {
+        var query = new OutcomeQuery(
+                token.session(),
+                token.boot(),
+                token.sequence(),
+                RelayThread.nowMillis() + timeoutMillis,
+                outcome -> completions.add(() -> completion.accept(outcome)));
+        execute(() -> host.core.relay().query(group, query));
+    }
+
+    // ---- calls ----
+
+    /**
+     * Where a call goes.
+     *
+     * @param founding see {@link RelayCall#founding}
+     * @param host see {@link RelayCall#host}
+     * @param limiter the limit of the group's open calls
+     */
+    record Destination(int group, FoundingId founding, NodeId host, SubmissionLimiter limiter) {}
+
+    /** Returns the answer, or a {@link PaxosException}. Cancelling the future ends the call. */
+    CompletableFuture<RelayCall.Answered> call(Destination to, byte[] request, long waitMillis, long timeoutMillis) {
+        if (!reserve(to.limiter, allCalls, request.length)) {
+            return CompletableFuture.failedFuture(new OverloadedException(
+                    "too many reads of this host are open, for group " + to.group + " or for all; try again later"));
+        }
+        CompletableFuture<RelayCall.Answered> answer = new CompletableFuture<>();
+        long nowMillis = RelayThread.nowMillis();
+        var call = new RelayCall(
+                to.group,
+                to.founding,
+                to.host,
+                request,
+                waitMillis,
+                nowMillis + waitMillis + timeoutMillis,
+                result -> completions.add(() -> complete(answer, to, result)));
+        execute(() -> host.core.relay().call(call, advanceTo(nowMillis)));
+        CompletableFuture<RelayCall.Answered> returned = new CompletableFuture<>();
+        var unused = answer.whenComplete((answered, thrown) -> {
+            to.limiter.release(request.length);
+            allCalls.release(request.length);
+            if (thrown == null) {
+                returned.complete(answered);
+            } else {
+                returned.completeExceptionally(thrown);
+            }
+        });
+        unused = returned.whenComplete((answered, thrown) -> {
+            if (answer.cancel(false)) {
+                execute(() -> host.core.relay().cancel(call));
+            }
+        });
+        return returned;
+    }
+
+    private void complete(CompletableFuture<RelayCall.Answered> answer, Destination to, RelayCall.Result result) {
+        if (result instanceof RelayCall.Answered answered) {
+            answer.complete(answered);
+        } else if (result instanceof RelayCall.Unanswered unanswered) {
+            answer.completeExceptionally(new ReadTimedOutException(unanswered.reason()));
+        } else if (result instanceof RelayCall.OtherLog other) {
+            answer.completeExceptionally(new OtherLogException(to.founding, other.actual()));
+        } else if (result instanceof RelayCall.NoGroup none) {
+            answer.completeExceptionally(new ReadRefusedException(none.reason()));
+        } else {
+            answer.completeExceptionally(new NodeClosedException("the host has stopped"));
+        }
+    }
+
+    // ---- the relay's thread ----
+
+    /** Returns the time for the relay, which must never decrease. A caller's own time can be older. */
+    private long advanceTo(long callerMillis) {
+        runMillis = Math.max(runMillis, callerMillis);
+        return runMillis;
+    }
+
+    @Override
+    public long run(long nowMillis) {
+        long dueMillis = host.core.relay().run(advanceTo(nowMillis));
+        if (!completions.isEmpty()) {
+            List<Runnable> due = completions;
+            completions = new ArrayList<>(due.size());
+            callbacks.executeAll(due);
+        }
+        return dueMillis;
+    }
+
+    @Override
+    public void close() {
+        host.core.relay().close();
+        run(RelayThread.nowMillis());
+        logs.values().forEach(RelayedLog::onHostEnded);
+        callbacks.close();
+    }
+
+    @Override
+    public void onFailure(Throwable thrown) {
+        host.core.onFailure(thrown);
+    }
+
+    /** Ends all requests, without waiting. */
+    void requestClose() {
+        thread.close();
+    }
+}

@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.message.MalformedFrameException;
+import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
+import io.paxos.model.HoldName;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.model.range.AllowedRange;
+import io.paxos.relay.RelayFields;
+import io.paxos.relay.RelayTarget;
+import io.paxos.runtime.ClientSessions;
+import io.paxos.runtime.RetryTimer;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.client.ClientSession;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Lets the relays of all hosts use one replica of this host. */
+record NodeRelayTarget(PaxosNode node) implements RelayTarget {
+
+    private static final long WAIT_MILLIS_MAX = 60_000;
+
+    private ClientSessions sessions() {
+        return node.runtime().clients();
+    }
+
+    @Override
+    public FoundingId founding() {
+        return node.clients().founding();
+    }
+
+    @Override
+    public int commandBytesMax() {
+        return node.configuration().commandBytesMax();
+    }
+
+    @Override
+    public long agreedTimeMillis() {
+        return sessions().agreedTimeMillis();
+    }
+
+    @Override
+    public void attach(SessionId session, SessionReceiver receiver) {
+        sessions().attach(session, ClientSession.BOOT, receiver);
+    }
+
+    @Override
+    public void detach(SessionId session, SessionReceiver receiver) {
+        sessions().detach(session, receiver);
+    }
+
+    @Override
+    public @Nullable String validate(byte[] command) {
+        return node.clients().validate(command).orElse(null);
+    }
+
+    @Override
+    public boolean submit(List<Command> commands) {
+        return sessions().submit(commands);
+    }
+
+    @Override
+    public Runnable watchLeader(Runnable watcher) {
+        return sessions().watchLeader(leader -> {
+            if (!leader.isNone()) {
+                watcher.run();
+            }
+        });
+    }
+
+    @Override
+    public Runnable call(byte[] request, long timeoutMillis, Reply reply) {
+        try {
+            Duration timeout = Duration.ofMillis(Math.max(1, Math.min(timeoutMillis, TimeUnit.DAYS.toMillis(1))));
+            Supplier<CompletableFuture<?>> call =
+                    RelayFields.read(ByteBuffer.wrap(request), in -> decode(in, timeout, reply));
+            CompletableFuture<?> started = call.get();
+            return () -> started.cancel(false);
+        } catch (MalformedFrameException malformed) {
+            reply.unavailable("it cannot read the request: " + malformed.getMessage());
+            return () -> {};
+        }
+    }
+
+    /** Reads the whole request, and returns the action that begins it. */
+    private Supplier<CompletableFuture<?>> decode(RelayFields in, Duration timeout, Reply reply) {
+        LogReader reader = node.reader();
+        BiConsumer<Position, RelayFields> putPosition = (position, out) -> out.putPosition(position);
+        return switch (ReplicaCall.getKind(in)) {
+            case QUERY -> {
+                ReadLevel level = ReplicaCall.getLevel(in);
+                byte[] query = in.getBytes();
+                yield () -> answer(node.query(level, query, timeout), ReplicaCall::putResult, true, reply);
+            }
+            case AWAIT_CHANGE -> {
+                long waitMillis = getWaitMillis(in);
+                byte[] query = in.getBytes();
+                byte[] known = in.getBytes();
+                yield () -> answer(awaitChange(query, known, waitMillis), ReplicaCall::putResult, true, reply);
+            }
+            case READ -> {
+                Position from = in.getPosition();
+                Duration wait = Duration.ofMillis(getWaitMillis(in));
+                yield () -> answer(reader.read(from, wait), ReplicaCall::putPage, false, reply);
+            }
+            case FIRST -> () -> answer(reader.first(), putPosition, false, reply);
+            case END -> () -> answer(reader.end(), putPosition, false, reply);
+            case HOLD -> {
+                HoldName name = new HoldName(in.getText());
+                Position from = in.getPosition();
+                yield () -> answer(reader.hold(name.text(), from), (result, out) -> {}, false, reply);
+            }
+            case RELEASE -> {
+                HoldName name = new HoldName(in.getText());
+                yield () -> answer(reader.release(name.text()), (result, out) -> {}, false, reply);
+            }
+        };
+    }
+
+    private static long getWaitMillis(RelayFields in) {
+        return AllowedRange.require("wait", in.getLong(), 0, WAIT_MILLIS_MAX);
+    }
+
+    /** After the wait, it repeats the unchanged answer. It fails if the replica may be outdated by then. */
+    private CompletableFuture<ReadResult<byte[]>> awaitChange(byte[] query, byte[] known, long waitMillis) {
+        CompletableFuture<ReadResult<byte[]>> answer = new CompletableFuture<>();
+        AtomicReference<@Nullable ReadResult<byte[]>> unchanged = new AtomicReference<>();
+        Watch watch = node.watch(query, result -> {
+            if (Arrays.equals(result.value(), known)) {
+                unchanged.set(result);
+            } else {
+                answer.complete(result);
+            }
+        });
+        var unused = watch.ended().whenComplete((none, thrown) -> answer.completeExceptionally(
+                thrown == null ? new NodeClosedException("its replica has stopped") : thrown));
+        CompletableFuture<Boolean> timer = RetryTimer.after(waitMillis);
+        unused = timer.thenRun(() -> {
+            ReadResult<byte[]> last = unchanged.get();
+            if (last != null && watch.isConnected()) {
+                answer.complete(last);
+            } else {
+                answer.completeExceptionally(new NoLeaderException("it knows no leader"));
+            }
+        });
+        var alsoUnused = answer.whenComplete((result, thrown) -> {
+            timer.cancel(false);
+            watch.close();
+        });
+        return answer;
+    }
+
+    private static <T> CompletableFuture<T> answer(
+            CompletableFuture<T> call, BiConsumer<T, RelayFields> writer, boolean isQuery, Reply reply) {
+        var unused = call.whenComplete((value, thrown) -> {
+            if (thrown == null) {
+                RelayFields out = ReplicaCall.begin(ReplicaCall.Status.DONE);
+                writer.accept(value, out);
+                reply.answer(out.toArray());
+            } else {
+                refuse(thrown, isQuery, reply);
+            }
+        });
+        return call;
+    }
+
+    private static void refuse(Throwable thrown, boolean isQuery, Reply reply) {
+        if (thrown instanceof LogTrimmedException trimmed && !isQuery) {
+            reply.answer(ReplicaCall.begin(ReplicaCall.Status.TRIMMED).putPosition(trimmed.first()).toArray());
+        } else if (thrown instanceof PaxosException || thrown instanceof CancellationException) {
+            reply.unavailable(String.valueOf(thrown.getMessage()));
+        } else if (thrown instanceof IllegalArgumentException && !isQuery) {
+            String text = String.valueOf(thrown.getMessage());
+            reply.answer(ReplicaCall.begin(ReplicaCall.Status.BAD_POSITION).putText(text).toArray());
+        } else {
+            String text = (isQuery ? "the state machine refuses the query: " : "the read has failed: ") + thrown;
+            reply.answer(ReplicaCall.begin(ReplicaCall.Status.REFUSED).putText(text).toArray());
+        }
+    }
+}

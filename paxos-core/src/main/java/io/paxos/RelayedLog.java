@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.callback.CallbackDispatcher;
+import io.paxos.driver.SubmissionLimiter;
+import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.relay.RelayCall;
+import io.paxos.relay.RelaySettings;
+import io.paxos.session.client.ClientRefusals;
+import io.paxos.session.client.CommandOutcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One group as this host's application sees it, wherever its replicas run. See {@link PaxosHost#log}. */
+final class RelayedLog implements ReplicatedLog {
+
+    /** Maximum number of open reads per group, so that a stalled group leaves space for the others. */
+    private static final int CALLS_MAX = 4_096;
+
+    final HostRelay relay;
+    final int group;
+    final Duration defaultTimeout;
+
+    private final SubmissionLimiter commands;
+    private final SubmissionLimiter calls;
+    private final int bytesMax;
+    private final OutcomeMapper mapper;
+
+    /** Null until the first use. Guarded by this object. */
+    private @Nullable RelayedReader reader;
+
+    RelayedLog(HostRelay relay, int group) {
+        RelaySettings settings = relay.host.configuration.relaySettings();
+        this.relay = relay;
+        this.group = group;
+        this.mapper = new OutcomeMapper(relay.host.placementNode::health);
+        this.defaultTimeout = relay.host.configuration.submitTimeout();
+        this.bytesMax = settings.bytesMax();
+        this.commands = new SubmissionLimiter(settings.commandsMax(), bytesMax);
+        this.calls = new SubmissionLimiter(CALLS_MAX, relay.host.configuration.backlogBytesMax);
+    }
+
+    private static long millisOf(Duration timeout) {
+        return NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+    }
+
+    /** Returns the group's record in this host's placement, or null. */
+    @Nullable
+    GroupRecord record() {
+        return relay.host.placement().groups().get(group);
+    }
+
+    // ---- commands ----
+
+    @Override
+    public CompletableFuture<byte[]> submit(byte[] command) {
+        return submit(command, defaultTimeout);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        send(command, timeout, outcome -> {
+            try {
+                result.complete(outcomeOf(outcome).resultOrThrow());
+            } catch (PaxosException failure) {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    private void send(byte[] command, Duration timeout, Consumer<CommandOutcome> completion) {
+        long timeoutMillis = millisOf(timeout);
+        if (command.length > bytesMax - Command.OVERHEAD_BYTES) {
+            completion.accept(ClientRefusals.tooLarge(command.length, bytesMax - Command.OVERHEAD_BYTES));
+        } else {
+            relay.submit(group, commands, command.clone(), timeoutMillis, completion);
+        }
+    }
+
+    private Outcome outcomeOf(CommandOutcome outcome) {
+        return outcome instanceof CommandOutcome.Refused refused
+                ? new Outcome.Refused(Outcome.Reason.valueOf(refused.reason().name()), refused.detail())
+                : mapper.outcomeOf(outcome, true);
+    }
+
+    @Override
+    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> all) {
+        return submitAll(all, defaultTimeout);
+    }
+
+    @Override
+    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> all, Duration timeout) {
+        // The copy rejects a null before any command is submitted.
+        return List.copyOf(all).stream().map(each -> submit(each, timeout)).toList();
+    }
+
+    @Override
+    public byte[] submitAndWait(byte[] command, Duration timeout) {
+        try {
+            return executeAndWait(command, timeout).resultOrThrow();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return new Outcome.Unknown(Optional.empty(), "the caller was interrupted while it waited for the result")
+                    .resultOrThrow();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Outcome> execute(byte[] command) {
+        return execute(command, defaultTimeout);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
+        CompletableFuture<Outcome> result = new CompletableFuture<>();
+        send(command, timeout, outcome -> result.complete(outcomeOf(outcome)));
+        return result;
+    }
+
+    @Override
+    public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
+        CallbackDispatcher.beforeBlocking();
+        return PaxosNode.await(execute(command, timeout));
+    }
+
+    @Override
+    public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
+        CompletableFuture<Outcome> result = new CompletableFuture<>();
+        relay.ask(group, token, millisOf(timeout), outcome -> result.complete(outcomeOf(outcome)));
+        return result;
+    }
+
+    // ---- reads ----
+
+    /** Calls a replica, and decodes its answer. Cancelling the future ends the call. */
+    <T> CompletableFuture<T> call(FoundingId founding, NodeId host, ReplicaCall<T> call, Duration timeout) {
+        CompletableFuture<RelayCall.Answered> answer = relay.call(
+                new HostRelay.Destination(group, founding, host, calls), call.request(), call.waitMillis(), millisOf(timeout));
+        CompletableFuture<T> result = new CompletableFuture<>(); // A derived future would wrap the failure.
+        var unused = answer.whenComplete((answered, thrown) -> {
+            try {
+                if (thrown == null) {
+                    result.complete(call.decode(answered));
+                } else {
+                    result.completeExceptionally(thrown);
+                }
+            } catch (RuntimeException refusal) {
+                result.completeExceptionally(refusal);
+            }
+        });
+        var alsoUnused = result.whenComplete((value, thrown) -> answer.cancel(false));
+        return result;
+    }
+
+    @Override
+    public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
+        return query(level, query, defaultTimeout);
+    }
+
+    @Override
+    public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
+        return call(FoundingId.NONE, NodeId.NONE, ReplicaCall.query(level, query), timeout);
+    }
+
+    @Override
+    public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout) throws InterruptedException {
+        CallbackDispatcher.beforeBlocking();
+        return PaxosNode.await(query(level, query, timeout));
+    }
+
+    @Override
+    public Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
+        return new RelayedWatch(this, query.clone(), Objects.requireNonNull(listener, "listener")).start();
+    }
+
+    /** Returns a new reader after a restore, because the earlier one stays with its log. */
+    @Override
+    public synchronized LogReader reader() {
+        if (reader == null || reader.isOfEarlierLog()) {
+            if (reader != null) {
+                reader.endSubscriptions(reader.otherLogException());
+            }
+            reader = new RelayedReader(this);
+        }
+        return reader;
+    }
+
+    synchronized void onHostEnded() {
+        if (reader != null) {
+            reader.endSubscriptions(new NodeClosedException("the host has stopped"));
+        }
+    }
+
+    // ---- status ----
+
+    @Override
+    public void awaitReady(Duration timeout) {
+        CallbackDispatcher.beforeBlocking();
+        try {
+            var unused = PaxosNode.await(call(FoundingId.NONE, NodeId.NONE, ReplicaCall.end(), timeout));
+        } catch (ReadTimedOutException | OverloadedException unanswered) {
+            throw new NoLeaderException("not ready within " + timeout + ": " + unanswered.getMessage());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new NoLeaderException("interrupted before group " + group + " was ready");
+        }
+    }
+
+    @Override
+    public Optional<NodeId> leader() {
+        GroupRecord known = record();
+        GroupRecord.Log log = known == null ? null : known.log();
+        if (known == null || log == null) {
+            return Optional.empty();
+        }
+        return relay.host
+                .group(group)
+                .map(own -> own.node().leader())
+                .orElseGet(() -> Optional.of(log.leader().owner().node()).filter(known.voters()::contains));
+    }
+
+    @Override
+    public String toString() {
+        return "group " + group + " through " + relay.host.configuration.node;
+    }
+}

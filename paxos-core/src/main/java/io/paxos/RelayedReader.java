@@ -1,0 +1,303 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.callback.CallbackDispatcher;
+import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
+import io.paxos.model.HoldName;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.placement.GroupRecord;
+import io.paxos.runtime.RelayThread;
+import io.paxos.runtime.RetryTimer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the log of one group through the relay. Replicas trim separately, so it asks all of them before it reports a
+ * trimmed position. It sets each hold on all of them too, including those that a move adds.
+ */
+final class RelayedReader implements LogReader {
+
+    /** A longer wait takes several calls, so that a replica without a leader cannot keep the reader for long. */
+    private static final long CALL_WAIT_MILLIS_MAX = 5_000;
+
+    private static final Duration WAIT_MAX = Duration.ofDays(1);
+
+    /** Once one replica has answered, the others get this long. */
+    private static final long OTHERS_WAIT_MILLIS = 500;
+
+    private final RelayedLog log;
+    private final LogFollowers followers;
+    private final AtomicReference<FoundingId> founding = new AtomicReference<>(FoundingId.NONE);
+
+    RelayedReader(RelayedLog log) {
+        this.log = log;
+        this.followers = new LogFollowers(this::read, log.relay::runCallback);
+    }
+
+    /** Returns the group's present log, or {@link FoundingId#NONE} while it has none. */
+    private FoundingId currentLog() {
+        GroupRecord group = log.record();
+        GroupRecord.Log known = group == null ? null : group.log();
+        return known == null ? FoundingId.NONE : known.founding().id();
+    }
+
+    boolean isOfEarlierLog() {
+        FoundingId current = currentLog();
+        return !current.isNone() && !founding.get().isNone() && !current.equals(founding.get());
+    }
+
+    PaxosException otherLogException() {
+        return new OtherLogException(founding.get(), currentLog());
+    }
+
+    void endSubscriptions(PaxosException reason) {
+        followers.end(reason);
+    }
+
+    /**
+     * Binds the reader to its log, at the first call. A host that has just started can have an old placement, so a
+     * linearizable read first confirms that the log still serves.
+     */
+    @Override
+    public CompletableFuture<FoundingId> logId() {
+        if (isOfEarlierLog()) {
+            return CompletableFuture.failedFuture(otherLogException());
+        }
+        CompletableFuture<FoundingId> id = new CompletableFuture<>();
+        FoundingId candidate = currentLog();
+        if (founding.get().isNone()) {
+            then(log.call(candidate, NodeId.NONE, ReplicaCall.end(), log.defaultTimeout), id, end -> {
+                founding.compareAndSet(FoundingId.NONE, candidate);
+                then(logId(), id, id::complete);
+            }, thrown -> {
+                if (thrown instanceof OtherLogException) {
+                    then(logId(), id, id::complete);
+                } else {
+                    id.completeExceptionally(thrown);
+                }
+            });
+        } else {
+            id.complete(founding.get());
+        }
+        return id;
+    }
+
+    private static <T> void then(CompletableFuture<T> step, CompletableFuture<?> result, Consumer<T> next) {
+        then(step, result, next, result::completeExceptionally);
+    }
+
+    /** Continues after the step. The end of the result cancels it. A derived future would wrap failures. */
+    private static <T> void then(
+            CompletableFuture<T> step, CompletableFuture<?> result, Consumer<T> next, Consumer<Throwable> onFailure) {
+        var unused = step.whenComplete((value, thrown) -> {
+            if (thrown != null) {
+                onFailure.accept(thrown);
+            } else if (!result.isDone()) {
+                next.accept(value);
+            }
+        });
+        var alsoUnused = result.whenComplete((value, thrown) -> step.cancel(false));
+    }
+
+    private <T> CompletableFuture<T> call(NodeId host, ReplicaCall<T> call) {
+        return log.call(founding.get(), host, call, log.defaultTimeout);
+    }
+
+    private List<NodeId> replicas() {
+        GroupRecord group = log.record();
+        return group == null ? List.of() : List.copyOf(group.replicas().keySet());
+    }
+
+    // ---- pages ----
+
+    @Override
+    public CompletableFuture<LogPage> read(Position from, Duration wait) {
+        Objects.requireNonNull(from, "from");
+        if (wait.isNegative() || wait.compareTo(WAIT_MAX) > 0) {
+            throw new IllegalArgumentException("wait: " + wait + " is outside the allowed range PT0S.." + WAIT_MAX);
+        }
+        PageRead read = new PageRead(from, RelayThread.nowMillis() + wait.toMillis());
+        then(logId(), read.page, id -> read.ask(NodeId.NONE));
+        return read.page;
+    }
+
+    private final class PageRead {
+        private final CompletableFuture<LogPage> page = new CompletableFuture<>();
+        private final long waitEndMillis;
+        private final TreeMap<NodeId, Long> firstSlotsOfTrimmed = new TreeMap<>();
+        private final Set<NodeId> unanswered = new TreeSet<>();
+        private Position from;
+
+        PageRead(Position from, long waitEndMillis) {
+            this.from = from;
+            this.waitEndMillis = waitEndMillis;
+        }
+
+        void ask(NodeId host) {
+            long waitMillis = Math.max(0, Math.min(CALL_WAIT_MILLIS_MAX, waitEndMillis - RelayThread.nowMillis()));
+            then(call(host, ReplicaCall.read(from, waitMillis)), page, this::onPage, thrown -> onFailure(host, thrown));
+        }
+
+        private void onPage(LogPage read) {
+            if (read.entries().isEmpty() && RelayThread.nowMillis() < waitEndMillis) {
+                from = read.next();
+                firstSlotsOfTrimmed.clear();
+                unanswered.clear();
+                ask(NodeId.NONE);
+            } else {
+                page.complete(read);
+            }
+        }
+
+        private void onFailure(NodeId asked, Throwable thrown) {
+            if (thrown instanceof ReplicaCall.TrimmedException trimmed) {
+                firstSlotsOfTrimmed.put(trimmed.host, trimmed.firstSlot);
+            } else if (!asked.isNone() && LogReader.canRetry(thrown)) {
+                unanswered.add(asked);
+            } else {
+                page.completeExceptionally(thrown);
+                return;
+            }
+            replicas().stream()
+                    .filter(host -> !firstSlotsOfTrimmed.containsKey(host) && !unanswered.contains(host))
+                    .findFirst()
+                    .ifPresentOrElse(this::ask, () -> page.completeExceptionally(trimmed(from, firstSlotsOfTrimmed)));
+        }
+    }
+
+    private LogTrimmedException trimmed(Position from, SortedMap<NodeId, Long> firstSlots) {
+        return new LogTrimmedException(
+                from,
+                Collections.min(firstSlots.values()),
+                List.copyOf(firstSlots.keySet()),
+                replicas().stream().filter(host -> !firstSlots.containsKey(host)).toList());
+    }
+
+    @Override
+    public LogPage readAndWait(Position from, Duration wait) throws InterruptedException {
+        CallbackDispatcher.beforeBlocking();
+        CompletableFuture<LogPage> page = read(from, wait);
+        try {
+            return PaxosNode.await(page);
+        } finally {
+            page.cancel(false); // ends the read after an interrupt
+        }
+    }
+
+    @Override
+    public Flow.Publisher<Entry> follow(Position from) {
+        return followers.follow(from);
+    }
+
+    @Override
+    public CompletableFuture<Position> end() {
+        CompletableFuture<Position> end = new CompletableFuture<>();
+        then(logId(), end, id -> then(call(NodeId.NONE, ReplicaCall.end()), end, end::complete));
+        return end;
+    }
+
+    // ---- calls to all replicas ----
+
+    @Override
+    public CompletableFuture<Position> first() {
+        return askAll(ReplicaCall.first(), Position.FIRST, answers -> Collections.min(answers.values()));
+    }
+
+    @Override
+    public CompletableFuture<HoldResult> hold(String name, Position from) {
+        return askAll(ReplicaCall.hold(new HoldName(name), from), from, this::resultOf);
+    }
+
+    @Override
+    public CompletableFuture<HoldResult> release(String name) {
+        return askAll(ReplicaCall.release(new HoldName(name)), Position.FIRST, this::resultOf);
+    }
+
+    private HoldResult resultOf(Map<NodeId, ?> answers) {
+        return new HoldResult(
+                replicas().stream().filter(host -> !answers.containsKey(host)).toList());
+    }
+
+    /** Succeeds if any replica does. */
+    private <T, R> CompletableFuture<R> askAll(ReplicaCall<T> call, Position from, Function<Map<NodeId, T>, R> combine) {
+        CompletableFuture<R> result = new CompletableFuture<>();
+        then(logId(), result, id -> {
+            List<NodeId> hosts = replicas();
+            var round = new Round<>(result, from, combine, Math.max(1, hosts.size()));
+            for (NodeId host : hosts.isEmpty() ? List.of(NodeId.NONE) : hosts) {
+                var unused = call(host, call).whenComplete((answer, thrown) -> round.onEnded(host, answer, thrown));
+            }
+        });
+        return result;
+    }
+
+    /** Collects the answers of all replicas. */
+    private final class Round<T, R> {
+        private final CompletableFuture<R> result;
+        private final Position from;
+        private final Function<Map<NodeId, T>, R> combine;
+
+        // Guarded by this object.
+        private final Map<NodeId, T> answers = new TreeMap<>();
+        private final TreeMap<NodeId, Long> firstSlotsOfTrimmed = new TreeMap<>();
+        private @Nullable Throwable failure;
+        private int openCalls;
+
+        Round(CompletableFuture<R> result, Position from, Function<Map<NodeId, T>, R> combine, int calls) {
+            this.result = result;
+            this.from = from;
+            this.combine = combine;
+            this.openCalls = calls;
+        }
+
+        void onEnded(NodeId host, @Nullable T answer, @Nullable Throwable thrown) {
+            boolean isLast;
+            boolean isFirstAnswer;
+            synchronized (this) {
+                if (answer != null) {
+                    answers.put(host, answer);
+                } else if (thrown instanceof ReplicaCall.TrimmedException trimmed) {
+                    firstSlotsOfTrimmed.put(trimmed.host, trimmed.firstSlot);
+                } else if (failure == null || LogReader.canRetry(failure)) {
+                    failure = thrown;
+                }
+                isLast = --openCalls == 0;
+                isFirstAnswer = answer != null && answers.size() == 1;
+            }
+            if (isLast) {
+                finish();
+            } else if (isFirstAnswer) {
+                then(RetryTimer.after(OTHERS_WAIT_MILLIS), result, due -> log.relay.runCallback(this::finish), any -> {});
+            }
+        }
+
+        private void finish() {
+            Map<NodeId, T> succeeded;
+            Throwable reason;
+            synchronized (this) {
+                succeeded = new TreeMap<>(answers);
+                reason = firstSlotsOfTrimmed.isEmpty() ? failure : trimmed(from, firstSlotsOfTrimmed);
+            }
+            if (succeeded.isEmpty()) {
+                result.completeExceptionally(Objects.requireNonNull(reason));
+            } else {
+                result.complete(combine.apply(succeeded));
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.callback.WatchDelivery;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.runtime.RetryTimer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Watches a query through the relay. After each answer, it asks a replica to wait for a different one. */
+final class RelayedWatch implements Watch {
+
+    /** Each wait begins with a linearizable read, which wakes a sleeping group. */
+    private static final long WAIT_MILLIS = 20_000;
+
+    private static final long RETRY_MILLIS = 100;
+
+    private final RelayedLog log;
+    private final byte[] query;
+    private final WatchDelivery<ReadResult<byte[]>> delivery;
+    private final AtomicBoolean hasCapacity = new AtomicBoolean();
+    private volatile @Nullable CompletableFuture<?> openCall;
+    private volatile boolean isConnected;
+
+    RelayedWatch(RelayedLog log, byte[] query, Consumer<ReadResult<byte[]>> listener) {
+        this.log = log;
+        this.query = query;
+        this.delivery = new WatchDelivery<>(ReadResult::value, listener, this::release);
+    }
+
+    Watch start() {
+        if (log.relay.watchCapacity.tryAcquire()) {
+            hasCapacity.set(true);
+            call(null);
+        } else {
+            delivery.end(new OverloadedException("this host has its maximum of " + NodeWatch.WATCHES_MAX + " watches"));
+        }
+        return this;
+    }
+
+    /** @param known the latest answer, or null to ask for the current one */
+    private void call(byte @Nullable [] known) {
+        if (delivery.isClosed()) {
+            return;
+        }
+        ReplicaCall<ReadResult<byte[]>> call = known == null
+                ? ReplicaCall.query(ReadLevel.LINEARIZABLE, query)
+                : ReplicaCall.awaitChange(query, known, WAIT_MILLIS);
+        CompletableFuture<ReadResult<byte[]>> answer = log.call(FoundingId.NONE, NodeId.NONE, call, log.defaultTimeout);
+        openCall = answer;
+        var unused = answer.whenComplete(this::onAnswer);
+        if (delivery.isClosed()) { // A concurrent close may have missed this call.
+            answer.cancel(false);
+        }
+    }
+
+    private void onAnswer(@Nullable ReadResult<byte[]> result, @Nullable Throwable thrown) {
+        isConnected = result != null;
+        if (result != null) {
+            byte[] known = result.value().clone(); // The listener owns the original.
+            if (delivery.offer(result)) {
+                log.relay.runCallback(delivery::deliver);
+            }
+            call(known);
+        } else if (thrown != null && LogReader.canRetry(thrown)) {
+            RetryTimer.schedule(RETRY_MILLIS, () -> call(null));
+        } else {
+            delivery.end(thrown instanceof NodeClosedException ? null : thrown);
+        }
+    }
+
+    private void release() {
+        if (hasCapacity.getAndSet(false)) {
+            log.relay.watchCapacity.release();
+        }
+        CompletableFuture<?> call = openCall;
+        if (call != null) {
+            call.cancel(false);
+        }
+    }
+
+    @Override
+    public boolean isConnected() {
+        return isConnected && !delivery.isClosed();
+    }
+
+    @Override
+    public CompletableFuture<Void> ended() {
+        return delivery.ended();
+    }
+
+    @Override
+    public void close() {
+        delivery.end(null);
+    }
+}

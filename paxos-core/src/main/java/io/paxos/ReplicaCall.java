@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.model.Entry;
+import io.paxos.model.HoldName;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.model.range.AllowedRange;
+import io.paxos.relay.RelayCall;
+import io.paxos.relay.RelayFields;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * A read that a host relays to a replica, with the decoder of its answer. {@link NodeRelayTarget} serves it, and
+ * {@code docs/wire-format.md} has the layouts.
+ *
+ * @param waitMillis how long the replica may wait on purpose
+ * @param <T> the decoded answer
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record ReplicaCall<T>(byte[] request, long waitMillis, Function<RelayFields, T> reader) {
+
+    /** The first byte of a request. The ordinals are codes, so only append to this list. */
+    enum Kind {
+        QUERY,
+        AWAIT_CHANGE,
+        READ,
+        FIRST,
+        END,
+        HOLD,
+        RELEASE
+    }
+
+    /** The first byte of an answer. The ordinals are codes, so only append to this list. */
+    enum Status {
+        DONE,
+        TRIMMED,
+        BAD_POSITION,
+        REFUSED
+    }
+
+    /** The replica has trimmed the position. The reader asks the other replicas before it reports that. */
+    static final class TrimmedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        final transient NodeId host;
+        final long firstSlot;
+
+        TrimmedException(NodeId host, long firstSlot) {
+            super(null, null, false, false);
+            this.host = host;
+            this.firstSlot = firstSlot;
+        }
+    }
+
+    /** The codes of the read levels, by their place in this list. */
+    private static final List<ReadLevel.Kind> LEVELS =
+            List.of(ReadLevel.Kind.LINEARIZABLE, ReadLevel.Kind.LEASED, ReadLevel.Kind.AT_LEAST, ReadLevel.Kind.LOCAL);
+
+    private static final long UNKNOWN_AGE = -1;
+
+    // ---- the caller ----
+
+    static ReplicaCall<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
+        RelayFields request = begin(Kind.QUERY).putByte(LEVELS.indexOf(level.kind()));
+        request.putLong(level.slot()).putLong(level.ageMillisMax()).putBytes(query);
+        return new ReplicaCall<>(request.toArray(), 0, ReplicaCall::getResult);
+    }
+
+    /** Answers as soon as the answer differs from the known one, and otherwise after the wait. */
+    static ReplicaCall<ReadResult<byte[]>> awaitChange(byte[] query, byte[] knownAnswer, long waitMillis) {
+        RelayFields request =
+                begin(Kind.AWAIT_CHANGE).putLong(waitMillis).putBytes(query).putBytes(knownAnswer);
+        return new ReplicaCall<>(request.toArray(), waitMillis, ReplicaCall::getResult);
+    }
+
+    static ReplicaCall<LogPage> read(Position from, long waitMillis) {
+        byte[] request = begin(Kind.READ).putPosition(from).putLong(waitMillis).toArray();
+        return new ReplicaCall<>(
+                request, waitMillis, in -> new LogPage(in.getList(() -> getEntry(in)), in.getPosition(), in.getLong()));
+    }
+
+    static ReplicaCall<Position> first() {
+        return new ReplicaCall<>(begin(Kind.FIRST).toArray(), 0, RelayFields::getPosition);
+    }
+
+    static ReplicaCall<Position> end() {
+        return new ReplicaCall<>(begin(Kind.END).toArray(), 0, RelayFields::getPosition);
+    }
+
+    static ReplicaCall<Boolean> hold(HoldName name, Position from) {
+        return new ReplicaCall<>(
+                begin(Kind.HOLD).putText(name.text()).putPosition(from).toArray(), 0, in -> true);
+    }
+
+    static ReplicaCall<Boolean> release(HoldName name) {
+        return new ReplicaCall<>(begin(Kind.RELEASE).putText(name.text()).toArray(), 0, in -> true);
+    }
+
+    /** Returns the answer, or throws the replica's refusal. */
+    T decode(RelayCall.Answered answered) {
+        Supplier<T> outcome = RelayFields.read(ByteBuffer.wrap(answered.answer()), in -> {
+            Status status = ofCode(List.of(Status.values()), in.getByte());
+            if (status == Status.DONE) {
+                T value = reader.apply(in);
+                return () -> value;
+            }
+            RuntimeException refusal =
+                    switch (status) {
+                        case TRIMMED -> new TrimmedException(answered.host(), in.getPosition().slot());
+                        case BAD_POSITION -> new IllegalArgumentException(in.getText());
+                        case REFUSED, DONE -> new ReadRefusedException(in.getText());
+                    };
+            return () -> {
+                throw refusal;
+            };
+        });
+        return outcome.get();
+    }
+
+    private static ReadResult<byte[]> getResult(RelayFields in) {
+        byte[] value = in.getBytes();
+        long slot = in.getLong();
+        long ageMillis = in.getLong();
+        return new ReadResult<>(value, slot, ageMillis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(ageMillis)));
+    }
+
+    private static Entry getEntry(RelayFields in) {
+        return new Entry(in.getPosition(), in.getLong(), in.getSession(), in.getBytes(), in.getList(in::getBytes));
+    }
+
+    // ---- the server ----
+
+    static Kind getKind(RelayFields in) {
+        return ofCode(List.of(Kind.values()), in.getByte());
+    }
+
+    static ReadLevel getLevel(RelayFields in) {
+        return new ReadLevel(ofCode(LEVELS, in.getByte()), in.getLong(), in.getLong());
+    }
+
+    static void putResult(ReadResult<byte[]> result, RelayFields out) {
+        out.putBytes(result.value()).putLong(result.slot());
+        out.putLong(result.age().map(Duration::toMillis).orElse(UNKNOWN_AGE));
+    }
+
+    static void putPage(LogPage page, RelayFields out) {
+        out.putList(page.entries(), entry -> out.putPosition(entry.position())
+                .putLong(entry.agreedTimeMillis())
+                .putSession(entry.session())
+                .putBytes(entry.command())
+                .putList(entry.events(), out::putBytes));
+        out.putPosition(page.next()).putLong(page.appliedSlot());
+    }
+
+    /** Begins a request or an answer. */
+    @SuppressWarnings("EnumOrdinal") // The ordinals are the codes.
+    static RelayFields begin(Enum<?> kindOrStatus) {
+        return RelayFields.empty().putByte(kindOrStatus.ordinal());
+    }
+
+    private static <E> E ofCode(List<E> values, int code) {
+        return values.get((int) AllowedRange.require("code", code, 0, values.size() - 1));
+    }
+}

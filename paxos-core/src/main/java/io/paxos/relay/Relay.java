@@ -1,0 +1,296 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.relay;
+
+import io.paxos.message.Message;
+import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Placement;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.OutcomeQuery;
+import io.paxos.session.client.PendingCommand;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends this host's commands and calls to a replica of their group, and serves those of all hosts. One thread at a time
+ * may use it. Its caller passes inputs, and then calls {@link #run}. Without open requests, it needs no timer.
+ *
+ * <pre>
+ *   application ──▶ RelayedSession, OpenCalls ──▶ CalledHosts ══ stream ══▶ CallingHosts ──▶ RelayServer ──▶ replica
+ *                                                      └───────── this host's own replica ───────▲
+ * </pre>
+ */
+public final class Relay {
+
+    private static final CommandOutcome.Refused CLOSED =
+            new CommandOutcome.Refused(CommandOutcome.Reason.CLOSED, "the host has stopped");
+
+    /** A group that this host has used recently. */
+    private final class UsedGroup {
+        private final int number;
+        private final ReplicaChoice choice = new ReplicaChoice(parts.self(), settings, ports);
+        private @Nullable RelayedSession session;
+        private long usedMillis;
+
+        UsedGroup(int number) {
+            this.number = number;
+        }
+    }
+
+    private final RelaySettings settings;
+    private final RelayPorts ports;
+    private final RelayParts parts;
+    private final CallingHosts callers;
+    private final RelayServer ownServer;
+    private final OpenCalls calls;
+    private final UnlistedGroups unlisted;
+    private final ArrayDeque<RelayMessage> ownRequests = new ArrayDeque<>();
+    private final ArrayDeque<RelayMessage> ownAnswers = new ArrayDeque<>();
+    private final TreeMap<Integer, UsedGroup> groups = new TreeMap<>();
+    private final Set<UsedGroup> changed = new LinkedHashSet<>();
+    private final Set<UsedGroup> busy = new LinkedHashSet<>();
+    private long tickDueMillis = Long.MIN_VALUE;
+    private long sweepDueMillis = Long.MAX_VALUE;
+    private boolean isClosed;
+
+    /** @param random must differ at each start */
+    public Relay(NodeId self, RelaySettings settings, RelayPorts ports, RandomGenerator random) {
+        this.settings = settings;
+        this.ports = ports;
+        this.parts = new RelayParts(
+                self, settings, ports, new CalledHosts(self, settings, ports, random, ownRequests::add), random);
+        this.callers = new CallingHosts(settings, ports, random);
+        this.ownServer = new RelayServer(ports, ownAnswers::add);
+        this.calls = new OpenCalls(parts);
+        this.unlisted = new UnlistedGroups(ports);
+    }
+
+    // ---- inputs ----
+
+    /** Submits a command. The commands for one group take effect at most once, in the order of these calls. */
+    public void submit(int group, PendingCommand command, long nowMillis) {
+        accept(new Submission(group, command), nowMillis);
+    }
+
+    /** Reports the outcome of a command that this relay has reported as unknown, if it learns that in time. */
+    public void query(int group, OutcomeQuery query) {
+        UsedGroup used = groups.get(group);
+        if (used == null || used.session == null) {
+            query.completeAsUnknown();
+        } else {
+            used.session.query(query);
+        }
+    }
+
+    public void call(RelayCall call, long nowMillis) {
+        accept(new CallRequest(call), nowMillis);
+    }
+
+    /** Ends a call early. It then needs no result. */
+    public void cancel(RelayCall call) {
+        calls.cancel(call);
+    }
+
+    public void receive(NodeId from, Message.Relayed frame, long nowMillis) {
+        if (frame.isAnswer()) {
+            parts.hosts().onFrame(from, frame, nowMillis);
+        } else if (!isClosed) {
+            callers.onFrame(from, frame, nowMillis);
+        }
+    }
+
+    private void accept(UnlistedGroups.Request request, long nowMillis) {
+        Placement placement = ports.placement();
+        GroupRecord listed = placement.groups().get(request.group());
+        if (isClosed) {
+            request.refuse(CLOSED);
+        } else if (listed == null) {
+            unlisted.add(request);
+        } else {
+            if (!unlisted.isEmpty()) {
+                unlisted.release(placement, nowMillis); // Earlier commands for this group may wait there.
+            }
+            request.proceed(listed, nowMillis);
+        }
+    }
+
+    private UsedGroup use(int number, long nowMillis) {
+        UsedGroup used = groups.computeIfAbsent(number, UsedGroup::new);
+        used.usedMillis = nowMillis;
+        sweepDueMillis = Math.min(sweepDueMillis, nowMillis + settings.idleMillis());
+        return used;
+    }
+
+    private final class Submission implements UnlistedGroups.Request {
+        private final int group;
+        private final PendingCommand command;
+
+        Submission(int group, PendingCommand command) {
+            this.group = group;
+            this.command = command;
+        }
+
+        @Override
+        public int group() {
+            return group;
+        }
+
+        @Override
+        public long deadlineMillis() {
+            return command.deadlineMillis();
+        }
+
+        @Override
+        public void proceed(GroupRecord listed, long nowMillis) {
+            UsedGroup used = use(group, nowMillis);
+            if (used.session == null) {
+                used.session = new RelayedSession(parts, listed, used.choice, () -> changed.add(used), nowMillis);
+            }
+            used.session.preferOwnReplica(nowMillis);
+            used.session.submit(command);
+            changed.add(used);
+        }
+
+        @Override
+        public void refuse(CommandOutcome.Refused refusal) {
+            command.complete(refusal);
+        }
+    }
+
+    private final class CallRequest implements UnlistedGroups.Request {
+        private final RelayCall call;
+
+        CallRequest(RelayCall call) {
+            this.call = call;
+        }
+
+        @Override
+        public int group() {
+            return call.group();
+        }
+
+        @Override
+        public long deadlineMillis() {
+            return call.deadlineMillis();
+        }
+
+        @Override
+        public void proceed(GroupRecord listed, long nowMillis) {
+            calls.add(call, use(call.group(), nowMillis).choice, nowMillis);
+        }
+
+        @Override
+        public void refuse(CommandOutcome.Refused refusal) {
+            call.completion()
+                    .accept(
+                            switch (refusal.reason()) {
+                                case CLOSED -> new RelayCall.Closed();
+                                case INVALID -> new RelayCall.NoGroup(refusal.detail());
+                                default -> new RelayCall.Unanswered(refusal.detail());
+                            });
+        }
+    }
+
+    // ---- running ----
+
+    /** Does all work that is due. Returns when to run again without an input, or {@code Long.MAX_VALUE}. */
+    public long run(long nowMillis) {
+        if (isClosed) {
+            return Long.MAX_VALUE;
+        }
+        if (nowMillis >= tickDueMillis) {
+            tickDueMillis = nowMillis + settings.tickMillis();
+            tick(nowMillis);
+        }
+        do {
+            for (RelayMessage answer = ownAnswers.poll(); answer != null; answer = ownAnswers.poll()) {
+                parts.hosts().onAnswer(parts.self(), answer, nowMillis);
+            }
+            flushSessions(nowMillis);
+            calls.run(nowMillis);
+            for (RelayMessage request = ownRequests.poll(); request != null; request = ownRequests.poll()) {
+                ownServer.receive(request);
+            }
+        } while (!ownAnswers.isEmpty());
+        long streamsDueMillis = Math.min(parts.hosts().flush(nowMillis), callers.flush(nowMillis));
+        ports.flush();
+        return Math.min(Math.min(streamsDueMillis, calls.dueMillis()), nextTickMillis(nowMillis));
+    }
+
+    /** A call that waits needs only a check that its host is still reachable. */
+    private long nextTickMillis(long nowMillis) {
+        if (!busy.isEmpty() || !unlisted.isEmpty()) {
+            return tickDueMillis;
+        }
+        long checkMillis = calls.dueMillis() == Long.MAX_VALUE ? Long.MAX_VALUE : nowMillis + settings.retransmitMillis();
+        return Math.max(tickDueMillis, Math.min(checkMillis, sweepDueMillis));
+    }
+
+    private void tick(long nowMillis) {
+        parts.hosts().check(nowMillis);
+        callers.check(nowMillis);
+        if (!unlisted.isEmpty()) {
+            unlisted.tick(nowMillis);
+        }
+        for (UsedGroup used : busy) {
+            used.usedMillis = nowMillis;
+            Objects.requireNonNull(used.session).tick(nowMillis);
+            changed.add(used);
+        }
+        if (nowMillis >= sweepDueMillis) {
+            List.copyOf(groups.values()).stream()
+                    .filter(used -> nowMillis - used.usedMillis >= settings.idleMillis() && !changed.contains(used))
+                    .forEach(used -> drop(used, CLOSED));
+            sweepDueMillis = groups.isEmpty() ? Long.MAX_VALUE : nowMillis + settings.idleMillis() / 4;
+        }
+    }
+
+    private void flushSessions(long nowMillis) {
+        if (changed.isEmpty()) {
+            return;
+        }
+        Placement placement = ports.placement();
+        List<UsedGroup> due = List.copyOf(changed);
+        changed.clear();
+        for (UsedGroup used : due) {
+            RelayedSession session = Objects.requireNonNull(used.session);
+            GroupRecord listed = placement.groups().get(used.number);
+            if (listed == null) {
+                drop(used, new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, "group " + used.number + " was deleted"));
+                continue;
+            }
+            session.follow(listed);
+            session.flush(nowMillis);
+            if (session.isBusy()) {
+                busy.add(used);
+            } else {
+                busy.remove(used);
+            }
+        }
+    }
+
+    private void drop(UsedGroup used, CommandOutcome.Refused refusal) {
+        groups.remove(used.number);
+        busy.remove(used);
+        if (used.session != null) {
+            used.session.end(refusal);
+        }
+    }
+
+    /** Ends all requests, and refuses later ones. Commands in flight end as unknown. */
+    public void close() {
+        isClosed = true;
+        unlisted.close(CLOSED);
+        List.copyOf(groups.values()).forEach(used -> drop(used, CLOSED));
+        calls.close();
+        ownServer.close();
+        callers.close();
+        ports.flush();
+    }
+}

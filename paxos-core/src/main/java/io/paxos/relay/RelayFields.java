@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.relay;
+
+import io.paxos.message.MalformedFrameException;
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
+import io.paxos.model.CorruptValueException;
+import io.paxos.model.FoundingId;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.model.range.AllowedRange;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Writes or reads the big-endian fields of one relayed message, or of the request or answer of a call. */
+public final class RelayFields {
+
+    private static final int INITIAL_BYTES = 128;
+
+    private ByteBuffer buffer;
+
+    private RelayFields(ByteBuffer buffer) {
+        this.buffer = buffer;
+    }
+
+    /** Returns an instance for writing, which grows as needed. */
+    public static RelayFields empty() {
+        return new RelayFields(ByteBuffer.allocate(INITIAL_BYTES));
+    }
+
+    /**
+     * Returns what the reader makes of all remaining bytes.
+     *
+     * @throws MalformedFrameException if they are too few or too many, or if a value is out of range
+     */
+    public static <T> T read(ByteBuffer bytes, Function<RelayFields, T> reader) {
+        try {
+            T value = reader.apply(new RelayFields(bytes));
+            if (bytes.hasRemaining()) {
+                throw new IllegalArgumentException(bytes.remaining() + " bytes are left over");
+            }
+            return value;
+        } catch (BufferUnderflowException | IllegalArgumentException | CorruptValueException malformed) {
+            throw new MalformedFrameException("relayed message: " + malformed);
+        }
+    }
+
+    public byte[] toArray() {
+        return Arrays.copyOf(buffer.array(), buffer.position());
+    }
+
+    private ByteBuffer withSpace(int bytes) {
+        if (buffer.remaining() < bytes) {
+            long wanted = Math.max(2L * buffer.capacity(), (long) buffer.position() + bytes);
+            buffer = ByteBuffer.allocate(Math.toIntExact(wanted)).put(buffer.flip());
+        }
+        return buffer;
+    }
+
+    public RelayFields putByte(int value) {
+        withSpace(1).put((byte) value);
+        return this;
+    }
+
+    public int getByte() {
+        return Byte.toUnsignedInt(buffer.get());
+    }
+
+    public RelayFields putBoolean(boolean value) {
+        return putByte(value ? 1 : 0);
+    }
+
+    public boolean getBoolean() {
+        return AllowedRange.require("flag", getByte(), 0, 1) == 1;
+    }
+
+    public RelayFields putInt(int value) {
+        withSpace(Integer.BYTES).putInt(value);
+        return this;
+    }
+
+    public int getInt() {
+        return buffer.getInt();
+    }
+
+    public RelayFields putLong(long value) {
+        withSpace(Long.BYTES).putLong(value);
+        return this;
+    }
+
+    public long getLong() {
+        return buffer.getLong();
+    }
+
+    public RelayFields putBytes(byte[] bytes) {
+        withSpace(Integer.BYTES + bytes.length).putInt(bytes.length).put(bytes);
+        return this;
+    }
+
+    public byte[] getBytes() {
+        byte[] bytes = new byte[getCount()];
+        buffer.get(bytes);
+        return bytes;
+    }
+
+    /** Each counted element takes at least one byte, so a wrong count cannot exhaust the heap. */
+    private int getCount() {
+        return (int) AllowedRange.require("count", getInt(), 0, buffer.remaining());
+    }
+
+    public RelayFields putText(String text) {
+        return putBytes(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public String getText() {
+        return new String(getBytes(), StandardCharsets.UTF_8);
+    }
+
+    public <T> RelayFields putList(List<T> elements, Consumer<T> writer) {
+        putInt(elements.size());
+        elements.forEach(writer);
+        return this;
+    }
+
+    public <T> List<T> getList(Supplier<T> reader) {
+        List<T> elements = new ArrayList<>();
+        for (int left = getCount(); left > 0; left--) {
+            elements.add(reader.get());
+        }
+        return Collections.unmodifiableList(elements);
+    }
+
+    public RelayFields putPosition(Position position) {
+        return putLong(position.slot()).putInt(position.index());
+    }
+
+    public Position getPosition() {
+        return new Position(getLong(), getInt());
+    }
+
+    public RelayFields putSession(SessionId session) {
+        return putLong(session.owner()).putLong(session.tag());
+    }
+
+    public SessionId getSession() {
+        return new SessionId(getLong(), getLong());
+    }
+
+    RelayFields putFounding(FoundingId founding) {
+        return putLong(founding.high()).putLong(founding.low());
+    }
+
+    FoundingId getFounding() {
+        return new FoundingId(getLong(), getLong());
+    }
+
+    void putCommand(Command command) {
+        Batch.encode(command, withSpace(command.encodedLength()));
+    }
+
+    Command getCommand() {
+        return Batch.decodeCommand(buffer);
+    }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.relay;
+
+import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One start of a replica, as it serves the relays of all hosts. No method blocks. Any thread may run the callbacks. */
+public interface RelayTarget {
+
+    /** Receives the one answer to a call. */
+    interface Reply {
+
+        void answer(byte[] answer);
+
+        /** Reports that another replica, or a later attempt, may succeed. */
+        void unavailable(String reason);
+    }
+
+    FoundingId founding();
+
+    int commandBytesMax();
+
+    long agreedTimeMillis();
+
+    void attach(SessionId session, SessionReceiver receiver);
+
+    void detach(SessionId session, SessionReceiver receiver);
+
+    /** Returns why the command must not enter the log, or null. */
+    @Nullable
+    String validate(byte[] command);
+
+    /** Returns false if the replica is overloaded or has stopped, and has accepted none of the commands. */
+    boolean submit(List<Command> commands);
+
+    /** Reports each new leader, until the result is run. */
+    Runnable watchLeader(Runnable watcher);
+
+    /** Begins a call that is safe to repeat, such as a query. Returns the action that cancels it. */
+    Runnable call(byte[] request, long timeoutMillis, Reply reply);
+}

@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.relay;
+
+import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.relay.RelayMessage.Attach;
+import io.paxos.relay.RelayMessage.Attached;
+import io.paxos.relay.RelayMessage.Ended;
+import io.paxos.relay.RelayMessage.Gap;
+import io.paxos.relay.RelayMessage.Join;
+import io.paxos.relay.RelayMessage.Joined;
+import io.paxos.relay.RelayMessage.LeaderChanged;
+import io.paxos.relay.RelayMessage.Refused;
+import io.paxos.relay.RelayMessage.Rejected;
+import io.paxos.relay.RelayMessage.Results;
+import io.paxos.relay.RelayMessage.Submit;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.client.ClientSession;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.NodeLimits;
+import io.paxos.session.client.OutcomeQuery;
+import io.paxos.session.client.PendingCommand;
+import io.paxos.session.client.RetryBackoff;
+import io.paxos.session.client.RetryBudget;
+import io.paxos.session.client.SessionSettings;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * This host's session in one group. It links the {@link ClientSession} to one replica at a time, its <em>home</em>. A
+ * move only changes the home, so commands take effect once across moves.
+ * <pre>
+ *   no home ── work to do ──▶ JOINING ── Joined ──▶ LINKED
+ *   any ── ended, silent, moved away or restored ──▶ no home
+ * </pre>
+ */
+final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
+
+    /** A longer message is split, so that no message can exceed the stream's limit. */
+    private static final int SUBMIT_BYTES = 1 << 20;
+
+    private final NodeId self;
+    private final RelaySettings settings;
+    private final CalledHosts hosts;
+    private final ReplicaChoice choice;
+    private final ClientSession session;
+    private final Runnable onChanged;
+
+    private GroupRecord group;
+
+    /** The log of the session. It stays set while the group is stopped. */
+    private FoundingId founding = FoundingId.NONE;
+
+    private NodeId home = NodeId.NONE;
+    private long linkId;
+    private long joinDeadlineMillis = Long.MAX_VALUE;
+    private List<Command> unsent = new ArrayList<>();
+    private long unsentBytes;
+    private long nowMillis;
+
+    /** @param onChanged asks for a {@link #flush} */
+    RelayedSession(RelayParts parts, GroupRecord group, ReplicaChoice choice, Runnable onChanged, long nowMillis) {
+        this.self = parts.self();
+        this.settings = parts.settings();
+        this.hosts = parts.hosts();
+        this.group = group;
+        this.choice = choice;
+        this.onChanged = onChanged;
+        this.session = new ClientSession(
+                this,
+                new SessionSettings(
+                        settings.commandsMax(),
+                        settings.bytesMax(),
+                        settings.sessionTimeoutMillis(),
+                        settings.answerMillis()),
+                new RetryBudget(2.0 * settings.commandsMax(), 0.2, 100, nowMillis),
+                new RetryBackoff(2, Math.max(2, settings.timeoutMillis() / 2), parts.random().nextLong()),
+                parts.random()::nextLong);
+    }
+
+    void submit(PendingCommand command) {
+        session.submit(command);
+    }
+
+    void query(OutcomeQuery query) {
+        session.query(query);
+    }
+
+    boolean isBusy() {
+        return session.isBusy();
+    }
+
+    // ---- the placement ----
+
+    /** Adopts the group's latest record. Call it before each {@link #flush}. */
+    void follow(GroupRecord latest) {
+        group = latest;
+        GroupRecord.Log log = latest.log();
+        if (log != null && !log.founding().id().equals(founding)) {
+            dropHome();
+            if (!founding.isNone()) {
+                session.onClusterReplaced("group " + latest.number() + " was restored before the result arrived");
+            }
+            founding = log.founding().id();
+        } else if (log == null || (!home.isNone() && !latest.replicas().containsKey(home))) {
+            dropHome();
+        }
+    }
+
+    /** Ends all commands, because the group was deleted or this host stops. */
+    void end(CommandOutcome.Refused refusal) {
+        dropHome();
+        session.onClusterReplaced(refusal.detail());
+        session.refuseQueued(refusal);
+    }
+
+    // ---- sending ----
+
+    /** Moves an idle session to this host's own replica, if it has got one. Call it before a submission. */
+    void preferOwnReplica(long atMillis) {
+        if (!home.isNone()
+                && !home.equals(self)
+                && group.replicas().containsKey(self)
+                && !session.isBusy()
+                && choice.choose(group, atMillis).equals(self)) {
+            dropHome();
+        }
+    }
+
+    void tick(long atMillis) {
+        nowMillis = atMillis;
+        session.tick(atMillis);
+        if (atMillis >= joinDeadlineMillis) {
+            leaveHome("it does not answer");
+        }
+    }
+
+    void flush(long atMillis) {
+        nowMillis = atMillis;
+        if (home.isNone() && session.isBusy()) {
+            join(choice.choose(group, atMillis));
+        }
+        session.flush(atMillis);
+        sendCommands();
+    }
+
+    private void join(NodeId host) {
+        if (!host.isNone()) {
+            home = host;
+            linkId = hosts.register(host, this, nowMillis);
+            joinDeadlineMillis = nowMillis + settings.answerMillis();
+            hosts.send(host, new Join(linkId, group.number(), founding));
+        }
+    }
+
+    private void dropHome() {
+        if (!home.isNone()) {
+            hosts.leave(home, linkId);
+            home = NodeId.NONE;
+            joinDeadlineMillis = Long.MAX_VALUE;
+            unsent.clear();
+            unsentBytes = 0;
+            session.onHomeLost();
+        }
+    }
+
+    private void sendCommands() {
+        if (!unsent.isEmpty()) {
+            hosts.send(home, new Submit(linkId, unsent));
+            unsent = new ArrayList<>();
+            unsentBytes = 0;
+        }
+    }
+
+    @Override
+    public void attach(SessionId id, long boot) {
+        sendCommands();
+        hosts.send(home, new Attach(linkId, id));
+    }
+
+    /** The next attachment, or the end of the link, ends the subscription. */
+    @Override
+    public void detach(SessionId id) {
+        sendCommands();
+    }
+
+    @Override
+    public void send(Command command) {
+        unsent.add(command);
+        unsentBytes += command.encodedLength();
+        if (unsentBytes >= SUBMIT_BYTES) {
+            sendCommands();
+        }
+    }
+
+    @Override
+    public void leaveHome(String reason) {
+        choice.onFailed(home, reason, nowMillis);
+        dropHome();
+    }
+
+    @Override
+    public String describeMissingHome() {
+        return "no replica accepted the command within its deadline: " + choice.describe(group);
+    }
+
+    // ---- answers ----
+
+    @Override
+    public void onAnswer(RelayMessage answer, long atMillis) {
+        nowMillis = atMillis;
+        if (answer instanceof Results results) {
+            session.onResults(results.session(), results.results(), atMillis);
+        } else if (answer instanceof Joined joined) {
+            joinDeadlineMillis = Long.MAX_VALUE;
+            session.onHomeConnected(
+                    new NodeLimits(settings.commandsMax(), settings.bytesMax(), 0, joined.commandBytesMax(), 0), atMillis);
+        } else if (answer instanceof Attached attached) {
+            session.onAttached(attached.session(), attached.nextSequence(), attached.agreedTimeMillis(), atMillis);
+        } else if (answer instanceof Gap gap) {
+            session.onGap(gap.session(), gap.nextSequence(), atMillis);
+        } else if (answer instanceof Refused refused) {
+            var reason = refused.hasLeader() ? SessionReceiver.Refusal.OVERLOADED : SessionReceiver.Refusal.NO_LEADER;
+            session.onRefused(refused.session(), refused.firstSequence(), reason, atMillis);
+        } else if (answer instanceof Rejected rejected) {
+            session.onRejected(
+                    rejected.session(), rejected.sequence(), rejected.neverForwarded(), rejected.reason(), atMillis);
+        } else if (answer instanceof LeaderChanged) {
+            session.onLeaderChanged(atMillis);
+        } else {
+            leaveHome(answer instanceof Ended ended ? ended.reason() : "it sends an unexpected answer");
+        }
+        onChanged.run();
+    }
+}

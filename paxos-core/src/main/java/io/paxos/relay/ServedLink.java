@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.relay;
+
+import io.paxos.message.MalformedFrameException;
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
+import io.paxos.relay.RelayMessage.Attached;
+import io.paxos.relay.RelayMessage.Ended;
+import io.paxos.relay.RelayMessage.Gap;
+import io.paxos.relay.RelayMessage.LeaderChanged;
+import io.paxos.relay.RelayMessage.Refused;
+import io.paxos.relay.RelayMessage.Rejected;
+import io.paxos.relay.RelayMessage.Results;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.session.client.ClientRefusals;
+import io.paxos.session.client.ClientSession;
+import io.paxos.session.client.RejectionFence;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The link of one host's session to a replica of this host. */
+final class ServedLink {
+
+    private static final Set<Command.Kind> KINDS_OF_CLIENTS =
+            EnumSet.of(Command.Kind.SESSION_OPEN, Command.Kind.COMMAND, Command.Kind.SESSION_CLOSE);
+
+    private final long id;
+    private final RelayTarget replica;
+    private final RelayPorts ports;
+    private final Consumer<RelayMessage> answers;
+    private final Runnable stopWatchingLeader;
+    private @Nullable Attachment attachment;
+
+    ServedLink(long id, RelayTarget replica, RelayPorts ports, Consumer<RelayMessage> answers) {
+        this.id = id;
+        this.replica = replica;
+        this.ports = ports;
+        this.answers = answers;
+        this.stopWatchingLeader = replica.watchLeader(() -> ports.execute(this::onLeaderChanged));
+    }
+
+    private void onLeaderChanged() {
+        if (attachment != null) {
+            answers.accept(new LeaderChanged(id));
+        }
+    }
+
+    void attach(SessionId session) {
+        if (session.owner() != 0 || session.isNone()) {
+            throw new MalformedFrameException("a caller attaches the session " + session + ", which is no client's");
+        }
+        detach();
+        Attachment next = new Attachment(session);
+        attachment = next;
+        replica.attach(session, next);
+    }
+
+    private void detach() {
+        if (attachment != null) {
+            replica.detach(attachment.session, attachment);
+            attachment = null;
+        }
+    }
+
+    void submit(List<Command> commands) {
+        Attachment current = attachment;
+        List<Command> accepted = new ArrayList<>(commands.size());
+        for (Command command : commands) {
+            if (current == null || !mayComeFrom(current.session, command)) {
+                throw new MalformedFrameException("a caller must not submit " + command);
+            }
+            if (current.accepts(command)) {
+                accepted.add(command);
+            }
+        }
+        if (current != null && !accepted.isEmpty() && !replica.submit(accepted)) {
+            answers.accept(new Refused(id, current.session, accepted.get(0).sequence(), true));
+        }
+    }
+
+    private static boolean mayComeFrom(SessionId session, Command command) {
+        return command.session().equals(session)
+                && command.boot() == ClientSession.BOOT
+                && KINDS_OF_CLIENTS.contains(command.kind());
+    }
+
+    void close() {
+        detach();
+        stopWatchingLeader.run();
+    }
+
+    /** The replica's threads call the receiver, so each answer first moves to the relay's thread. */
+    private final class Attachment implements SessionReceiver {
+        private final SessionId session;
+        private final RejectionFence fence = new RejectionFence();
+
+        Attachment(SessionId session) {
+            this.session = session;
+        }
+
+        boolean accepts(Command command) {
+            long sequence = command.sequence();
+            if (fence.isBlocked(sequence)) {
+                return false;
+            }
+            String problem = command.kind() == Command.Kind.COMMAND ? problemOf(command.payload()) : null;
+            if (problem == null) {
+                fence.onForwarded(sequence);
+            } else {
+                answers.accept(new Rejected(id, session, sequence, fence.block(sequence), problem));
+            }
+            return problem == null;
+        }
+
+        /** A command that another replica has accepted can exceed this one's limit. */
+        private @Nullable String problemOf(byte[] command) {
+            return command.length > replica.commandBytesMax()
+                    ? ClientRefusals.tooLarge(command.length, replica.commandBytesMax()).detail()
+                    : replica.validate(command);
+        }
+
+        private void answer(RelayMessage answer) {
+            ports.execute(() -> {
+                if (equals(attachment)) {
+                    answers.accept(answer);
+                }
+            });
+        }
+
+        @Override
+        public void attached(long nextSequence, List<SessionResult> cached) {
+            results(cached);
+            answer(new Attached(id, session, nextSequence, replica.agreedTimeMillis()));
+        }
+
+        @Override
+        public void results(List<SessionResult> results) {
+            if (!results.isEmpty()) {
+                answer(new Results(id, session, List.copyOf(results)));
+            }
+        }
+
+        @Override
+        public void gap(long nextSequence) {
+            answer(new Gap(id, session, nextSequence));
+        }
+
+        @Override
+        public void refused(long firstSequence, Refusal reason) {
+            answer(new Refused(id, session, firstSequence, reason != Refusal.NO_LEADER));
+        }
+
+        @Override
+        public void ended(String reason) {
+            answer(new Ended(id, reason));
+        }
+    }
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.relay.RelayCall;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Submits some operations of one group through the relay of any host, as {@code PaxosHost.forKey} does. The properties
+ * of all clients check these operations too. It also makes calls, and checks {@code CallsAreAnswered}.
+ */
+final class RelayedClients {
+
+    private static final String CALLS = "CallsAreAnswered";
+    private static final int CALLS_ONE_IN = 8;
+    private static final int CALL_BYTES_MAX = 2_000;
+    private static final int REJECTIONS_ONE_IN = 8;
+    private static final int OVERLOADS_ONE_IN = 50;
+
+    private final HostCluster hosts;
+    private final SimulatedCluster cluster;
+    private final int group;
+    private final boolean isRestored;
+    private final SplittableRandom random;
+    private final boolean hasRejections;
+
+    /** For each session, the sequence number of the last command in the trace. */
+    private final Map<SessionId, Long> lastTracedSequences = new TreeMap<>();
+
+    RelayedClients(HostCluster hosts, SimulatedCluster cluster, int group) {
+        this.hosts = hosts;
+        this.cluster = cluster;
+        this.group = group;
+        this.isRestored = hosts.checks().groups().stream().anyMatch(earlier -> earlier.group() == group);
+        this.random = hosts.scheduler().independentRandom("relay of group " + group);
+        this.hasRejections = random.nextInt(3) == 0;
+    }
+
+    /** Returns false, and submits nothing, if the operation should go to a replica directly. */
+    boolean trySubmit(byte[] payload, long timeoutMillis, Consumer<CommandOutcome> completion) {
+        if (!hosts.usesRelays() || isRestored || random.nextBoolean()) {
+            return false;
+        }
+        SimulatedHostProcess process =
+                hosts.hosts().get(random.nextInt(hosts.hosts().size())).process();
+        if (process == null || !(hosts.hasFaults() || knowsVoters(process))) {
+            return false;
+        }
+        process.relayThread().submit(group, payload, timeoutMillis, completion);
+        if (random.nextInt(CALLS_ONE_IN) == 0) {
+            call(process, timeoutMillis);
+        }
+        return true;
+    }
+
+    /** After the faults, a timeout on a host with an old placement would prove nothing about the group. */
+    private boolean knowsVoters(SimulatedHostProcess process) {
+        GroupRecord known = process.appliedPlacement().groups().get(group);
+        return known != null && known.voters().equals(cluster.history().voterNodes());
+    }
+
+    private void call(SimulatedHostProcess process, long timeoutMillis) {
+        byte[] request = new byte[random.nextInt(CALL_BYTES_MAX)];
+        random.nextBytes(request);
+        SimulatedRelayThread thread = process.relayThread();
+        int[] results = {0};
+        var call = new RelayCall(group, FoundingId.NONE, NodeId.NONE, request, 0, thread.nowMillis() + timeoutMillis, result -> {
+            boolean isWrong = result instanceof RelayCall.Answered answered
+                    && !Arrays.equals(answered.answer(), SimulatedRelayTarget.reversed(request));
+            if (isWrong || ++results[0] > 1) {
+                cluster.recorder().reportViolation(CALLS, "a call to group " + group + " gets a wrong or second result");
+            }
+        });
+        thread.execute(() -> process.core().relay().call(call, thread.nowMillis()));
+    }
+
+    /**
+     * Replicas disagree about some commands, like different releases. A restored group rejects all, because commands
+     * that were queued for its earlier log belong to no operation of its own history.
+     */
+    boolean rejects(NodeId replica, byte[] command) {
+        return isRestored
+                || (hasRejections
+                        && hosts.hasFaults()
+                        && (OperationPayload.operationOf(command) + replica.number()) % REJECTIONS_ONE_IN == 0);
+    }
+
+    boolean drawsOverload() {
+        return hosts.hasFaults() && random.nextInt(OVERLOADS_ONE_IN) == 0;
+    }
+
+    /** Records that the command may reach the log. */
+    void onForwarded(Command command) {
+        if (command.kind() == Command.Kind.COMMAND
+                && command.sequence() > lastTracedSequences.getOrDefault(command.session(), 0L)) {
+            lastTracedSequences.put(command.session(), command.sequence());
+            cluster.recorder()
+                    .record(new TraceEvent.SessionCommanded(
+                            cluster.nowMicros(),
+                            command.session(),
+                            command.sequence(),
+                            OperationPayload.operationOf(command.payload())));
+        }
+    }
+}

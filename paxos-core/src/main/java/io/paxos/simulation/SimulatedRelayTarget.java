@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.model.Ballot;
+import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
+import io.paxos.model.SessionId;
+import io.paxos.relay.RelayTarget;
+import io.paxos.session.SessionReceiver;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Lets the relays of all hosts use one process of a simulated replica. A call returns its request, reversed. */
+final class SimulatedRelayTarget implements RelayTarget {
+
+    private static final long CALL_MICROS = 300;
+
+    private final RelayedClients clients;
+    private final SimulatedHostedNode replica;
+    private final SimulatedProcess process;
+    private final Set<Runnable> leaderWatchers = new LinkedHashSet<>();
+    private final Set<SessionReceiver> receivers = new LinkedHashSet<>();
+    private Ballot leader = Ballot.NONE;
+
+    SimulatedRelayTarget(RelayedClients clients, SimulatedHostedNode replica) {
+        this.clients = clients;
+        this.replica = replica;
+        this.process = replica.process();
+    }
+
+    /** Follows each new status of the process. */
+    void onStatus() {
+        if (!leaderWatchers.isEmpty() && !process.leader().equals(leader)) {
+            leader = process.leader();
+            if (!leader.isNone()) {
+                leaderWatchers.forEach(Runnable::run);
+            }
+        }
+    }
+
+    void onEnded() {
+        List.copyOf(receivers).forEach(receiver -> receiver.ended("the node has stopped"));
+    }
+
+    @Override
+    public FoundingId founding() {
+        return process.status().replica().founding();
+    }
+
+    @Override
+    public int commandBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public long agreedTimeMillis() {
+        return process.agreedTimeMillis();
+    }
+
+    @Override
+    public void attach(SessionId session, SessionReceiver receiver) {
+        receivers.add(receiver);
+        process.attach(session, receiver);
+        if (process.isDead()) {
+            onEnded();
+        }
+    }
+
+    @Override
+    public void detach(SessionId session, SessionReceiver receiver) {
+        receivers.remove(receiver);
+        process.detach(session, receiver);
+    }
+
+    @Override
+    public @Nullable String validate(byte[] command) {
+        return clients.rejects(replica.node().id(), command) ? "a simulated rejection" : null;
+    }
+
+    @Override
+    public boolean submit(List<Command> commands) {
+        if (process.isDead() || clients.drawsOverload()) {
+            return false;
+        }
+        commands.forEach(clients::onForwarded);
+        process.submitForClients(commands);
+        return true;
+    }
+
+    @Override
+    public Runnable watchLeader(Runnable watcher) {
+        leader = leaderWatchers.isEmpty() ? process.leader() : leader;
+        leaderWatchers.add(watcher);
+        return () -> leaderWatchers.remove(watcher);
+    }
+
+    @Override
+    public Runnable call(byte[] request, long timeoutMillis, Reply reply) {
+        replica.cluster().scheduler().after(CALL_MICROS, () -> {
+            if (process.isDead() || process.leader().isNone()) {
+                reply.unavailable("it knows no leader");
+            } else {
+                reply.answer(reversed(request));
+            }
+        });
+        return () -> {};
+    }
+
+    static byte[] reversed(byte[] bytes) {
+        byte[] reversed = new byte[bytes.length];
+        for (int i = 0; i < bytes.length; i++) {
+            reversed[i] = bytes[bytes.length - 1 - i];
+        }
+        return reversed;
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.relay.Relay;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.PendingCommand;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Runs the production {@link Relay} of one host process in virtual time, and ends its requests with the process. */
+final class SimulatedRelayThread {
+
+    private static final long RUN_DELAY_MICROS = 20;
+
+    private final SimulatedHostProcess process;
+    private final VirtualTimeScheduler scheduler;
+    private final ArrayDeque<Runnable> inputs = new ArrayDeque<>();
+    private final Set<PendingCommand> openCommands = new LinkedHashSet<>();
+    private long dueMicros = Long.MAX_VALUE;
+
+    SimulatedRelayThread(SimulatedHostProcess process, VirtualTimeScheduler scheduler) {
+        this.process = process;
+        this.scheduler = scheduler;
+    }
+
+    long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(process.nowNanos());
+    }
+
+    void execute(Runnable input) {
+        inputs.add(input);
+        runAfter(RUN_DELAY_MICROS);
+    }
+
+    void submit(int group, byte[] payload, long timeoutMillis, Consumer<CommandOutcome> completion) {
+        PendingCommand[] command = new PendingCommand[1];
+        command[0] = new PendingCommand(payload, nowMillis() + timeoutMillis, outcome -> {
+            openCommands.remove(command[0]);
+            scheduler.after(1, () -> completion.accept(outcome));
+        });
+        openCommands.add(command[0]);
+        execute(() -> process.core().relay().submit(group, command[0], nowMillis()));
+    }
+
+    private void runAfter(long micros) {
+        long atMicros = scheduler.nowMicros() + micros;
+        if (atMicros < dueMicros) {
+            dueMicros = atMicros;
+            scheduler.at(atMicros, () -> {
+                if (dueMicros == atMicros) {
+                    dueMicros = Long.MAX_VALUE;
+                    run();
+                }
+            });
+        }
+    }
+
+    private void run() {
+        if (process.hasEnded()) {
+            var ended = new CommandOutcome.Failed("the host has stopped", null);
+            List.copyOf(openCommands).forEach(command -> command.complete(ended));
+        } else if (!process.isRunning()) {
+            runAfter(1_000); // The process is paused.
+        } else {
+            for (Runnable input = inputs.poll(); input != null; input = inputs.poll()) {
+                input.run();
+            }
+            long dueMillis = process.core().relay().run(nowMillis());
+            if (dueMillis != Long.MAX_VALUE) {
+                runAfter(1_000 * Math.max(1, dueMillis - nowMillis()));
+            }
+        }
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.paxos.message.MalformedFrameException;
+import io.paxos.model.HoldName;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.relay.RelayCall;
+import io.paxos.relay.RelayTarget;
+import io.paxos.testing.TestCluster;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A replica answers any request once, and a caller turns any answer into a value or a known exception. */
+final class ReplicaCallFuzzTest {
+
+    private static final List<ReplicaCall<?>> CALLS = List.of(
+            ReplicaCall.query(ReadLevel.LOCAL, new byte[1]),
+            ReplicaCall.awaitChange(new byte[1], new byte[1], 5),
+            ReplicaCall.read(Position.FIRST, 0),
+            ReplicaCall.first(),
+            ReplicaCall.end(),
+            ReplicaCall.hold(new HoldName("a"), Position.FIRST),
+            ReplicaCall.release(new HoldName("a")));
+
+    private static TestCluster<Echo> cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = TestCluster.of(1, Echo::new);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    static Stream<byte[]> inputs() {
+        return Stream.concat(CALLS.stream().map(ReplicaCall::request), Stream.of(new byte[0], new byte[] {99}));
+    }
+
+    @MethodSource("inputs")
+    @FuzzTest(maxDuration = "3m")
+    void neitherEndThrowsAnUnknownException(byte[] bytes) {
+        CompletableFuture<Boolean> replied = new CompletableFuture<>();
+        Runnable cancel = new NodeRelayTarget(cluster.node(1)).call(bytes, 100, new RelayTarget.Reply() {
+            @Override
+            public void answer(byte[] answer) {
+                replied.complete(true);
+            }
+
+            @Override
+            public void unavailable(String reason) {
+                replied.complete(true);
+            }
+        });
+        cancel.run();
+        assertTrue(replied.orTimeout(10, TimeUnit.SECONDS).join());
+
+        for (ReplicaCall<?> call : CALLS) {
+            try {
+                assertNotNull(call.decode(new RelayCall.Answered(new NodeId(1), bytes)));
+            } catch (MalformedFrameException | IllegalArgumentException | ReadRefusedException refused) {
+                assertNotNull(refused.getMessage());
+            } catch (ReplicaCall.TrimmedException trimmed) {
+                assertTrue(trimmed.firstSlot > 0);
+            }
+        }
+    }
+}
