@@ -53,8 +53,12 @@
     <netty.version>4.2.20.Final</netty.version>
     <!-- Nullness annotations, needed only to compile. -->
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- Optional for the library, and a runtime dependency of the examples. -->
+    <!-- Optional for the library, and runtime dependencies of the examples. -->
     <micrometer.version>1.18.1</micrometer.version>
+    <!-- RocksLibrary names this version too. The jar without a classifier supports all platforms. -->
+    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.classifier/>
+    <sqlite.version>3.54.1.0</sqlite.version>
     <!-- Runtime dependencies of the examples. -->
     <picocli.version>4.7.7</picocli.version>
     <logback.version>1.6.6</logback.version>
@@ -434,7 +438,7 @@
             <configuration>
               <compilerArgs>
                 <!-- The check "exports" would force modular applications to compile with JSpecify. -->
-                <!-- The check "requires-automatic" would reject Micrometer, which has no module descriptor. -->
+                <!-- The check "requires-automatic" would reject Micrometer and RocksDB, which are no named modules. -->
                 <arg>-Xlint:all,-exports,-requires-automatic</arg>
                 <!-- Finds the Javadoc errors that would stop a release. -->
                 <arg>-Xdoclint:all/protected,-missing</arg>
@@ -574,6 +578,23 @@
   </build>
 
   <profiles>
+    <!-- A third of the full jar's size, for all 64-bit processors. It needs glibc, which Alpine lacks. -->
+    <profile>
+      <id>rocksdb-linux64</id>
+      <activation>
+        <os>
+          <name>Linux</name>
+          <arch>!i386</arch>
+        </os>
+        <file>
+          <missing>/etc/alpine-release</missing>
+        </file>
+      </activation>
+      <properties>
+        <rocksdb.classifier>linux64</rocksdb.classifier>
+      </properties>
+    </profile>
+
     <!-- With -Dtest, the named tests run once, in one JVM with the optimizing JIT. -->
     <profile>
       <id>all-unit-tests</id>

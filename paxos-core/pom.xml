@@ -50,7 +50,23 @@
       <scope>provided</scope>
       <optional>true</optional>
     </dependency>
+    <!-- Only applications that use RocksStateMachine need RocksDB. -->
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <version>${rocksdb.version}</version>
+      <classifier>${rocksdb.classifier}</classifier>
+      <scope>provided</scope>
+      <optional>true</optional>
+    </dependency>
 
+    <!-- SqliteStateMachine is compiled against java.sql. The application supplies this driver. -->
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <version>${sqlite.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>

@@ -22,12 +22,8 @@
     <!-- Must be the version that Micrometer uses. -->
     <prometheus.version>1.10.0</prometheus.version>
     <redisson.version>4.8.0</redisson.version>
-    <!-- RocksLibrary names this version too. The jar without a classifier supports all platforms. -->
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <rocksdb.classifier/>
     <rocksdb.jar>rocksdbjni-${rocksdb.version}</rocksdb.jar>
     <spring-boot.version>4.2.0</spring-boot.version>
-    <sqlite.version>3.54.1.0</sqlite.version>
     <it.exclusive>**/NewLeaderIT.java, **/FullDiskIT.java, **/RealClientsIT.java, **/LargeBurstsIT.java</it.exclusive>
   </properties>
 
@@ -366,23 +362,6 @@
   </build>
 
   <profiles>
-    <!-- A third of the full jar's size, for all 64-bit processors. It needs glibc, which Alpine lacks. -->
-    <profile>
-      <id>rocksdb-linux64</id>
-      <activation>
-        <os>
-          <name>Linux</name>
-          <arch>!i386</arch>
-        </os>
-        <file>
-          <missing>/etc/alpine-release</missing>
-        </file>
-      </activation>
-      <properties>
-        <rocksdb.classifier>linux64</rocksdb.classifier>
-      </properties>
-    </profile>
-
     <!-- Runs the JMH benchmarks that match -Dbenchmarks. See docs/performance.md. -->
     <profile>
       <id>benchmarks</id>

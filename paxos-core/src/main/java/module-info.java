@@ -12,6 +12,10 @@ module io.paxos {
     requires static jdk.unsupported;
     // Optional: only the package io.paxos.micrometer uses it.
     requires static micrometer.core;
+    // Optional: only the package io.paxos.sqlite uses it.
+    requires static java.sql;
+    // Optional: only the package io.paxos.rocksdb uses it.
+    requires static rocksdbjni;
     // Optional: only the JVMs that StateMachineCheck starts use it.
     requires static java.instrument;
     requires static org.jspecify;
@@ -22,6 +26,7 @@ module io.paxos {
     exports io.paxos.message;
     exports io.paxos.micrometer;
     exports io.paxos.model;
+    exports io.paxos.rocksdb;
     exports io.paxos.session;
     exports io.paxos.simulation;
     exports io.paxos.simulation.check;
@@ -29,6 +34,7 @@ module io.paxos {
     exports io.paxos.simulation.report;
     exports io.paxos.simulation.trace;
     exports io.paxos.snapshot;
+    exports io.paxos.sqlite;
     exports io.paxos.testing;
     exports io.paxos.transport;
     exports io.paxos.typed;

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A state machine that keeps its state in its own <em>store</em> on disk, such as RocksDB or SQLite. The state can
  * exceed the heap, and a restart does not read it. Pass the machine to {@link NodeBuilder#stateMachine}.
+ * {@code SqliteStateMachine} and {@code RocksStateMachine} implement this interface.
  *
  * <p><b>Transactions.</b> {@link #apply} writes into an open transaction, and sees earlier writes. The node calls
  * {@link #commit} after each batch of commands. The commit also stores the node's <em>metadata</em>: its position, its

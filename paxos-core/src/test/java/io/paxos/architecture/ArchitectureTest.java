@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.architecture;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -95,6 +97,18 @@ class ArchitectureTest {
         return classes.filter(JavaClass.Predicates.resideInAnyPackage("io.paxos.driver", "io.paxos.node"))
                 .map(JavaClass::getSimpleName)
                 .collect(Collectors.toSet());
+    }
+
+    @Test
+    void eachOptionalDependencyIsUsedByOneLayer() {
+        Map.of("io.micrometer..", "micrometer", "java.sql..", "sqlite", "org.rocksdb..", "rocksdb.engine")
+                .forEach((dependency, layer) -> noClasses()
+                        .that()
+                        .resideOutsideOfPackage("io.paxos." + layer)
+                        .should()
+                        .dependOnClassesThat()
+                        .resideInAPackage(dependency)
+                        .check(library));
     }
 
     @Test

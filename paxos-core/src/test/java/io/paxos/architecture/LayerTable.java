@@ -94,6 +94,10 @@ final class LayerTable {
         MAY_USE.put("simulation", Set.copyOf(simulated));
         // No layer may use this one, because Micrometer can be absent at run time.
         MAY_USE.put("micrometer", Set.of(HOST, "model"));
+        // The same holds for java.sql and RocksDB.
+        MAY_USE.put("store", Set.of("storage"));
+        MAY_USE.put("sqlite", Set.of(HOST, "model", "typed", "store"));
+        MAY_USE.put("rocksdb", Set.of(HOST, "model", "typed", "store", "storage"));
     }
 
     private final String root;

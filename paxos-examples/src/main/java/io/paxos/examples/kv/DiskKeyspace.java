@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.Snapshot;
+import io.paxos.rocksdb.engine.RocksStore;
 import java.io.DataInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.DiskStateMachine;
 import io.paxos.model.Entry;
+import io.paxos.rocksdb.engine.RocksStore;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -89,13 +90,7 @@ final class DiskKvStateMachine extends KvStateMachine implements DiskStateMachin
         }
         isBetweenTransactions = false;
         keyspace.prepareCommit();
-        metadata.forEach((key, value) -> {
-            if (value.length == 0) {
-                store.delete(RowKind.METADATA.row(key));
-            } else {
-                store.put(RowKind.METADATA.row(key), value);
-            }
-        });
+        store.putMetadata(metadata);
         store.commit();
         isBetweenTransactions = true;
     }
@@ -126,7 +121,7 @@ final class DiskKvStateMachine extends KvStateMachine implements DiskStateMachin
 
     @Override
     public synchronized byte @Nullable [] metadata(long key) {
-        return store.get(RowKind.METADATA.row(key));
+        return store.metadata(key);
     }
 
     @Override

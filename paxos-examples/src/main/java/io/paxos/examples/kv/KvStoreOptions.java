@@ -3,7 +3,9 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.rocksdb.engine.RocksMemory;
 import io.paxos.storage.PathCheck;
+import io.paxos.transport.netty.guard.OpenFiles;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,10 +87,12 @@ final class KvStoreOptions {
     KvStores open(Path data, GroupOptions.@Nullable Settings groups) throws OperatorException {
         if (isOnDisk(data)) {
             RocksLibrary.load(data);
+            // A part of the descriptors that ClientLimit reserves.
+            int openFiles = (int) Math.min(Integer.MAX_VALUE, OpenFiles.limit() / 32);
             return new KvStores(
                     groups == null
-                            ? RocksMemory.ofOneStore(cacheBytes)
-                            : RocksMemory.sharedBy(groups.replicasPerHost(), cacheBytes));
+                            ? RocksMemory.ofOneStore(cacheBytes, openFiles)
+                            : RocksMemory.sharedBy(groups.replicasPerHost(), cacheBytes, openFiles));
         }
         for (Path store : storesIn(data)) {
             if (Files.exists(store.resolve("current"))) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.rocksdb.engine.RocksMemory;
+import io.paxos.rocksdb.engine.RocksStore;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the state machines of a server, in memory or on disk. Thread-safe. */

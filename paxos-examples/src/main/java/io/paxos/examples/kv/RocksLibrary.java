@@ -2,19 +2,16 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.rocksdb.engine.RocksNative;
 import io.paxos.storage.FileStorage;
 import io.paxos.storage.PathCheck;
 import java.io.Closeable;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
-import org.rocksdb.NativeLibraryLoader;
-import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
@@ -47,7 +44,7 @@ final class RocksLibrary {
             loadThrough(dataDirectory);
         } catch (IOException | RuntimeException | UnsatisfiedLinkError inData) {
             try {
-                unpackAndLoad(Files.createTempDirectory("paxos-kv-"));
+                RocksNative.unpackAndLoad(Files.createTempDirectory("paxos-kv-"));
             } catch (IOException | RuntimeException | UnsatisfiedLinkError inTemporary) {
                 throw failureOf(inData, inTemporary, hasLibraryOfThisPlatform());
             }
@@ -81,15 +78,9 @@ final class RocksLibrary {
         return mayPass ? new OperatorException(message) : new LastingFailure(message);
     }
 
-    /**
-     * RocksDB receives a path in modified UTF-8. If the system encodes it differently, RocksDB uses another directory.
-     *
-     * @param encoding the encoding of file names
-     */
+    /** @param encoding the encoding of file names */
     static void requireUsablePath(String path, String encoding) throws OperatorException {
-        int codePointMax = encoding.equals("UTF-8") || File.separatorChar != '/' ? 0xFFFF : 0x7F;
-        OptionalInt unusable =
-                path.codePoints().filter(each -> each > codePointMax).findFirst();
+        OptionalInt unusable = RocksNative.unusableCharacter(path, encoding);
         if (unusable.isPresent()) {
             throw new LastingFailure(String.format(
                     Locale.ROOT,
@@ -112,23 +103,8 @@ final class RocksLibrary {
     private static void loadThrough(Path dataDirectory) throws IOException {
         Closeable lock = new FileStorage(dataDirectory).lock(NODE_LOCK);
         try (lock) {
-            unpackAndLoad(
+            RocksNative.unpackAndLoad(
                     Files.createDirectories(PathCheck.locate(dataDirectory).resolve(SUBDIRECTORY)));
-        }
-    }
-
-    private static void unpackAndLoad(Path directory) throws IOException {
-        try {
-            NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
-            RocksDB.loadLibrary();
-        } finally {
-            // Windows cannot delete a loaded library. The next start replaces the file.
-            for (File file : Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
-                if (file.getName().startsWith("librocksdbjni")) {
-                    file.delete();
-                }
-            }
-            directory.toFile().delete();
         }
     }
 }

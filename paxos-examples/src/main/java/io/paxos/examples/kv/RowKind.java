@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.rocksdb.engine.RocksStore;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -16,7 +17,7 @@ enum RowKind {
     /** The {@link KeyRecord} of each key. */
     KEY('k'),
     /** The node's metadata. */
-    METADATA('m'),
+    METADATA(RocksStore.METADATA_LETTER),
     /** The last {@link #DEADLINE} row that was deleted after its expiry. */
     RECLAIMED('r'),
     /** Indexes keys by their {@link ScanPage#hash}. */

@@ -2,8 +2,10 @@
 package io.paxos.examples.kv;
 
 import io.paxos.simulation.StateMachineCheck;
+import io.paxos.store.RowHash;
 import io.paxos.typed.Codec;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,6 +33,7 @@ class DiskKvCheckTest {
             "SCAN 0");
     private static final StateMachineCheck<DiskKvStateMachine> CHECK = StateMachineCheck.of(
                     DiskKvCheckTest::newMachine, Codec.BYTES, DiskKvCheckTest::nextCommand)
+            .withDigest(DiskKvCheckTest::contentOf)
             .strict();
 
     @BeforeAll
@@ -52,6 +55,16 @@ class DiskKvCheckTest {
     private static DiskKvStateMachine newMachine() {
         RocksDB.loadLibrary(); // for the other JVMs of the check
         return new DiskKvStateMachine(8 << 20);
+    }
+
+    /** The server keeps no digest, because its members would compare it with those of released versions. */
+    private static byte[] contentOf(DiskKvStateMachine machine) {
+        Keyspace keyspace = machine.keyspace();
+        List<byte[]> keys = new ArrayList<>();
+        keyspace.visitKeysWhile(keys::add);
+        RowHash hash = new RowHash();
+        keys.forEach(key -> hash.add(key).add(keyspace.get(key)).add(keyspace.deadlineOf(key)));
+        return Codec.LONG.encode(hash.value());
     }
 
     private static byte[] nextCommand(SplittableRandom random) {

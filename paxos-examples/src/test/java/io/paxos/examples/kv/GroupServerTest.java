@@ -9,6 +9,8 @@ import io.paxos.PaxosNode;
 import io.paxos.model.ClusterId;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
+import io.paxos.rocksdb.engine.RocksMemory;
+import io.paxos.rocksdb.engine.RocksStore;
 import io.paxos.transport.netty.admin.HttpAnswer;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.nio.charset.StandardCharsets;
@@ -245,7 +247,7 @@ class GroupServerTest {
     void storesOfAHostShareOneBoundForTheirWriteBuffers() throws Exception {
         RocksLibrary.load(home);
         List<RocksStore> stores = new ArrayList<>();
-        try (RocksMemory memory = RocksMemory.sharedBy(64, 8 << 20)) {
+        try (RocksMemory memory = RocksMemory.sharedBy(64, 8 << 20, 1_024)) {
             for (int i = 0; i < 3; i++) {
                 RocksStore store = new RocksStore(memory);
                 Path directory = Files.createDirectory(home.resolve("store" + i));

@@ -2,7 +2,6 @@
 package io.paxos.examples.sqlite;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,11 +14,11 @@ import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.StateMachineCheck;
 import io.paxos.testing.TestCluster;
 import io.paxos.typed.Codec;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
@@ -46,25 +45,6 @@ class InventoryTest {
         CHECK.with(SimulationOptions.DEFAULT.withNodes(3, 3).withLoad(60, 2_000))
                 .withSeeds(1, 1)
                 .assertGoodInClusters();
-    }
-
-    @Test
-    void foreignKeysAreEnforced() throws Exception {
-        Inventory inventory = new Inventory();
-        inventory.open(directory);
-        assertEquals(1, inventory.sql("PRAGMA foreign_keys"));
-        inventory.close();
-    }
-
-    @Test
-    void constraintThatWouldUndoOtherCommandsIsRefused() {
-        List<String> schema = List.of("CREATE TABLE users(name TEXT UNIQUE on conflict rollback)");
-        assertThrows(IllegalArgumentException.class, () -> new SqliteStateMachine<>(Inventory.CODECS, schema) {
-            @Override
-            protected String execute(StockChange change, Entry entry) {
-                return "";
-            }
-        });
     }
 
     @Test
@@ -115,33 +95,10 @@ class InventoryTest {
     }
 
     @Test
-    void digestDependsOnlyOnTheCounts() throws Exception {
-        Inventory inventory = open(directory);
-        apply(inventory, "tea", 5);
-        OptionalLong five = inventory.digest();
-        apply(inventory, "tea", -5);
-        assertEquals(OptionalLong.of(0), inventory.digest());
-        apply(inventory, "rice", 5);
-        assertNotEquals(five, inventory.digest());
-        inventory.close();
-    }
-
-    @Test
-    void fullDatabaseIsThrownAndIsNoResult() throws Exception {
-        Inventory inventory = open(directory);
-        inventory.sql("PRAGMA max_page_count = 1");
-
-        var thrown = assertThrows(IllegalStateException.class, () -> apply(inventory, "x".repeat(100_000), 1));
-
-        assertTrue(thrown.getMessage().contains("SQLITE_FULL"), thrown::toString);
-        inventory.close();
-    }
-
-    @Test
     void damagedDatabaseIsRefusedAndKept() throws Exception {
         Path file = Files.writeString(directory.resolve("state.db"), "no database ".repeat(100));
 
-        var thrown = assertThrows(SQLException.class, () -> open(directory));
+        var thrown = assertThrows(IOException.class, () -> open(directory));
 
         assertTrue(thrown.getMessage().contains("SQLITE_NOTADB"), thrown::toString);
         assertEquals("no database ".repeat(100), Files.readString(file));
@@ -158,23 +115,9 @@ class InventoryTest {
             assertEquals(1, statement.executeUpdate("UPDATE stock SET count = 777"));
         }
 
-        var thrown = assertThrows(SQLException.class, () -> open(directory));
+        var thrown = assertThrows(IOException.class, () -> open(directory));
 
         assertTrue(thrown.getMessage().contains("its rows were changed or are damaged"), thrown::toString);
-    }
-
-    @Test
-    void changedRowReachesNoCopyAndStopsTheNode(@TempDir Path copy) throws Exception {
-        Inventory inventory = open(directory);
-        apply(inventory, "tea", 5);
-        inventory.sql("UPDATE stock SET count = 777");
-        inventory.commit(Map.of());
-
-        assertThrows(SQLException.class, () -> inventory.checkpoint(copy));
-
-        assertThrows(IllegalStateException.class, () -> inventory.query(Codec.STRING.encode("tea")));
-        assertThrows(IllegalStateException.class, () -> inventory.commit(Map.of()));
-        inventory.close();
     }
 
     private static Inventory open(Path directory) throws Exception {

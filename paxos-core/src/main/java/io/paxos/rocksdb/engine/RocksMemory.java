@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.kv;
+package io.paxos.rocksdb.engine;
 
-import io.paxos.transport.netty.guard.OpenFiles;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.LRUCache;
@@ -9,10 +8,13 @@ import org.rocksdb.Options;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * The memory and the open files that the stores of a server may use together. The stores of a host share one cache,
+ * The memory and the open files that the stores of a process may use together. The stores of a host share one cache,
  * and one limit for their write buffers. So the bound is that of a single store, whatever their number. Thread-safe.
  */
-final class RocksMemory implements AutoCloseable {
+public final class RocksMemory implements AutoCloseable {
+
+    /** The most files that one store keeps open. */
+    public static final int OPEN_FILES_MAX = 1_024;
 
     private static final long WRITE_BUFFER_BYTES_MAX = 64 << 20;
     private static final long WRITE_BUFFER_BYTES_MIN = 64 << 10;
@@ -24,28 +26,32 @@ final class RocksMemory implements AutoCloseable {
 
     private final long cacheBytes;
     private final int stores;
+    private final int openFiles;
     private @Nullable Shared shared;
 
-    private RocksMemory(long cacheBytes, int stores, @Nullable Shared shared) {
+    private RocksMemory(long cacheBytes, int stores, int openFiles, @Nullable Shared shared) {
         this.cacheBytes = cacheBytes;
         this.stores = stores;
+        this.openFiles = openFiles;
         this.shared = shared;
     }
 
     /** Returns the memory of a single store. It needs no {@link #close}. */
-    static RocksMemory ofOneStore(long cacheBytes) {
-        return new RocksMemory(cacheBytes, 1, null);
+    public static RocksMemory ofOneStore(long cacheBytes, int openFiles) {
+        return new RocksMemory(cacheBytes, 1, openFiles, null);
     }
 
     /**
-     * Returns the memory of a host. Load {@link RocksLibrary} first.
+     * Returns the memory of a host. Load {@link RocksNative} first.
      *
      * @param stores the expected number of stores. If there are more, they flush earlier
+     * @param openFiles the descriptors of all stores together. Each store gets at least 20
      */
-    static RocksMemory sharedBy(int stores, long cacheBytes) {
+    public static RocksMemory sharedBy(int stores, long cacheBytes, int openFiles) {
         long writeBytes = WRITE_BUFFERS * WRITE_BUFFER_BYTES_MAX;
         LRUCache cache = new LRUCache(cacheBytes + writeBytes); // the write buffers are charged to the cache
-        return new RocksMemory(cacheBytes, stores, new Shared(cache, new WriteBufferManager(writeBytes, cache)));
+        return new RocksMemory(
+                cacheBytes, stores, openFiles, new Shared(cache, new WriteBufferManager(writeBytes, cache)));
     }
 
     /** Sets the limits of one store. Returns the cache that the caller must close, or null if the cache is shared. */
@@ -54,8 +60,7 @@ final class RocksMemory implements AutoCloseable {
         long share = 2 * WRITE_BUFFER_BYTES_MAX / stores;
         options.setWriteBufferSize(Math.max(WRITE_BUFFER_BYTES_MIN, Math.min(WRITE_BUFFER_BYTES_MAX, share)))
                 .setMaxWriteBufferNumber(WRITE_BUFFERS)
-                // A part of the descriptors that ClientLimit reserves.
-                .setMaxOpenFiles((int) Math.max(OPEN_FILES_MIN, Math.min(1_024, OpenFiles.limit() / 32 / stores)));
+                .setMaxOpenFiles(Math.max(OPEN_FILES_MIN, Math.min(OPEN_FILES_MAX, openFiles / stores)));
         if (shared != null) {
             options.setWriteBufferManager(shared.writeBuffers).setTableFormatConfig(table.setBlockCache(shared.cache));
             return null;
@@ -66,7 +71,7 @@ final class RocksMemory implements AutoCloseable {
     }
 
     /** Returns the bytes that the shared cache and the write buffers currently hold. */
-    synchronized long sharedBytes() {
+    public synchronized long sharedBytes() {
         return shared == null ? 0 : shared.cache.getUsage();
     }
 

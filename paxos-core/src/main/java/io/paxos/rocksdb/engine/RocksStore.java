@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.kv;
+package io.paxos.rocksdb.engine;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +34,16 @@ import org.rocksdb.WriteOptions;
  * <p>{@link #flush} and {@link #checkpoint} may run on a second thread, but not during {@link #open} or {@link #close}.
  * Any thread may call {@link #compact} at any time.
  */
-final class RocksStore {
+public final class RocksStore {
+
+    /** The first byte of the rows that hold the node's metadata. */
+    public static final char METADATA_LETTER = 'm';
 
     /** A transaction keeps its native memory for the next one, unless it has exceeded this size. */
     private static final long RETAINED_BYTES_MAX = 8 << 20;
 
     private static final long VERIFICATION_CACHE_BYTES = 8 << 20;
+    private static final int VERIFICATION_FILES = 32;
 
     /** The native objects of an open store. Using a closed one would crash the process. */
     private record Handles(
@@ -57,17 +64,17 @@ final class RocksStore {
     private @Nullable WriteBatchWithIndex transaction;
     private long transactionBytes;
 
-    /** Creates a closed store. Load {@link RocksLibrary} before any other call. */
-    RocksStore(long cacheBytes) {
-        this(RocksMemory.ofOneStore(cacheBytes));
+    /** Creates a closed store. Load {@link RocksNative} before any other call. */
+    public RocksStore(long cacheBytes) {
+        this(RocksMemory.ofOneStore(cacheBytes, RocksMemory.OPEN_FILES_MAX));
     }
 
-    RocksStore(RocksMemory memory) {
+    public RocksStore(RocksMemory memory) {
         this.memory = memory;
     }
 
     /** Creates a store with one durable row, unless the directory holds any file. No other method creates a store. */
-    void createIfEmpty(Path directory, byte[] row, byte[] value) throws IOException {
+    public void createIfEmpty(Path directory, byte[] row, byte[] value) throws IOException {
         if (!filesIn(directory).isEmpty()) {
             return;
         }
@@ -84,7 +91,7 @@ final class RocksStore {
     /**
      * Reads a row of a closed store, and changes no file. {@link #open} would delete the files that it cannot place.
      */
-    byte @Nullable [] peek(Path directory, byte[] row) throws IOException {
+    public byte @Nullable [] peek(Path directory, byte[] row) throws IOException {
         try (RocksSettings settings = new RocksSettings(memory);
                 RocksDB db = RocksDB.openReadOnly(settings.options(), directory.toString())) {
             return db.get(row);
@@ -93,7 +100,29 @@ final class RocksStore {
         }
     }
 
-    void open(Path directory) throws IOException {
+    /** Visits the rows of a closed store from {@code first} to just before {@code end}, and changes no file. */
+    public static void visitClosed(Path directory, byte[] first, byte[] end, BiConsumer<byte[], byte[]> visitor)
+            throws IOException {
+        try (RocksSettings settings = verificationSettings();
+                RocksDB db = RocksDB.openReadOnly(settings.options(), directory.toString());
+                Slice bound = new Slice(end);
+                ReadOptions reads = new ReadOptions().setIterateUpperBound(bound);
+                RocksIterator rows = db.newIterator(reads)) {
+            for (rows.seek(first); rows.isValid(); rows.next()) {
+                visitor.accept(rows.key(), rows.value());
+            }
+            rows.status();
+        } catch (RocksDBException failed) {
+            throw new IOException("RocksDB: " + failed.getMessage(), failed);
+        }
+    }
+
+    /** Has its own cache, because a verification reads every block. */
+    private static RocksSettings verificationSettings() {
+        return new RocksSettings(RocksMemory.ofOneStore(VERIFICATION_CACHE_BYTES, VERIFICATION_FILES));
+    }
+
+    public void open(Path directory) throws IOException {
         if (handles != null) {
             throw new IllegalStateException("the store is already open");
         }
@@ -137,11 +166,11 @@ final class RocksStore {
     }
 
     /** Returns the size of the keys and values that the open transaction has written. */
-    long transactionBytes() {
+    public long transactionBytes() {
         return transactionBytes;
     }
 
-    byte @Nullable [] get(byte[] row) {
+    public byte @Nullable [] get(byte[] row) {
         Handles open = handles();
         try {
             return transaction().getFromBatchAndDB(open.db, open.reads, row);
@@ -150,7 +179,7 @@ final class RocksStore {
         }
     }
 
-    void put(byte[] row, byte[] value) {
+    public void put(byte[] row, byte[] value) {
         try {
             transaction().put(row, value);
             transactionBytes += row.length + value.length;
@@ -159,7 +188,7 @@ final class RocksStore {
         }
     }
 
-    void delete(byte[] row) {
+    public void delete(byte[] row) {
         try {
             transaction().delete(row);
             transactionBytes += row.length;
@@ -174,7 +203,7 @@ final class RocksStore {
      *
      * @return whether the visitor accepted all rows
      */
-    boolean visitWhile(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
+    public boolean visitWhile(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
         RocksDB db = handles().db;
         // The bound stops RocksDB from skipping over the tombstones after the range.
         try (Slice bound = new Slice(end);
@@ -193,8 +222,30 @@ final class RocksStore {
         }
     }
 
+    /** Writes the node's metadata into the open transaction. An empty value deletes its key. */
+    public void putMetadata(Map<Long, byte[]> metadata) {
+        metadata.forEach((key, value) -> {
+            if (value.length == 0) {
+                delete(metadataRow(key));
+            } else {
+                put(metadataRow(key), value);
+            }
+        });
+    }
+
+    public byte @Nullable [] metadata(long key) {
+        return get(metadataRow(key));
+    }
+
+    private static byte[] metadataRow(long key) {
+        return ByteBuffer.allocate(1 + Long.BYTES)
+                .put((byte) METADATA_LETTER)
+                .putLong(key)
+                .array();
+    }
+
     /** Applies the open transaction atomically, without making it durable. */
-    void commit() throws IOException {
+    public void commit() throws IOException {
         Handles open = handles();
         open.damage.requireNone();
         try {
@@ -219,7 +270,7 @@ final class RocksStore {
     }
 
     /** Makes all earlier commits durable. */
-    void flush() throws IOException {
+    public void flush() throws IOException {
         try {
             flush(handles().db);
         } catch (RocksDBException failed) {
@@ -234,11 +285,11 @@ final class RocksStore {
     }
 
     /** Flushes the store, and creates a copy from hard links. Reads all blocks, so that damage does not spread. */
-    void checkpoint(Path emptyDirectory) throws IOException {
+    public void checkpoint(Path emptyDirectory) throws IOException {
         Path staging = emptyDirectory.resolve("staging"); // RocksDB insists on creating the directory
         try (Checkpoint checkpoint = Checkpoint.create(handles().db)) {
             checkpoint.createCheckpoint(staging.toString());
-            try (RocksSettings settings = new RocksSettings(RocksMemory.ofOneStore(VERIFICATION_CACHE_BYTES));
+            try (RocksSettings settings = verificationSettings();
                     RocksDB copy = RocksDB.openReadOnly(settings.options(), staging.toString())) {
                 copy.verifyChecksum();
             }
@@ -252,7 +303,7 @@ final class RocksStore {
     }
 
     /** Returns the size of the files that hold the flushed rows. */
-    long fileBytes() throws IOException {
+    public long fileBytes() throws IOException {
         try {
             return handles().db.getLongProperty("rocksdb.live-sst-files-size");
         } catch (RocksDBException failed) {
@@ -261,12 +312,12 @@ final class RocksStore {
     }
 
     /** Returns the free space of the store's volume. */
-    long usableBytes() {
+    public long usableBytes() {
         return handles().directory.toFile().getUsableSpace();
     }
 
     /** Flushes the store, and rewrites its files without the deleted rows. {@link #close} ends this early. */
-    void compact() throws IOException {
+    public void compact() throws IOException {
         synchronized (compactionLock) {
             Handles open = handles;
             try {
@@ -280,7 +331,7 @@ final class RocksStore {
     }
 
     /** Discards the open transaction. Has no effect on a closed store. */
-    void close() throws IOException {
+    public void close() throws IOException {
         Handles open = handles;
         if (open == null) {
             return;

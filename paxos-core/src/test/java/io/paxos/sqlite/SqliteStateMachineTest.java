@@ -1,29 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.sqlite;
+package io.paxos.sqlite;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.Entry;
-import io.paxos.model.Position;
-import io.paxos.model.SessionId;
 import io.paxos.typed.Codec;
-import io.paxos.typed.Codecs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,52 +40,9 @@ class SqliteStateMachineTest {
     @TempDir
     Path directory;
 
-    private final Items items = new Items(List.of(
-            "CREATE TABLE IF NOT EXISTS item(id INTEGER PRIMARY KEY, body CHECK(json_extract(body, '$.n') >= 0))",
-            "CREATE TABLE IF NOT EXISTS file(id INTEGER PRIMARY KEY, content BLOB)"));
-
-    /** A command adds a row, and then runs the given statement. A query is a statement. */
-    private static final class Items extends SqliteStateMachine<String, String, String, String> {
-        boolean isOpen;
-
-        Items(List<String> schema) {
-            super(Codecs.of(Codec.STRING, Codec.STRING), schema);
-        }
-
-        @Override
-        protected String execute(String statement, Entry entry) {
-            try {
-                return atomically(() -> {
-                    sql("INSERT INTO item(body) VALUES('{}')");
-                    sql(statement);
-                    return "done";
-                });
-            } catch (SQLDataException refused) {
-                return "refused";
-            }
-        }
-
-        @Override
-        protected String answer(String statement) {
-            try {
-                return String.valueOf(sql(statement));
-            } catch (SQLDataException refused) {
-                return "refused";
-            }
-        }
-
-        @Override
-        public void open(Path directory) throws SQLException, IOException {
-            super.open(directory);
-            isOpen = true;
-        }
-
-        @Override
-        public void close() throws SQLException, IOException {
-            isOpen = false;
-            super.close();
-        }
-    }
+    private final SqlScripts items = new SqlScripts("""
+            CREATE TABLE item(id INTEGER PRIMARY KEY, body CHECK(json_extract(body, '$.n') >= 0));
+            CREATE TABLE file(id INTEGER PRIMARY KEY, content BLOB)""");
 
     @BeforeEach
     void open() throws Exception {
@@ -97,9 +53,7 @@ class SqliteStateMachineTest {
 
     @AfterEach
     void close() throws Exception {
-        if (items.isOpen) {
-            items.close();
-        }
+        items.close();
     }
 
     @ParameterizedTest
@@ -117,7 +71,14 @@ class SqliteStateMachineTest {
                 "/* a comment */ ; end transaction",
                 "ROLLBACK -- to",
                 "PRAGMA defer_foreign_keys = ON",
-                "ATTACH ':memory:' AS other"
+                "ATTACH ':memory:' AS other",
+                "CREATE TABLE other(id INTEGER PRIMARY KEY)",
+                "SELECT 1; DELETE FROM item",
+                "INSERT INTO file(content) VALUES(randomblob(4))",
+                "INSERT INTO file(content) VALUES(?)",
+                "DELETE FROM paxos",
+                "RELEASE paxos_command",
+                " "
             })
     void errorOfTheDataUndoesOnlyItsCommand(String statement) throws Exception {
         assertEquals("done", execute("SELECT 1"));
@@ -134,20 +95,129 @@ class SqliteStateMachineTest {
 
     @Test
     void commandMayUseItsOwnSavepoints() throws Exception {
-        items.sql("SAVEPOINT mine");
-        items.sql("DELETE FROM item");
-        items.sql("ROLLBACK TRANSACTION TO mine");
-        assertEquals(1, items.sql(COUNT));
+        items.run(machine -> {
+            machine.update("SAVEPOINT mine");
+            assertEquals(1, machine.update("DELETE FROM item"));
+            assertEquals(0, machine.update("ROLLBACK TRANSACTION TO mine"));
+            assertEquals(1, machine.number(COUNT));
+            return "done";
+        });
+    }
+
+    @Test
+    void refusalUndoesItsCommandEvenIfTheCommandCatchesIt() throws Exception {
+        execute("SELECT 1");
+        OptionalLong digest = items.digest();
+
+        assertEquals("no", items.run(machine -> {
+            machine.update("DELETE FROM item");
+            return machine.refuse("no");
+        }));
+        assertEquals("no", items.run(machine -> {
+            assertThrows(RuntimeException.class, () -> machine.refuse("no"));
+            machine.update("DELETE FROM item");
+            return "done";
+        }));
+
+        assertEquals(digest, items.digest());
+        items.commit(Map.of());
+        assertEquals("2", query(COUNT));
+    }
+
+    @Test
+    void commandMayCatchAnErrorOfTheDataAndContinue() {
+        assertEquals("1 row", items.run(machine -> {
+            var error = assertThrows(SqliteDataException.class, () -> machine.update("INSERT INTO item(id) VALUES(1)"));
+            assertTrue(error.isConstraintViolation());
+            error = assertThrows(SqliteDataException.class, () -> machine.number("SELECT ?", new Object()));
+            assertFalse(error.isConstraintViolation());
+            return machine.number(COUNT) + " row";
+        }));
+    }
+
+    @Test
+    void commandThatThrowsIsNeverCommitted() {
+        assertThrows(
+                ArithmeticException.class,
+                () -> items.run(machine -> {
+                    machine.update("DELETE FROM item");
+                    throw new ArithmeticException();
+                }));
+        assertThrows(IllegalStateException.class, () -> items.commit(Map.of()));
+    }
+
+    @Test
+    void rowsHaveTypedColumns() {
+        List<SqliteRow> rows = items.rows(
+                "SELECT column1 AS n, ? AS t, ? AS r, ? AS b, ? AS z FROM (VALUES(2), (1 << 40)) ORDER BY n",
+                "a\0'b",
+                0.5,
+                new byte[0],
+                null);
+
+        assertEquals(
+                List.of(2L, 1L << 40), rows.stream().map(row -> row.number("N")).toList());
+        SqliteRow row = rows.get(0);
+        assertEquals("a\0'b", row.text("t"));
+        assertEquals(0.5, row.real("r"));
+        assertArrayEquals(new byte[0], row.bytes("b"));
+        assertTrue(row.isNull("z"));
+        assertEquals(
+                "the column r holds a Double, and not a Long",
+                assertThrows(SqliteDataException.class, () -> row.number("r")).getMessage());
+        assertEquals(
+                "the row has no column x, but [n, t, r, b, z]",
+                assertThrows(SqliteDataException.class, () -> row.text("x")).getMessage());
+    }
+
+    @Test
+    void endlessRowsAreAnErrorOfTheData() {
+        String endless = "WITH RECURSIVE n(i) AS (VALUES(1) UNION ALL SELECT i FROM n) SELECT zeroblob(1e6) FROM n";
+        assertEquals("refused", items.run(machine -> machine.rows(endless).toString()));
+        assertEquals("refused", query(endless));
+        assertEquals("done", execute("SELECT 1"));
+    }
+
+    @Test
+    void onlyTheThreadOfACommandCanWriteOrSeeItsWrites() {
+        assertThrows(IllegalStateException.class, () -> items.update("DELETE FROM item"));
+        assertThrows(IllegalStateException.class, () -> items.refuse("no"));
+        assertThrows(IllegalStateException.class, () -> items.open(directory));
+        assertEquals("1", items.run(machine -> {
+            machine.update("DELETE FROM item");
+            return CompletableFuture.supplyAsync(() -> query(COUNT)).join();
+        }));
+    }
+
+    /** The node survives a failed digest, whose error may have ended the transaction. */
+    @Test
+    void failedDigestFailsTheNextCommit() throws Exception {
+        execute("SELECT 1");
+        items.database().control("DROP TABLE temp.paxos_change");
+
+        assertThrows(IllegalStateException.class, items::digest);
+
+        assertThrows(IllegalStateException.class, () -> items.commit(Map.of(0L, POSITION)));
+        reopen();
+        assertEquals("1", query(COUNT));
+        assertNull(items.metadata(0));
     }
 
     /** SQLite ends the transaction by itself. Without a check, each later statement would commit alone. */
     @Test
     void caughtErrorOfTheStorageFailsEveryLaterStatementAndTheCommit() throws Exception {
         execute("SELECT 1");
-        items.sql("PRAGMA max_page_count = 1");
-        assertThrows(IllegalStateException.class, () -> items.sql("INSERT INTO file VALUES(1, zeroblob(100000))"));
+        items.database().control("PRAGMA max_page_count = 1");
+        AtomicLong deleted = new AtomicLong();
+        Function<SqlScripts, String> command = machine -> {
+            assertThrows(
+                    IllegalStateException.class, () -> machine.update("INSERT INTO file VALUES(1, zeroblob(1e5))"));
+            return "deleted " + deleted.addAndGet(machine.update("DELETE FROM item"));
+        };
 
-        assertThrows(IllegalStateException.class, () -> items.sql("DELETE FROM item"));
+        assertThrows(IllegalStateException.class, () -> items.run(command));
+
+        assertEquals(0, deleted.get(), "the second statement must fail, but nothing was thrown");
         assertThrows(IllegalStateException.class, () -> query(COUNT));
         assertThrows(IllegalStateException.class, () -> items.commit(Map.of()));
         var thrown = assertThrows(IllegalStateException.class, () -> items.commit(Map.of(0L, POSITION)));
@@ -191,7 +261,7 @@ class SqliteStateMachineTest {
     void writeDuringACommitStopsTheNodeAndPreventsItsRestart(@TempDir Path copy) throws Exception {
         CompletableFuture<Void> write = CompletableFuture.runAsync(this::deleteAsSoonAsPossible);
 
-        var thrown = assertThrows(SQLException.class, () -> {
+        var thrown = assertThrows(IOException.class, () -> {
             while (!Thread.currentThread().isInterrupted()) {
                 assertEquals("1", query(COUNT));
                 items.commit(Map.of());
@@ -204,7 +274,7 @@ class SqliteStateMachineTest {
         assertThrows(IllegalStateException.class, () -> items.checkpoint(copy));
         assertEquals(
                 thrown.getMessage(),
-                assertThrows(SQLException.class, this::reopen).getMessage());
+                assertThrows(IOException.class, this::reopen).getMessage());
     }
 
     @Test
@@ -219,7 +289,7 @@ class SqliteStateMachineTest {
         items.commit(Map.of());
 
         assertEquals(4 << 20, Files.size(directory.resolve("state.db-wal")));
-        assertTrue((Integer) items.sql("PRAGMA page_count") < 10);
+        assertTrue(Long.parseLong(query("SELECT page_count FROM pragma_page_count")) < 10);
     }
 
     @ParameterizedTest
@@ -230,7 +300,7 @@ class SqliteStateMachineTest {
                 "CREATE TRIGGER guard BEFORE DELETE ON job BEGIN SELECT RAISE(ABORT, 'no rollback'); END"
             })
     void schemaMayContainKeywordsAsTextAndNames(String statement) {
-        assertDoesNotThrow(() -> new Items(List.of(statement)));
+        assertDoesNotThrow(() -> new SqlScripts(statement));
     }
 
     @ParameterizedTest
@@ -239,10 +309,12 @@ class SqliteStateMachineTest {
                 "CREATE TABLE job(a DEFAULT '--' REFERENCES b DEFERRABLE INITIALLY /* it's */ DEFERRED)",
                 "CREATE TRIGGER guard BEFORE DELETE ON job BEGIN SELECT RAISE (ROLLBACK, 'no'); END",
                 "-- faster\npragma synchronous = OFF",
+                "CREATE TABLE job(id INTEGER PRIMARY KEY); CREATE TEMP TABLE lost(id)",
+                "CREATE TABLE job(created DEFAULT CURRENT_TIMESTAMP)",
                 "COMMIT"
             })
-    void schemaMustNotControlTheTransaction(String statement) {
-        assertThrows(IllegalArgumentException.class, () -> new Items(List.of(statement)));
+    void schemaMustNotControlTheTransactionOrDifferBetweenNodes(String statement) {
+        assertThrows(IllegalArgumentException.class, () -> new SqlScripts(statement));
     }
 
     private void deleteAsSoonAsPossible() {
@@ -264,9 +336,13 @@ class SqliteStateMachineTest {
         items.open(directory);
     }
 
+    /** Adds a row, and then runs the statement. */
     private String execute(String statement) {
-        byte[] command = Codec.STRING.encode(statement);
-        return Codec.STRING.decode(items.apply(new Entry(new Position(1, 0), 0, new SessionId(1, 1), command)));
+        return items.run(machine -> {
+            machine.update("INSERT INTO item(body) VALUES('{}')");
+            machine.update(statement);
+            return "done";
+        });
     }
 
     private String query(String statement) {

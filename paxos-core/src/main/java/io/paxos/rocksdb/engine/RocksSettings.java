@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.kv;
+package io.paxos.rocksdb.engine;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.sqlite;
+package io.paxos.sqlite;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles {@link SqliteStateMachine} with bugs that change the state. {@link SqliteStateMachineTest} must fail. */
+/** Compiles the package with bugs that change the state. {@link SqliteStateMachineTest} must fail. */
 class PlantedSqliteBugsTest {
 
     @TempDir
@@ -17,17 +17,16 @@ class PlantedSqliteBugsTest {
 
     @Test
     void statementThatRunsAfterAnErrorOfTheStorageIsCaught() throws Exception {
-        assertCaught("failure = cause;", "", "runWithAFullDisk");
+        assertCaught(SqliteDatabase.class, "failure = cause;", "", "runWithAFullDisk");
     }
 
     @Test
     void transactionWithoutTheWriteLockIsCaught() throws Exception {
-        assertCaught("\"IMMEDIATE\"", "\"DEFERRED\"", "runWithAnotherWriter");
+        assertCaught(SqlConnection.class, "\"IMMEDIATE\"", "\"DEFERRED\"", "runWithAnotherWriter");
     }
 
-    private void assertCaught(String original, String replacement, String method) throws Exception {
-        String failure =
-                new PlantedBug(SqliteStateMachine.class, original, replacement).failureOf(Runs.class, method, output);
+    private void assertCaught(Class<?> target, String original, String replacement, String method) throws Exception {
+        String failure = new PlantedBug(target, original, replacement).failureOf(Runs.class, method, output);
         assertTrue(failure.contains("but nothing was thrown"), failure);
     }
 
@@ -36,7 +35,6 @@ class PlantedSqliteBugsTest {
         private final SqliteStateMachineTest test = new SqliteStateMachineTest();
 
         Runs() throws Exception {
-            Class.forName("org.sqlite.JDBC"); // registers the driver of this class loader
             test.directory = Files.createTempDirectory(Path.of("target"), "planted-sqlite");
             test.open();
         }

@@ -1,0 +1,284 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.sqlite;
+
+import io.paxos.store.UnusableMark;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One open database. The <em>writer</em> holds the transaction of a batch, and belongs to the thread that applies. The
+ * <em>reader</em> serves queries on any thread, so that their errors cannot end that transaction.
+ *
+ * <p>SQLite may end the transaction by itself after an error of the storage. Each later statement would then commit
+ * alone. So the first such error of the writer fails all later calls.
+ */
+final class SqliteDatabase {
+    private static final int WAL_RETAINED_BYTES = 4 << 20;
+
+    private static final int SQLITE_ERROR = 1;
+    private static final int SQLITE_BUSY = 5;
+
+    /** SQLite's codes ERROR, TOOBIG, CONSTRAINT, MISMATCH and RANGE. */
+    private static final Set<Integer> DATA_ERRORS = Set.of(SQLITE_ERROR, 18, 19, 20, 25);
+
+    private interface SqlAction<T> {
+        T run() throws SQLException;
+    }
+
+    private final Path directory;
+    private final SqlConnection writer;
+    private final SqlConnection reader;
+    private final SchemaState state;
+    private final FileChannel wal;
+
+    /** Changes when another connection commits. */
+    private final long dataVersion;
+
+    private volatile @Nullable Throwable failure;
+
+    /** The version of the schema for which the reader has prepared its statements. Guarded by the reader. */
+    private int readerVersion;
+
+    private volatile int committedVersion;
+
+    static SqliteDatabase open(Path directory, Schema schema, boolean verifiesRows) throws SQLException, IOException {
+        UnusableMark.requireNone(directory);
+        SqlConnection writer = new SqlConnection(directory);
+        SqlConnection reader = null;
+        try {
+            writer.run("PRAGMA auto_vacuum = FULL"); // Deleted rows free their space. Only a new database changes.
+            writer.run("PRAGMA journal_mode = WAL");
+            writer.run("PRAGMA journal_size_limit = " + WAL_RETAINED_BYTES);
+            writer.run("PRAGMA synchronous = NORMAL"); // Commits skip fsync. OFF could corrupt the database.
+            writer.run("PRAGMA foreign_keys = ON"); // Pragmas have no effect inside a transaction.
+            writer.run("PRAGMA recursive_triggers = ON"); // Otherwise the digest misses the rows that REPLACE deletes.
+            reader = new SqlConnection(directory);
+            reader.run("PRAGMA query_only = ON");
+            return new SqliteDatabase(directory, writer, reader, schema, verifiesRows);
+        } catch (SQLException | IOException | RuntimeException | Error failed) {
+            if (reader != null) {
+                SqlConnection.closeAfter(failed, reader);
+            }
+            SqlConnection.closeAfter(failed, writer);
+            throw failed;
+        }
+    }
+
+    private SqliteDatabase(
+            Path directory, SqlConnection writer, SqlConnection reader, Schema schema, boolean verifiesRows)
+            throws SQLException, IOException {
+        this.directory = directory;
+        this.writer = writer;
+        this.reader = reader;
+        writer.begin();
+        dataVersion = dataVersionOf(writer);
+        writer.run("CREATE TABLE IF NOT EXISTS paxos(key INTEGER PRIMARY KEY, value BLOB NOT NULL)");
+        state = new SchemaState(writer, schema);
+        if (verifiesRows && !SchemaState.isIntact(writer)) {
+            throw UnusableMark.write(directory, UnusableMark.WRONG_ROWS);
+        }
+        commitAndLock();
+        // Opened now, so that flush also reports the write errors that SQLite has met since.
+        wal = FileChannel.open(directory.resolve(SqlConnection.FILE + "-wal"), StandardOpenOption.WRITE);
+    }
+
+    /** Runs a statement of a command. See {@link SqlConnection#visit}. */
+    long write(String statement, Consumer<SqliteRow> visitor, @Nullable Object... arguments) {
+        return forApplication(() -> writer.visit(statement, visitor, arguments));
+    }
+
+    /** Runs a statement of this package, for which every error is one of the storage. */
+    void control(String statement) {
+        forLibrary(() -> writer.visit(statement, ignored -> {}));
+    }
+
+    /** Runs a query on the last commit. No error of it affects the writer. */
+    long select(String statement, Consumer<SqliteRow> visitor, @Nullable Object... arguments) {
+        synchronized (reader) {
+            requireUsable();
+            try {
+                if (readerVersion != committedVersion) {
+                    readerVersion = committedVersion;
+                    reader.forgetStatements();
+                }
+                return reader.visit(statement, visitor, arguments);
+            } catch (SQLException failed) {
+                throw DATA_ERRORS.contains(failed.getErrorCode())
+                        ? new SqliteDataException(failed)
+                        : new IllegalStateException(failed);
+            }
+        }
+    }
+
+    int version() {
+        return state.version();
+    }
+
+    /** Raises the version of the schema. An error of the data undoes all scripts of this call. */
+    void migrate(int target) {
+        forLibrary(() -> {
+            state.save();
+            return target;
+        });
+        control("SAVEPOINT paxos_migration");
+        try {
+            forApplication(() -> {
+                state.migrate(target);
+                writer.forgetStatements();
+                return target;
+            });
+        } catch (SqliteDataException failed) {
+            control("ROLLBACK TO paxos_migration");
+            control("RELEASE paxos_migration");
+            throw failed;
+        }
+        control("RELEASE paxos_migration");
+    }
+
+    long digest() {
+        return forLibrary(state::digest);
+    }
+
+    private <T> T forApplication(SqlAction<T> action) {
+        requireUsable();
+        try {
+            return action.run();
+        } catch (SQLException failed) {
+            if (DATA_ERRORS.contains(failed.getErrorCode()) && isInTransaction()) {
+                throw new SqliteDataException(failed);
+            }
+            fail(failed);
+            throw new IllegalStateException(failed);
+        } catch (RuntimeException | Error failed) {
+            if (!(failed instanceof SqliteDataException && isInTransaction())) {
+                fail(failed);
+            }
+            throw failed;
+        }
+    }
+
+    private <T> T forLibrary(SqlAction<T> action) {
+        requireUsable();
+        try {
+            return action.run();
+        } catch (SQLException | RuntimeException | Error failed) {
+            fail(failed);
+            throw new IllegalStateException(failed);
+        }
+    }
+
+    /** SQLite refuses to begin a transaction within another. */
+    private boolean isInTransaction() {
+        try {
+            writer.run("BEGIN");
+            return false;
+        } catch (SQLException refused) {
+            return refused.getErrorCode() == SQLITE_ERROR;
+        }
+    }
+
+    /** Fails every later call. */
+    void fail(Throwable cause) {
+        if (failure == null) {
+            failure = cause;
+        }
+    }
+
+    private void requireUsable() {
+        Throwable cause = failure;
+        if (cause != null) {
+            throw new IllegalStateException("the database has failed: " + cause.getMessage(), cause);
+        }
+    }
+
+    synchronized void commit(Map<Long, byte[]> metadata) throws SQLException, IOException {
+        requireUsable();
+        try {
+            for (Map.Entry<Long, byte[]> each : metadata.entrySet()) {
+                if (each.getValue().length == 0) {
+                    writer.run("DELETE FROM paxos WHERE key = ?", each.getKey());
+                } else {
+                    writer.run("REPLACE INTO paxos VALUES(?, ?)", each.getKey(), each.getValue());
+                }
+            }
+            state.save();
+            commitAndLock();
+        } catch (SQLException | IOException | RuntimeException | Error failed) {
+            fail(failed);
+            throw failed;
+        }
+    }
+
+    /** Commits, and begins the next transaction. Another process can take the write lock in between. */
+    private void commitAndLock() throws SQLException, IOException {
+        try {
+            writer.commit();
+        } catch (SQLException failed) {
+            if (failed.getErrorCode() == SQLITE_BUSY) {
+                throw UnusableMark.write(directory, "another process writes to it");
+            }
+            throw failed;
+        }
+        if (dataVersionOf(writer) != dataVersion) {
+            throw UnusableMark.write(directory, "another process has written to it");
+        }
+        committedVersion = state.version();
+    }
+
+    private static long dataVersionOf(SqlConnection writer) throws SQLException {
+        return (Long) Objects.requireNonNull(writer.run("PRAGMA data_version"));
+    }
+
+    byte @Nullable [] metadata(long key) {
+        return forLibrary(() -> writer.rows("SELECT value FROM paxos WHERE key = ?", key)).stream()
+                .map(row -> row.bytes("value"))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Forces the write-ahead log. That covers all commits, because SQLite forces the database before it reuses the log.
+     * Never open the database file itself: closing it would release SQLite's POSIX locks. The log has no locks.
+     */
+    void flush() throws IOException {
+        requireUsable();
+        wal.force(true);
+    }
+
+    /** Another connection sees one commit, and does not block later ones. Wrong rows in the copy stop the node. */
+    void checkpoint(Path emptyDirectory) throws SQLException, IOException {
+        requireUsable();
+        try (SqlConnection source = new SqlConnection(directory)) {
+            source.run(
+                    "VACUUM INTO ?",
+                    emptyDirectory.resolve(SqlConnection.FILE).toAbsolutePath().toString());
+        }
+        try (SqlConnection copy = new SqlConnection(emptyDirectory)) {
+            if (!"ok".equals(copy.run("PRAGMA integrity_check(1)")) || !SchemaState.isIntact(copy)) {
+                IOException verdict = UnusableMark.write(directory, UnusableMark.WRONG_ROWS);
+                fail(verdict);
+                throw verdict;
+            }
+        }
+        synchronized (this) { // A commit in progress may find a foreign write that the copy includes.
+            requireUsable();
+        }
+    }
+
+    void close() throws SQLException, IOException {
+        try (wal;
+                writer) {
+            synchronized (reader) {
+                reader.close();
+            }
+        }
+    }
+}
