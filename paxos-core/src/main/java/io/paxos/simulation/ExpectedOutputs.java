@@ -23,6 +23,7 @@ final class ExpectedOutputs {
     private final List<RecordedBytes> results = new ArrayList<>();
     private final List<RecordedBytes> digests = new ArrayList<>();
     private final List<List<RecordedBytes>> answers = new ArrayList<>();
+    private boolean hasDigest;
 
     ExpectedOutputs(CheckSubject<?> subject, CommandScript<?> script) {
         this.commands = script.validCommands();
@@ -42,10 +43,17 @@ final class ExpectedOutputs {
     }
 
     private void recordState(GuardedMachine machine) {
-        digests.add(keep(machine.digest()));
+        byte[] digest = machine.digest();
+        hasDigest |= digest.length > 0;
+        digests.add(keep(digest));
         answers.add(reads.stream()
                 .map(read -> keep(machine.queryOrPlaceholder(read)))
                 .toList());
+    }
+
+    /** Returns whether the machine or the function of {@code withDigest} has described any state. */
+    boolean hasDigest() {
+        return hasDigest;
     }
 
     int commandCount() {

@@ -283,7 +283,7 @@ public final class StateMachineCheck<M extends StateMachine> {
      *
      * <p>A copy lacks the writes that the process buffers, but includes those in the operating system's cache. So the
      * check <b>cannot prove that {@code flush} calls fsync</b>. Within {@code commit}, it copies only while the machine
-     * reads the metadata. It compares states through results, queries and digests, so provide a digest.
+     * reads the metadata. It compares states through results, queries and digests. Without a digest, it warns.
      *
      * @throws AssertionError that names the mistake
      */
@@ -363,6 +363,13 @@ public final class StateMachineCheck<M extends StateMachine> {
                 metadata.reopen();
                 recovery.killAndClose();
                 new CheckpointCheck(subject, expected).run();
+                if (!expected.hasDigest()) {
+                    subject.warn(
+                            "the store has no digest, so the check can miss a state that is committed without its"
+                                    + " metadata",
+                            "implement StateMachine.digest, extend SqliteStateMachine or RocksStateMachine, or call"
+                                    + " withDigest");
+                }
             }
         });
     }

@@ -107,6 +107,19 @@ class DiskCheckTest {
     }
 
     @Test
+    void storeWithoutADigestCausesAWarningUnlessTheCheckHasAnother() {
+        StateMachineCheck<FileCounter> check = check(() -> new FileCounter() {
+            @Override
+            public OptionalLong digest() {
+                return OptionalLong.empty();
+            }
+        });
+
+        assertFails(check.strict()::assertRecovers, "the store has no digest");
+        check.withDigest(machine -> new byte[1]).strict().assertRecovers();
+    }
+
+    @Test
     void machineInMemoryPassesTheCheckOfRecovery() {
         CounterWorkload workload = new CounterWorkload();
         StateMachineCheck.of(workload::newStateMachine, workload).strict().assertRecovers();
