@@ -76,6 +76,8 @@ class ApiPageTest {
             "micrometer.",
             "typed.",
             "consumer.",
+            "sqlite.",
+            "rocksdb.",
             "testing.",
             "transport.netty.admin.",
             "simulation.",

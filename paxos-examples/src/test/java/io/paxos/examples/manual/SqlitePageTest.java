@@ -20,7 +20,16 @@ class SqlitePageTest {
         assertEquals(files.size(), snippets.size());
         for (int i = 0; i < files.size(); i++) {
             String source = MarkdownPage.contentOf(SOURCES.resolve(files.get(i)));
-            assertTrue(source.contains(snippets.get(i).indent(4)), snippets.get(i));
+            String indented = snippets.get(i).indent(4).replace("\n    \n", "\n\n");
+            assertTrue(source.contains(indented), indented);
         }
+    }
+
+    @Test
+    void theSnippetForRocksDbIsATestedClass() {
+        String source = MarkdownPage.contentOf(Path.of("../paxos-core/src/test/java/io/paxos/rocksdb/Visits.java"));
+        assertEquals(
+                List.of(source.substring(source.indexOf("final class"))),
+                MarkdownPage.read("docs/state-on-disk.md").codeBlocks("java"));
     }
 }
