@@ -2,9 +2,6 @@
 package io.paxos;
 
 import io.paxos.callback.CallbackDispatcher;
-import java.util.concurrent.Executor;
-import java.time.Duration;
-import io.paxos.relay.RelaySettings;
 import io.paxos.host.AgentSettings;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostSettings;
@@ -23,13 +20,16 @@ import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.placement.PlannedHost;
 import io.paxos.protocol.Timing;
+import io.paxos.relay.RelaySettings;
 import io.paxos.transport.Transport;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;

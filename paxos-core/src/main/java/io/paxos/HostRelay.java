@@ -3,6 +3,7 @@ package io.paxos;
 
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.SubmissionLimiter;
+import io.paxos.host.HostedNode;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.range.AllowedRange;
@@ -35,6 +36,7 @@ final class HostRelay implements RelayThread.Work {
     private final Map<Integer, RelayedLog> logs = new ConcurrentHashMap<>();
     private final SubmissionLimiter allCommands;
     private final SubmissionLimiter allCalls;
+    private final TimedOutCommands timedOut;
 
     /** The completions of the current run. Only the relay's inputs and runs use this list. */
     private List<Runnable> completions = new ArrayList<>();
@@ -49,6 +51,8 @@ final class HostRelay implements RelayThread.Work {
                 "paxos-" + configuration.node + "-relay", configuration.relayExecutor(), this::onFailure);
         this.allCommands = new SubmissionLimiter(Integer.MAX_VALUE, configuration.backlogBytesMax);
         this.allCalls = new SubmissionLimiter(CALLS_MAX, configuration.backlogBytesMax);
+        this.timedOut = new TimedOutCommands(
+                allCommands, (group, query) -> execute(() -> host.core.relay().query(group, query)));
     }
 
     RelayedLog log(int group) {
@@ -63,15 +67,18 @@ final class HostRelay implements RelayThread.Work {
     /** See {@link ReplicatedGroups#groupNumbers}. */
     CompletableFuture<List<Integer>> groupNumbers() {
         CompletableFuture<List<Integer>> numbers = new CompletableFuture<>(); // A derived future would wrap failures.
-        var unused = host.placementNode.read(ReadLevel.LINEARIZABLE, host::placement).whenComplete((read, thrown) -> {
-            if (thrown != null) {
-                numbers.completeExceptionally(thrown);
-            } else if (read.value().settings() == null) {
-                numbers.completeExceptionally(new NoLeaderException("the cluster has not planned its groups yet"));
-            } else {
-                numbers.complete(List.copyOf(read.value().groups().keySet()));
-            }
-        });
+        var unused = host.placementNode
+                .read(ReadLevel.LINEARIZABLE, host::placement)
+                .whenComplete((read, thrown) -> {
+                    if (thrown != null) {
+                        numbers.completeExceptionally(thrown);
+                    } else if (read.value().settings() == null) {
+                        numbers.completeExceptionally(
+                                new NoLeaderException("the cluster has not planned its groups yet"));
+                    } else {
+                        numbers.complete(List.copyOf(read.value().groups().keySet()));
+                    }
+                });
         return numbers;
     }
 
@@ -86,24 +93,41 @@ final class HostRelay implements RelayThread.Work {
     // ---- commands ----
 
     /** Submits a command, and passes its outcome to the completion on the executor. The array must not change. */
-    void submit(int group, SubmissionLimiter ofGroup, byte[] command, long timeoutMillis, Consumer<CommandOutcome> completion) {
+    void submit(
+            int group,
+            SubmissionLimiter ofGroup,
+            byte[] command,
+            long timeoutMillis,
+            Consumer<CommandOutcome> completion) {
         if (!reserve(ofGroup, allCommands, command.length)) {
-            completion.accept(new CommandOutcome.Refused(
-                    CommandOutcome.Reason.OVERLOADED,
-                    "too many commands of this host are in flight, for group " + group + " or for all; try again later"));
+            completion.accept(
+                    new CommandOutcome.Refused(CommandOutcome.Reason.OVERLOADED, overloadOf("commands", group)));
             return;
         }
         long nowMillis = RelayThread.nowMillis();
-        var pending = new PendingCommand(command, nowMillis + timeoutMillis, outcome -> completions.add(() -> {
-            ofGroup.release(command.length);
-            allCommands.release(command.length);
-            completion.accept(outcome);
-        }));
+        var pending = new PendingCommand(command, nowMillis + timeoutMillis, outcome -> {
+            if (outcome instanceof CommandOutcome.Unknown unknown) {
+                timedOut.add(group, unknown, command.length);
+            }
+            completions.add(() -> {
+                ofGroup.release(command.length);
+                if (!(outcome instanceof CommandOutcome.Unknown)) {
+                    allCommands.release(command.length);
+                }
+                completion.accept(outcome);
+            });
+        });
         execute(() -> host.core.relay().submit(group, pending, advanceTo(nowMillis)));
     }
 
-    private static boolean reserve(SubmissionLimiter ofGroup, SubmissionLimiter ofHost, int bytes) {
-        if (!ofGroup.tryReserve(bytes)) {
+    private static String overloadOf(String requests, int group) {
+        return "too many " + requests + " or callbacks of this host are in progress, for group " + group
+                + " or for all groups; try again later";
+    }
+
+    /** While all threads for callbacks are blocked, a new request could be what one of them waits for. */
+    private boolean reserve(SubmissionLimiter ofGroup, SubmissionLimiter ofHost, int bytes) {
+        if (callbacks.isSaturated() || !ofGroup.tryReserve(bytes)) {
             return false;
         }
         if (!ofHost.tryReserve(bytes)) {
@@ -120,7 +144,12 @@ final class HostRelay implements RelayThread.Work {
                 token.sequence(),
                 RelayThread.nowMillis() + timeoutMillis,
                 outcome -> completions.add(() -> completion.accept(outcome)));
-        execute(() -> host.core.relay().query(group, query));
+        if (callbacks.isSaturated()) {
+            completion.accept(new CommandOutcome.Unknown(
+                    token.session(), token.boot(), token.sequence(), overloadOf("reads", group), false));
+        } else {
+            execute(() -> host.core.relay().query(group, query));
+        }
     }
 
     // ---- calls ----
@@ -137,8 +166,7 @@ final class HostRelay implements RelayThread.Work {
     /** Returns the answer, or a {@link PaxosException}. Cancelling the future ends the call. */
     CompletableFuture<RelayCall.Answered> call(Destination to, byte[] request, long waitMillis, long timeoutMillis) {
         if (!reserve(to.limiter, allCalls, request.length)) {
-            return CompletableFuture.failedFuture(new OverloadedException(
-                    "too many reads of this host are open, for group " + to.group + " or for all; try again later"));
+            return CompletableFuture.failedFuture(new OverloadedException(overloadOf("reads", to.group)));
         }
         CompletableFuture<RelayCall.Answered> answer = new CompletableFuture<>();
         long nowMillis = RelayThread.nowMillis();
@@ -179,8 +207,16 @@ final class HostRelay implements RelayThread.Work {
         } else if (result instanceof RelayCall.NoGroup none) {
             answer.completeExceptionally(new ReadRefusedException(none.reason()));
         } else {
-            answer.completeExceptionally(new NodeClosedException("the host has stopped"));
+            answer.completeExceptionally(stopException());
         }
+    }
+
+    /** Returns why the host has stopped. */
+    PaxosException stopException() {
+        HostedNode.Failure failure = host.core.failure();
+        return failure == null
+                ? new NodeClosedException("the host was closed")
+                : new NodeFailedException(failure.reason(), failure.cause(), false);
     }
 
     // ---- the relay's thread ----

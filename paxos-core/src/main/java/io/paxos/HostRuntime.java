@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.util.random.RandomGenerator;
-import io.paxos.relay.RelayTarget;
 import io.paxos.driver.DriverStatus;
 import io.paxos.host.CapacitySource;
 import io.paxos.host.HostCore;
@@ -18,6 +16,7 @@ import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCodec;
 import io.paxos.placement.PlacementCommand;
 import io.paxos.placement.PlacementSettings;
+import io.paxos.relay.RelayTarget;
 import io.paxos.runtime.AgentThread;
 import io.paxos.runtime.HostLogWriter;
 import io.paxos.runtime.NodeRuntime;
@@ -38,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

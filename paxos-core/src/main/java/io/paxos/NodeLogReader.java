@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.io.IOException;
-import io.paxos.storage.IoFailures;
 import io.paxos.apply.LogSlice;
 import io.paxos.apply.ReadFailure;
+import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.LogAnswer;
 import io.paxos.driver.LogRead;
@@ -16,6 +15,8 @@ import io.paxos.model.Position;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.runtime.RetryTimer;
 import io.paxos.runtime.StatusObserver;
+import io.paxos.storage.IoFailures;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,8 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the log of this process's node. The completion executor decodes the pages. */
 final class NodeLogReader implements LogReader {
@@ -35,6 +38,7 @@ final class NodeLogReader implements LogReader {
     /** A longer wait takes several requests, each of which has its own timeout for the journal. */
     private static final long REQUEST_WAIT_MILLIS_MAX = 1_000;
 
+    private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
     private static final long STATUS_POLL_MILLIS = 10;
     private static final Duration WAIT_MAX = Duration.ofDays(1);
 
@@ -43,7 +47,9 @@ final class NodeLogReader implements LogReader {
     private final OutcomeMapper outcomeMapper;
     private final Semaphore capacity = new Semaphore(READS_MAX);
     private final LogFollowers followers;
+    private final boolean completesInline;
     private final AtomicBoolean observesStop = new AtomicBoolean();
+    private final AtomicBoolean hasWarnedOfEvents = new AtomicBoolean();
 
     /** The calls of {@link #hold} that wait for {@link #checkEnd}. A later call with the same name replaces one. */
     private final Map<HoldName, CompletableFuture<HoldResult>> uncheckedHolds = new ConcurrentHashMap<>();
@@ -52,6 +58,8 @@ final class NodeLogReader implements LogReader {
         this.node = node;
         this.runtime = runtime;
         this.outcomeMapper = outcomeMapper;
+        this.completesInline =
+                CallbackDispatcher.INLINE.equals(node.configuration().completionExecutor());
         this.followers = new LogFollowers((from, wait) -> startRead(from, wait, false), runtime::runCallback);
     }
 
@@ -313,7 +321,11 @@ final class NodeLogReader implements LogReader {
             if (page.isDone()) {
                 releasePermit();
             } else if (answer instanceof LogAnswer.Slots slots) {
-                onSlots(from, slots);
+                if (completesInline && !runtime.events().isEmpty()) {
+                    RetryTimer.schedule(0, () -> onSlots(from, slots)); // The core must not wait for a file.
+                } else {
+                    onSlots(from, slots);
+                }
             } else if (isUnchecked) {
                 checkEnd(from, () -> request(from), this::fail);
             } else if (isAtEnd && waitLeftMillis() > 0) {
@@ -330,6 +342,12 @@ final class NodeLogReader implements LogReader {
             try {
                 read = slots.slice().pageFrom(from, runtime.events());
             } catch (IOException failure) {
+                if (!hasWarnedOfEvents.getAndSet(true)) {
+                    LOG.warn(
+                            "{}: cannot read its events: {}",
+                            node.configuration().node(),
+                            IoFailures.describe(failure));
+                }
                 fail(new ReadTimedOutException("the events from " + from + " cannot be read on "
                         + node.configuration().node() + "; read from another node: " + IoFailures.describe(failure)));
                 return;

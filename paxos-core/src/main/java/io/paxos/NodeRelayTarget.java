@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 record NodeRelayTarget(PaxosNode node) implements RelayTarget {
 
     private static final long WAIT_MILLIS_MAX = 60_000;
+    private static final long HANGING_MILLIS = 1_000;
 
     private ClientSessions sessions() {
         return node.runtime().clients();
@@ -112,7 +113,7 @@ record NodeRelayTarget(PaxosNode node) implements RelayTarget {
             case READ -> {
                 Position from = in.getPosition();
                 Duration wait = Duration.ofMillis(getWaitMillis(in));
-                yield () -> answer(reader.read(from, wait), ReplicaCall::putPage, false, reply);
+                yield () -> answer(read(from, wait), ReplicaCall::putPage, false, reply);
             }
             case FIRST -> () -> answer(reader.first(), putPosition, false, reply);
             case END -> () -> answer(reader.end(), putPosition, false, reply);
@@ -126,6 +127,13 @@ record NodeRelayTarget(PaxosNode node) implements RelayTarget {
                 yield () -> answer(reader.release(name.text()), (result, out) -> {}, false, reply);
             }
         };
+    }
+
+    /** A hanging replica would answer with empty pages, and its reader would never try another one. */
+    private CompletableFuture<LogPage> read(Position from, Duration wait) {
+        return node.status().applyStalledMillis() >= HANGING_MILLIS
+                ? CompletableFuture.failedFuture(new ReadTimedOutException("its state machine hangs"))
+                : node.reader().read(from, wait);
     }
 
     private static long getWaitMillis(RelayFields in) {
@@ -143,8 +151,9 @@ record NodeRelayTarget(PaxosNode node) implements RelayTarget {
                 answer.complete(result);
             }
         });
-        var unused = watch.ended().whenComplete((none, thrown) -> answer.completeExceptionally(
-                thrown == null ? new NodeClosedException("its replica has stopped") : thrown));
+        var unused = watch.ended()
+                .whenComplete((none, thrown) -> answer.completeExceptionally(
+                        thrown == null ? new NodeClosedException("its replica has stopped") : thrown));
         CompletableFuture<Boolean> timer = RetryTimer.after(waitMillis);
         unused = timer.thenRun(() -> {
             ReadResult<byte[]> last = unchanged.get();
@@ -177,15 +186,20 @@ record NodeRelayTarget(PaxosNode node) implements RelayTarget {
 
     private static void refuse(Throwable thrown, boolean isQuery, Reply reply) {
         if (thrown instanceof LogTrimmedException trimmed && !isQuery) {
-            reply.answer(ReplicaCall.begin(ReplicaCall.Status.TRIMMED).putPosition(trimmed.first()).toArray());
+            reply.answer(ReplicaCall.begin(ReplicaCall.Status.TRIMMED)
+                    .putPosition(trimmed.first())
+                    .toArray());
         } else if (thrown instanceof PaxosException || thrown instanceof CancellationException) {
             reply.unavailable(String.valueOf(thrown.getMessage()));
         } else if (thrown instanceof IllegalArgumentException && !isQuery) {
             String text = String.valueOf(thrown.getMessage());
-            reply.answer(ReplicaCall.begin(ReplicaCall.Status.BAD_POSITION).putText(text).toArray());
+            reply.answer(ReplicaCall.begin(ReplicaCall.Status.BAD_POSITION)
+                    .putText(text)
+                    .toArray());
         } else {
             String text = (isQuery ? "the state machine refuses the query: " : "the read has failed: ") + thrown;
-            reply.answer(ReplicaCall.begin(ReplicaCall.Status.REFUSED).putText(text).toArray());
+            reply.answer(
+                    ReplicaCall.begin(ReplicaCall.Status.REFUSED).putText(text).toArray());
         }
     }
 }

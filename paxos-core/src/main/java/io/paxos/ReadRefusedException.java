@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-
 /**
  * A read through {@link PaxosHost#log} cannot succeed. The group does not exist, or its state machine has refused the
  * query. The message states which.

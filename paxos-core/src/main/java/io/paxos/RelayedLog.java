@@ -145,7 +145,10 @@ final class RelayedLog implements ReplicatedLog {
     /** Calls a replica, and decodes its answer. Cancelling the future ends the call. */
     <T> CompletableFuture<T> call(FoundingId founding, NodeId host, ReplicaCall<T> call, Duration timeout) {
         CompletableFuture<RelayCall.Answered> answer = relay.call(
-                new HostRelay.Destination(group, founding, host, calls), call.request(), call.waitMillis(), millisOf(timeout));
+                new HostRelay.Destination(group, founding, host, calls),
+                call.request(),
+                call.waitMillis(),
+                millisOf(timeout));
         CompletableFuture<T> result = new CompletableFuture<>(); // A derived future would wrap the failure.
         var unused = answer.whenComplete((answered, thrown) -> {
             try {
@@ -173,7 +176,8 @@ final class RelayedLog implements ReplicatedLog {
     }
 
     @Override
-    public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout) throws InterruptedException {
+    public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
+            throws InterruptedException {
         CallbackDispatcher.beforeBlocking();
         return PaxosNode.await(query(level, query, timeout));
     }
@@ -197,7 +201,7 @@ final class RelayedLog implements ReplicatedLog {
 
     synchronized void onHostEnded() {
         if (reader != null) {
-            reader.endSubscriptions(new NodeClosedException("the host has stopped"));
+            reader.endSubscriptions(relay.stopException());
         }
     }
 
@@ -223,10 +227,18 @@ final class RelayedLog implements ReplicatedLog {
         if (known == null || log == null) {
             return Optional.empty();
         }
+        return relay.host.group(group).map(own -> own.node().leader()).orElseGet(() -> Optional.of(
+                        log.leader().owner().node())
+                .filter(known.voters()::contains));
+    }
+
+    /** Returns whether this host's replica knows a leader. Without one, returns whether it reaches a voter. */
+    boolean seemsConnected() {
+        GroupRecord known = record();
         return relay.host
                 .group(group)
-                .map(own -> own.node().leader())
-                .orElseGet(() -> Optional.of(log.leader().owner().node()).filter(known.voters()::contains));
+                .map(own -> own.node().leader().isPresent())
+                .orElseGet(() -> known != null && known.voters().stream().anyMatch(relay.host::isReachable));
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.paxos.runtime.RetryTimer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -23,12 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the log of one group through the relay. Replicas trim separately, so it asks all of them before it reports a
- * trimmed position. It sets each hold on all of them too, including those that a move adds.
+ * trimmed position.
  */
 final class RelayedReader implements LogReader {
 
@@ -37,10 +34,11 @@ final class RelayedReader implements LogReader {
 
     private static final Duration WAIT_MAX = Duration.ofDays(1);
 
-    /** Once one replica has answered, the others get this long. */
-    private static final long OTHERS_WAIT_MILLIS = 500;
+    private static final long RETRY_MILLIS = 100;
 
-    private final RelayedLog log;
+    final RelayedLog log;
+
+    private final RelayedHolds holds = new RelayedHolds(this);
     private final LogFollowers followers;
     private final AtomicReference<FoundingId> founding = new AtomicReference<>(FoundingId.NONE);
 
@@ -67,6 +65,7 @@ final class RelayedReader implements LogReader {
 
     void endSubscriptions(PaxosException reason) {
         followers.end(reason);
+        holds.forgetAll();
     }
 
     /**
@@ -81,16 +80,20 @@ final class RelayedReader implements LogReader {
         CompletableFuture<FoundingId> id = new CompletableFuture<>();
         FoundingId candidate = currentLog();
         if (founding.get().isNone()) {
-            then(log.call(candidate, NodeId.NONE, ReplicaCall.end(), log.defaultTimeout), id, end -> {
-                founding.compareAndSet(FoundingId.NONE, candidate);
-                then(logId(), id, id::complete);
-            }, thrown -> {
-                if (thrown instanceof OtherLogException) {
-                    then(logId(), id, id::complete);
-                } else {
-                    id.completeExceptionally(thrown);
-                }
-            });
+            then(
+                    log.call(candidate, NodeId.NONE, ReplicaCall.end(), log.defaultTimeout),
+                    id,
+                    end -> {
+                        founding.compareAndSet(FoundingId.NONE, candidate);
+                        then(logId(), id, id::complete);
+                    },
+                    thrown -> {
+                        if (thrown instanceof OtherLogException) {
+                            then(logId(), id, id::complete);
+                        } else {
+                            id.completeExceptionally(thrown);
+                        }
+                    });
         } else {
             id.complete(founding.get());
         }
@@ -114,11 +117,16 @@ final class RelayedReader implements LogReader {
         var alsoUnused = result.whenComplete((value, thrown) -> step.cancel(false));
     }
 
-    private <T> CompletableFuture<T> call(NodeId host, ReplicaCall<T> call) {
+    <T> CompletableFuture<T> call(NodeId host, ReplicaCall<T> call) {
         return log.call(founding.get(), host, call, log.defaultTimeout);
     }
 
-    private List<NodeId> replicas() {
+    List<NodeId> voters() {
+        GroupRecord group = log.record();
+        return group == null ? List.of() : group.voters();
+    }
+
+    List<NodeId> replicas() {
         GroupRecord group = log.record();
         return group == null ? List.of() : List.copyOf(group.replicas().keySet());
     }
@@ -173,19 +181,37 @@ final class RelayedReader implements LogReader {
                 page.completeExceptionally(thrown);
                 return;
             }
-            replicas().stream()
+            askOtherVoter();
+        }
+
+        private void askOtherVoter() {
+            voters().stream()
                     .filter(host -> !firstSlotsOfTrimmed.containsKey(host) && !unanswered.contains(host))
                     .findFirst()
-                    .ifPresentOrElse(this::ask, () -> page.completeExceptionally(trimmed(from, firstSlotsOfTrimmed)));
+                    .ifPresentOrElse(this::ask, this::onAllAsked);
+        }
+
+        /** A gap is final for the caller, so a reachable voter that has not answered gets the whole timeout. */
+        private void onAllAsked() {
+            boolean mayAnswer = unanswered.stream().anyMatch(log.relay.host::isReachable);
+            if (mayAnswer && RelayThread.nowMillis() < waitEndMillis + log.defaultTimeout.toMillis()) {
+                unanswered.clear();
+                then(RetryTimer.after(RETRY_MILLIS), page, due -> askOtherVoter());
+            } else {
+                Throwable gap = trimmed(from, firstSlotsOfTrimmed);
+                log.relay.runCallback(() -> page.completeExceptionally(gap));
+            }
         }
     }
 
-    private LogTrimmedException trimmed(Position from, SortedMap<NodeId, Long> firstSlots) {
+    LogTrimmedException trimmed(Position from, SortedMap<NodeId, Long> firstSlots) {
         return new LogTrimmedException(
                 from,
                 Collections.min(firstSlots.values()),
                 List.copyOf(firstSlots.keySet()),
-                replicas().stream().filter(host -> !firstSlots.containsKey(host)).toList());
+                replicas().stream()
+                        .filter(host -> !firstSlots.containsKey(host))
+                        .toList());
     }
 
     @Override
@@ -213,91 +239,36 @@ final class RelayedReader implements LogReader {
 
     // ---- calls to all replicas ----
 
+    /** A replica that a move has just added reports the position 1:0, so only voters count. */
     @Override
     public CompletableFuture<Position> first() {
-        return askAll(ReplicaCall.first(), Position.FIRST, answers -> Collections.min(answers.values()));
+        CompletableFuture<Position> first = new CompletableFuture<>();
+        then(
+                logId(),
+                first,
+                id -> then(
+                        new ReplicaRound<>(this, ReplicaCall.first()).ask(voters()),
+                        first,
+                        answers -> answers.completeWith(
+                                first,
+                                Position.FIRST,
+                                () -> Collections.min(answers.done().values()))));
+        return first;
     }
 
     @Override
     public CompletableFuture<HoldResult> hold(String name, Position from) {
-        return askAll(ReplicaCall.hold(new HoldName(name), from), from, this::resultOf);
+        HoldName holdName = new HoldName(name);
+        CompletableFuture<HoldResult> result = new CompletableFuture<>();
+        then(logId(), result, id -> holds.hold(holdName, from, result));
+        return result;
     }
 
     @Override
     public CompletableFuture<HoldResult> release(String name) {
-        return askAll(ReplicaCall.release(new HoldName(name)), Position.FIRST, this::resultOf);
-    }
-
-    private HoldResult resultOf(Map<NodeId, ?> answers) {
-        return new HoldResult(
-                replicas().stream().filter(host -> !answers.containsKey(host)).toList());
-    }
-
-    /** Succeeds if any replica does. */
-    private <T, R> CompletableFuture<R> askAll(ReplicaCall<T> call, Position from, Function<Map<NodeId, T>, R> combine) {
-        CompletableFuture<R> result = new CompletableFuture<>();
-        then(logId(), result, id -> {
-            List<NodeId> hosts = replicas();
-            var round = new Round<>(result, from, combine, Math.max(1, hosts.size()));
-            for (NodeId host : hosts.isEmpty() ? List.of(NodeId.NONE) : hosts) {
-                var unused = call(host, call).whenComplete((answer, thrown) -> round.onEnded(host, answer, thrown));
-            }
-        });
+        HoldName holdName = new HoldName(name);
+        CompletableFuture<HoldResult> result = new CompletableFuture<>();
+        then(logId(), result, id -> holds.release(holdName, result));
         return result;
-    }
-
-    /** Collects the answers of all replicas. */
-    private final class Round<T, R> {
-        private final CompletableFuture<R> result;
-        private final Position from;
-        private final Function<Map<NodeId, T>, R> combine;
-
-        // Guarded by this object.
-        private final Map<NodeId, T> answers = new TreeMap<>();
-        private final TreeMap<NodeId, Long> firstSlotsOfTrimmed = new TreeMap<>();
-        private @Nullable Throwable failure;
-        private int openCalls;
-
-        Round(CompletableFuture<R> result, Position from, Function<Map<NodeId, T>, R> combine, int calls) {
-            this.result = result;
-            this.from = from;
-            this.combine = combine;
-            this.openCalls = calls;
-        }
-
-        void onEnded(NodeId host, @Nullable T answer, @Nullable Throwable thrown) {
-            boolean isLast;
-            boolean isFirstAnswer;
-            synchronized (this) {
-                if (answer != null) {
-                    answers.put(host, answer);
-                } else if (thrown instanceof ReplicaCall.TrimmedException trimmed) {
-                    firstSlotsOfTrimmed.put(trimmed.host, trimmed.firstSlot);
-                } else if (failure == null || LogReader.canRetry(failure)) {
-                    failure = thrown;
-                }
-                isLast = --openCalls == 0;
-                isFirstAnswer = answer != null && answers.size() == 1;
-            }
-            if (isLast) {
-                finish();
-            } else if (isFirstAnswer) {
-                then(RetryTimer.after(OTHERS_WAIT_MILLIS), result, due -> log.relay.runCallback(this::finish), any -> {});
-            }
-        }
-
-        private void finish() {
-            Map<NodeId, T> succeeded;
-            Throwable reason;
-            synchronized (this) {
-                succeeded = new TreeMap<>(answers);
-                reason = firstSlotsOfTrimmed.isEmpty() ? failure : trimmed(from, firstSlotsOfTrimmed);
-            }
-            if (succeeded.isEmpty()) {
-                result.completeExceptionally(Objects.requireNonNull(reason));
-            } else {
-                result.complete(combine.apply(succeeded));
-            }
-        }
     }
 }

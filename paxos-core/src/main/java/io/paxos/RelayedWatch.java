@@ -84,7 +84,7 @@ final class RelayedWatch implements Watch {
 
     @Override
     public boolean isConnected() {
-        return isConnected && !delivery.isClosed();
+        return isConnected && !delivery.isClosed() && log.seemsConnected();
     }
 
     @Override

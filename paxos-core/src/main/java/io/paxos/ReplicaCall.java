@@ -112,7 +112,9 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<RelayFields, T> 
             }
             RuntimeException refusal =
                     switch (status) {
-                        case TRIMMED -> new TrimmedException(answered.host(), in.getPosition().slot());
+                        case TRIMMED ->
+                            new TrimmedException(
+                                    answered.host(), in.getPosition().slot());
                         case BAD_POSITION -> new IllegalArgumentException(in.getText());
                         case REFUSED, DONE -> new ReadRefusedException(in.getText());
                     };
@@ -127,7 +129,8 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<RelayFields, T> 
         byte[] value = in.getBytes();
         long slot = in.getLong();
         long ageMillis = in.getLong();
-        return new ReadResult<>(value, slot, ageMillis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(ageMillis)));
+        return new ReadResult<>(
+                value, slot, ageMillis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(ageMillis)));
     }
 
     private static Entry getEntry(RelayFields in) {

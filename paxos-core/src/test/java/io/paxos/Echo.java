@@ -2,6 +2,7 @@
 package io.paxos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import java.io.DataInput;

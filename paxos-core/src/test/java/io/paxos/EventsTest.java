@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -14,8 +15,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -47,7 +50,8 @@ class EventsTest {
     }
 
     private static void submit(PaxosNode node, String... commands) {
-        Stream.of(commands).forEach(command -> node.submit(command.getBytes(UTF_8)).join());
+        Stream.of(commands)
+                .forEach(command -> node.submit(command.getBytes(UTF_8)).join());
     }
 
     private static List<Path> eventFiles(Path directory) throws IOException {
@@ -63,7 +67,10 @@ class EventsTest {
         for (Supplier<StateMachine> machines : List.<Supplier<StateMachine>>of(Echo::new, EchoStore::new)) {
             try (var cluster = start(3, machines)) {
                 submit(cluster.leader(), "a b", "", "c");
-                cluster.nodes().forEach(node -> node.reader().end().thenCompose(end -> node.snapshot()).join());
+                cluster.nodes().forEach(node -> node.reader()
+                        .end()
+                        .thenCompose(end -> node.snapshot())
+                        .join());
                 submit(cluster.leader(), "d");
                 cluster.nodes().forEach(node -> node.reader().end().join());
                 cluster.nodes().forEach(cluster::kill);
@@ -99,8 +106,25 @@ class EventsTest {
             Files.delete(eventFiles(cluster.directory(1)).get(0));
             LogReader reader = cluster.startAll().leader().reader();
 
-            var trimmed = assertThrows(LogTrimmedException.class, () -> reader.readAndWait(Position.FIRST, Duration.ZERO));
+            var trimmed =
+                    assertThrows(LogTrimmedException.class, () -> reader.readAndWait(Position.FIRST, Duration.ZERO));
             assertEquals(List.of("b"), Echo.eventsFrom(trimmed.first(), reader));
+            assertEquals(trimmed.first(), reader.first().join());
+        }
+    }
+
+    @Test
+    void aPageThatItsEventsCutShortSkipsNoEntry() {
+        StateMachine amplifier = entry -> {
+            entry.emit(new byte[600_000]);
+            return new byte[0];
+        };
+        try (var cluster = start(1, () -> amplifier)) {
+            cluster.leader().submitAll(Collections.nCopies(5, new byte[0])).forEach(CompletableFuture::join);
+
+            assertEquals(
+                    5,
+                    Echo.eventsFrom(Position.FIRST, cluster.leader().reader()).size());
         }
     }
 
@@ -115,7 +139,8 @@ class EventsTest {
             Files.write(file, bytes);
 
             var failure = assertThrows(
-                    ReadTimedOutException.class, () -> cluster.leader().reader().readAndWait(Position.FIRST, Duration.ZERO));
+                    ReadTimedOutException.class,
+                    () -> cluster.leader().reader().readAndWait(Position.FIRST, Duration.ZERO));
             assertTrue(failure.getMessage().contains("read from another node"), failure.getMessage());
         }
     }

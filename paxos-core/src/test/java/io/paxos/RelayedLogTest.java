@@ -5,8 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.paxos.model.Position;
 import io.paxos.testing.TestHostCluster;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -31,7 +34,8 @@ class RelayedLogTest {
         TestHostCluster<Echo> cluster = TestHostCluster.<Echo>builder(group -> new Echo())
                 .hosts(4)
                 .groups(1)
-                .configure(host -> host.eachReplica(node -> node.submitTimeout(TIMEOUT)).eachReplica(settings))
+                .configure(host ->
+                        host.eachReplica(node -> node.submitTimeout(TIMEOUT)).eachReplica(settings))
                 .start();
         cluster.move(1, 1, 2, 3);
         return cluster;
@@ -77,16 +81,21 @@ class RelayedLogTest {
                 assertThrows(CommandTooLargeException.class, () -> submit(log, " ".repeat(5_000)));
                 var unknown = assertThrows(InvalidCommandException.class, () -> submit(host.log(77), "a"));
                 var threw = assertThrows(
-                        ReadRefusedException.class, () -> log.queryAndWait(ReadLevel.LOCAL, "throw".getBytes(UTF_8), TIMEOUT));
-                assertThrows(ReadRefusedException.class, () -> host.log(77).reader().readAndWait(Position.FIRST, TIMEOUT));
-                assertThrows(IllegalArgumentException.class, () -> log.reader().readAndWait(new Position(999, 0), TIMEOUT));
+                        ReadRefusedException.class,
+                        () -> log.queryAndWait(ReadLevel.LOCAL, "throw".getBytes(UTF_8), TIMEOUT));
+                assertThrows(
+                        ReadRefusedException.class, () -> host.log(77).reader().readAndWait(Position.FIRST, TIMEOUT));
+                assertThrows(
+                        IllegalArgumentException.class, () -> log.reader().readAndWait(new Position(999, 0), TIMEOUT));
                 assertThrows(IllegalArgumentException.class, () -> host.log(0));
 
                 assertTrue(invalid.getMessage().contains("that word is not allowed"), invalid.getMessage());
                 assertEquals("group 77 does not exist; it was deleted, or never created", unknown.getMessage());
                 assertTrue(threw.getMessage().contains("no such query"), threw.getMessage());
                 assertEquals(
-                        submit(log, ""), Echo.countOf(log.queryAndWait(ReadLevel.LINEARIZABLE, new byte[0], TIMEOUT).value()));
+                        submit(log, ""),
+                        Echo.countOf(log.queryAndWait(ReadLevel.LINEARIZABLE, new byte[0], TIMEOUT)
+                                .value()));
             }
         }
     }
@@ -99,7 +108,8 @@ class RelayedLogTest {
             assertEquals(List.of(1, 9), cluster.host(2).groupNumbers().join());
 
             cluster.host(4).deleteGroup(9, TIMEOUT).join();
-            assertThrows(InvalidCommandException.class, () -> submit(cluster.host(4).log(9), "b"));
+            assertThrows(
+                    InvalidCommandException.class, () -> submit(cluster.host(4).log(9), "b"));
         }
     }
 
@@ -109,9 +119,17 @@ class RelayedLogTest {
             ReplicatedLog log = cluster.host(4).log(1);
             String large = "x".repeat(900_000);
             Position from = log.reader().end().join();
-            cluster.await("all replicas have the hold", () -> log.reader().hold("test", from).join().missed().isEmpty());
+            cluster.await(
+                    "all replicas have the hold",
+                    () -> log.reader().hold("test", from).join().missed().isEmpty());
             Stream.of("a b", large, large, "c").forEach(command -> submit(log, command));
-            cluster.host(1).group(1).orElseThrow().node().reader().release("test").join();
+            cluster.host(1)
+                    .group(1)
+                    .orElseThrow()
+                    .node()
+                    .reader()
+                    .release("test")
+                    .join();
             for (int round = 0; round < 3; round++) {
                 submit(log, "");
                 Stream.of(1, 2, 3).forEach(host -> {
@@ -121,9 +139,68 @@ class RelayedLogTest {
             }
 
             assertEquals(List.of("a", "b", large, large, "c"), Echo.eventsFrom(from, log.reader()));
-            assertEquals(List.of("a", "b", large, large, "c"), Echo.eventsFrom(from, cluster.host(1).log(1).reader()));
+            assertEquals(
+                    List.of("a", "b", large, large, "c"),
+                    Echo.eventsFrom(from, cluster.host(1).log(1).reader()));
             assertTrue(log.reader().first().join().compareTo(from) <= 0);
-            assertEquals(cluster.host(1).layout().group(1).orElseThrow().founding(), log.reader().logId().join());
+            assertEquals(
+                    cluster.host(1).layout().group(1).orElseThrow().founding(),
+                    log.reader().logId().join());
+        }
+    }
+
+    @Test
+    void aHoldReachesTheReplicaThatAMoveAdds() {
+        try (var cluster = start(node -> {})) {
+            LogReader reader = cluster.host(4).log(1).reader();
+            reader.hold("test", reader.end().join()).join();
+            cluster.move(1, 2, 3, 4);
+
+            PaxosNode added = cluster.host(4).group(1).orElseThrow().node();
+            cluster.await(
+                    "the new replica has the hold",
+                    () -> !added.runtime().status().log().holds().isEmpty());
+        }
+    }
+
+    @Test
+    void aRestoreEndsTheReaderAndCommandsReachTheNewLog() throws IOException, InterruptedException {
+        try (var cluster = start(node -> {})) {
+            ReplicatedLog log = cluster.host(4).log(1);
+            LogReader reader = log.reader();
+            submit(log, "a");
+            reader.end().join();
+            Path backup = cluster.directory(1).resolveSibling("backup");
+            cluster.host(1).backup(backup);
+            cluster.host(1).restoreGroup(1, backup, new BackupListener() {}, TIMEOUT);
+            cluster.awaitSettled();
+
+            assertEquals(2, submit(log, "b"));
+            assertThrows(OtherLogException.class, () -> reader.readAndWait(Position.FIRST, Duration.ZERO));
+            assertEquals(List.of("b"), Echo.eventsFrom(log.reader().first().join(), log.reader()));
+        }
+    }
+
+    @Test
+    void finishedCommandsAndCancelledReadsReleaseTheirCapacity() {
+        try (var cluster = TestHostCluster.<Echo>builder(group -> new Echo())
+                .hosts(1)
+                .groups(1)
+                .configure(host -> host.backlogBytesMax(16 << 20))
+                .start()) {
+            ReplicatedLog log = cluster.host(1).log(1);
+            for (int i = 1; i <= 20; i++) {
+                assertEquals(i, Echo.countOf(log.submitAndWait(new byte[900_000], TIMEOUT)));
+            }
+            Position end = log.reader().end().join();
+            for (int i = 0; i < 2 * NodeLogReader.READS_MAX; i++) {
+                CompletableFuture<LogPage> read = log.reader().read(end, TIMEOUT);
+                log.query(ReadLevel.LOCAL, new byte[0]).join(); // The read has reached the replica.
+                assertTrue(read.cancel(false));
+            }
+            LogReader ofReplica = cluster.replica(1).node().reader();
+            log.query(ReadLevel.LOCAL, new byte[0]).join();
+            assertEquals(List.of(), ofReplica.read(end, Duration.ZERO).join().entries());
         }
     }
 
@@ -154,7 +231,8 @@ class RelayedLogTest {
             cluster.isolate(cluster.host(4));
             Duration brief = Duration.ofMillis(300);
 
-            var failure = assertThrows(ReadTimedOutException.class, () -> log.queryAndWait(ReadLevel.LOCAL, new byte[0], brief));
+            var failure = assertThrows(
+                    ReadTimedOutException.class, () -> log.queryAndWait(ReadLevel.LOCAL, new byte[0], brief));
             var unknown = (Outcome.Refused) cluster.host(4).log(77).executeAndWait(new byte[0], brief);
             Outcome outcome = log.executeAndWait(new byte[0], brief);
             cluster.heal();

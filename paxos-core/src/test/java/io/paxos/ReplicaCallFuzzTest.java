@@ -3,6 +3,7 @@ package io.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.HoldName;

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.model.emitted.EmittedEvents;
-import io.paxos.event.EventRecord;
 import io.paxos.event.EventLog;
+import io.paxos.event.EventRecord;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
@@ -19,6 +18,7 @@ import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
+import io.paxos.model.emitted.EmittedEvents;
 import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
@@ -228,9 +228,10 @@ public final class LogApplier {
         applied = slot;
         boolean intervalEnds = slot % digestEverySlots == 0;
         if (intervalEnds || nodeReturned) {
-            StateDigest digest =
+            StateDigest hashes =
                     chain.digest(slot, release, holdsResults ? OptionalLong.empty() : application.digest());
-            digests.add(events.hasSeenEvents() ? digest.withEvents() : digest);
+            StateDigest digest = events.hasSeenEvents() ? hashes.withEvents() : hashes;
+            digests.add(digest);
             if (stored != null && !holdsResults) {
                 stored.hashes().add(digest);
             }

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import org.jspecify.annotations.Nullable;
-import java.io.IOException;
 import io.paxos.event.EventLog;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.model.Proposal;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applied slots for a reader of the log. The reader's thread decodes them, so that the core does not.

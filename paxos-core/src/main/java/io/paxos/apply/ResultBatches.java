@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import java.util.function.Consumer;
 import io.paxos.event.EventRecord;
 import io.paxos.model.Batch;
 import io.paxos.model.FoundingId;
@@ -12,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**

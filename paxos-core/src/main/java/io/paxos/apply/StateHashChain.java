@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import java.util.List;
 import io.paxos.session.SessionTable;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 

@@ -36,6 +36,7 @@ final class StoredHashes {
     private static final int HAS_LOG = 1;
     private static final int HAS_RESULTS = 2;
     private static final int IS_INHERITED = 4;
+    private static final int HAS_EVENTS = 8;
 
     private final SessionId author;
     private final int release;
@@ -79,7 +80,8 @@ final class StoredHashes {
                     readHash(in, flags & HAS_LOG),
                     readHash(in, flags & HAS_RESULTS),
                     OptionalLong.empty(),
-                    (flags & IS_INHERITED) != 0));
+                    (flags & IS_INHERITED) != 0,
+                    (flags & HAS_EVENTS) != 0));
         }
     }
 
@@ -98,9 +100,9 @@ final class StoredHashes {
         return List.copyOf(comparisons);
     }
 
-    /** Ignores the hashes of a state machine with a digest, because the next digest reveals the same difference. */
+    /** Ignores the hashes of a state machine with a digest and no events: the next digest reveals the difference. */
     void add(StateDigest digest) {
-        if (digest.digest().isPresent()) {
+        if (digest.digest().isPresent() && !digest.hasEvents()) {
             return;
         }
         comparisons.add(digest);
@@ -129,7 +131,8 @@ final class StoredHashes {
         for (StateDigest each : comparisons) {
             int flags = flagOf(each.log(), HAS_LOG)
                     | flagOf(each.results(), HAS_RESULTS)
-                    | (each.isInherited() ? IS_INHERITED : 0);
+                    | (each.isInherited() ? IS_INHERITED : 0)
+                    | (each.hasEvents() ? HAS_EVENTS : 0);
             out.putLong(each.slot()).putInt(each.release()).put((byte) flags);
             out.putLong(each.log().orElse(0));
             out.putLong(each.results().orElse(0));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import java.util.function.Consumer;
 import io.paxos.event.EventRecord;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -77,7 +77,9 @@ final class MessageRouter {
         } else if (message instanceof Message.Receiving) {
             backlogs.report(from.node());
             parts.commandFeeder.onOutboundBacklog(from.node());
-        } else if (!(message instanceof AppliedDigest || message instanceof Message.Beat || message instanceof Message.Relayed)
+        } else if (!(message instanceof AppliedDigest
+                        || message instanceof Message.Beat
+                        || message instanceof Message.Relayed)
                 && !duties.take(from, message)) {
             if (message instanceof Heartbeat heartbeat) {
                 parts.leaderMonitor.onHeartbeatReceived(heartbeat);

@@ -83,7 +83,8 @@ final class EventSegment {
     /** Adds a record of this length in memory, and returns the number of unwritten bytes. */
     synchronized int append(EventRecord record, int length) {
         if (unwritten.remaining() < length) {
-            int capacity = Math.max(BUFFER_BYTES_MIN, Math.max(2 * unwritten.position(), unwritten.position() + length));
+            int capacity =
+                    Math.max(BUFFER_BYTES_MIN, Math.max(2 * unwritten.position(), unwritten.position() + length));
             unwritten = ByteBuffer.allocate(capacity).put(unwritten.flip());
         }
         mark(record.position(), writtenBytes + unwritten.position());

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
-import io.paxos.relay.Relay;
 import io.paxos.beat.HostBeats;
 import io.paxos.hostlog.HostLog;
 import io.paxos.journal.Journal;
@@ -11,6 +10,7 @@ import io.paxos.node.NodeEnvironment;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
+import io.paxos.relay.Relay;
 import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
 import io.paxos.transport.Transport;

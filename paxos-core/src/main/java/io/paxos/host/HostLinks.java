@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
-import java.util.function.BiConsumer;
 import io.paxos.beat.HostBeats;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
@@ -13,6 +12,7 @@ import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

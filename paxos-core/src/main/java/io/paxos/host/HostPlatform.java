@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
-import java.util.random.RandomGenerator;
-import java.util.function.Consumer;
-import io.paxos.relay.RelayTarget;
-import io.paxos.relay.RelayPorts;
 import io.paxos.hostlog.HostLog;
 import io.paxos.journal.Journal;
 import io.paxos.node.NodeEnvironment;
 import io.paxos.node.NodeStart;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
+import io.paxos.relay.RelayPorts;
+import io.paxos.relay.RelayTarget;
 import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /**
  * What a {@link HostCore} gets from a real or a simulated process. Only {@link #start} may block.

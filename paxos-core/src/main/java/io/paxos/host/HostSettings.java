@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
-import io.paxos.relay.RelaySettings;
 import io.paxos.hostlog.HostLogOptions;
 import io.paxos.journal.JournalOptions;
 import io.paxos.protocol.Timing;
+import io.paxos.relay.RelaySettings;
 
 /**
  * The settings of a {@link HostCore}.

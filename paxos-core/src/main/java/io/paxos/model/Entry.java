@@ -34,7 +34,8 @@ public record Entry(Position position, long agreedTimeMillis, SessionId session,
 
     /**
      * Adds an event, which readers of the log get with this entry. Call it during {@code apply}. Events must be as
-     * deterministic as results. The method copies the array.
+     * deterministic as results. The method copies the array. To pass another entry to an inner state machine, give it
+     * the same {@link #events}.
      *
      * @throws IllegalArgumentException beyond {@link #EVENT_BYTES_MAX}, on every replica alike. Catch it if a command
      *     can cause that, because an exception from {@code apply} stops the node

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.node;
 
-import io.paxos.event.EventLog;
 import io.paxos.driver.Driver;
 import io.paxos.driver.JournalRead;
+import io.paxos.event.EventLog;
 import io.paxos.hostlog.HostLog;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalDamage;
@@ -164,7 +164,9 @@ public final class JournalTasks {
      */
     public boolean tryShare(List<JournalWrite> writes, Observer observer) throws IOException {
         JournalWrite batch = hasHostLog() && !hasDeferred() ? merge(null, writes) : null;
-        if (batch == null || floorOfEvents(batch.records()) > 0 || !journal.tryShare(batch.records(), new SharedWrite(batch.sequence(), observer))) {
+        if (batch == null
+                || floorOfEvents(batch.records()) > 0
+                || !journal.tryShare(batch.records(), new SharedWrite(batch.sequence(), observer))) {
             return false;
         }
         sharedSequence = batch.sequence();

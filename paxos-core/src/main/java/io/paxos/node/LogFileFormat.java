@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.node;
 
-import io.paxos.event.EventManifest.EventFile;
-import io.paxos.event.EventManifest;
 import io.paxos.apply.LogIndex;
+import io.paxos.event.EventManifest;
+import io.paxos.event.EventManifest.EventFile;
 import io.paxos.model.Batch;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
@@ -47,7 +47,10 @@ final class LogFileFormat {
         int length =
                 16 + 8 + 4 + notes.size() * NOTE_BYTES + 4 + index.samples().size() * SAMPLE_BYTES;
         ByteBuffer out = hasEvents
-                ? begin(INDEX_MAGIC, VERSION_WITH_EVENTS, length + 8 + 4 + stored.events.files().size() * EVENT_FILE_BYTES)
+                ? begin(
+                        INDEX_MAGIC,
+                        VERSION_WITH_EVENTS,
+                        length + 8 + 4 + stored.events.files().size() * EVENT_FILE_BYTES)
                 : begin(INDEX_MAGIC, VERSION, length);
         out.putLong(founding.high())
                 .putLong(founding.low())

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.node;
 
-import io.paxos.node.LogFileFormat.StoredIndex;
-import io.paxos.event.EventManifest;
-import io.paxos.event.EventLog;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.LogIndex;
 import io.paxos.driver.LogRetention;
+import io.paxos.event.EventLog;
+import io.paxos.event.EventManifest;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
+import io.paxos.node.LogFileFormat.StoredIndex;
 import io.paxos.storage.SmallFiles;
 import io.paxos.storage.Storage;
 import java.io.IOException;
@@ -109,7 +109,9 @@ final class LogFiles {
         UnstoredIndex unstored = unstoredIndex;
         if (unstored != null) {
             EventManifest manifest = events.force(unstored.index.newestSample().slot());
-            replace(INDEX_FILE, LogFileFormat.encodeIndex(unstored.founding, new StoredIndex(unstored.index, manifest)));
+            replace(
+                    INDEX_FILE,
+                    LogFileFormat.encodeIndex(unstored.founding, new StoredIndex(unstored.index, manifest)));
             unstoredIndex = null;
         }
     }

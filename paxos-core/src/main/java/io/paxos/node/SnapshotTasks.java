@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.node;
 
-import io.paxos.event.EventLog;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.PreparedRestore;
 import io.paxos.apply.SnapshotFiles;
 import io.paxos.apply.SnapshotReadRequest;
+import io.paxos.event.EventLog;
 import io.paxos.model.HoldName;
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.DivergenceMarker;

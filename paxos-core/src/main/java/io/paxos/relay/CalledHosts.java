@@ -7,9 +7,9 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Value;
 import java.util.List;
 import java.util.Objects;
-import java.util.random.RandomGenerator;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /**
  * The calling ends of this host's streams, one for each host that it uses. Messages to this host itself need no stream.
@@ -57,7 +57,11 @@ final class CalledHosts {
 
     /** @param toSelf queues a message for this host's own server */
     CalledHosts(
-            NodeId self, RelaySettings settings, RelayPorts ports, RandomGenerator random, Consumer<RelayMessage> toSelf) {
+            NodeId self,
+            RelaySettings settings,
+            RelayPorts ports,
+            RandomGenerator random,
+            Consumer<RelayMessage> toSelf) {
         this.self = self;
         this.settings = settings;
         this.ports = ports;

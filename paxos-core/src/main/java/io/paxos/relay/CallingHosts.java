@@ -6,14 +6,16 @@ import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.model.Value;
 import java.util.List;
-import java.util.random.RandomGenerator;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 
 /** The serving ends of the streams from other hosts. Each host has at most one, so a new stream ends its old one. */
 final class CallingHosts {
 
-    /** Beyond this backlog of a stream, answers to calls are dropped. Their callers try again. */
+    /** Beyond this backlog of a stream, large answers to calls are dropped. Their callers try again. */
     private static final long CALL_BACKLOG_BYTES_MAX = 16 << 20;
+
+    private static final int SMALL_ANSWER_BYTES_MAX = 2 << 10;
 
     /** Beyond this backlog of all streams together, the one with the largest backlog ends. */
     private static final long BACKLOG_BYTES_MAX = 256 << 20;
@@ -33,7 +35,9 @@ final class CallingHosts {
         }
 
         private void answer(RelayMessage answer) {
-            if (answer instanceof RelayMessage.Answer && stream.backlogBytes() > CALL_BACKLOG_BYTES_MAX) {
+            if (answer instanceof RelayMessage.Answer ofCall
+                    && ofCall.answer().length > SMALL_ANSWER_BYTES_MAX
+                    && stream.backlogBytes() > CALL_BACKLOG_BYTES_MAX) {
                 stream.add(new RelayMessage.Ended(answer.id(), "too many of its answers are in flight"));
             } else if (!stream.add(answer)) {
                 stream.add(new RelayMessage.Ended(
@@ -62,7 +66,9 @@ final class CallingHosts {
         CallingHost calling = hosts.get(from);
         if (frame.serverEnd() == 0) {
             open(from, frame.callerEnd()).send(0, 0, NO_BYTES);
-        } else if (calling == null || calling.callerEnd != frame.callerEnd() || calling.serverEnd != frame.serverEnd()) {
+        } else if (calling == null
+                || calling.callerEnd != frame.callerEnd()
+                || calling.serverEnd != frame.serverEnd()) {
             reset(from, frame.callerEnd());
         } else {
             try {

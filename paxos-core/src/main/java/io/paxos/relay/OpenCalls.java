@@ -46,7 +46,10 @@ final class OpenCalls {
             if (answer instanceof Answer answered) {
                 end(this, new RelayCall.Answered(asked, answered.answer()));
             } else {
-                onFailed(this, answer instanceof Ended ended ? ended.reason() : "it sends an unexpected answer", nowMillis);
+                onFailed(
+                        this,
+                        answer instanceof Ended ended ? ended.reason() : "it sends an unexpected answer",
+                        nowMillis);
             }
         }
     }
@@ -104,7 +107,9 @@ final class OpenCalls {
         GroupRecord.Log log = group == null ? null : group.log();
         if (group == null) {
             end(due, new RelayCall.NoGroup("group " + call.group() + " was deleted"));
-        } else if (log != null && !call.founding().isNone() && !log.founding().id().equals(call.founding())) {
+        } else if (log != null
+                && !call.founding().isNone()
+                && !log.founding().id().equals(call.founding())) {
             end(due, new RelayCall.OtherLog(log.founding().id()));
         } else if (nowMillis >= call.deadlineMillis()) {
             end(due, new RelayCall.Unanswered("no replica answered in time: " + due.choice.describe(group)));
@@ -122,7 +127,9 @@ final class OpenCalls {
 
     private void ask(OpenCall due, NodeId host, FoundingId founding, long nowMillis) {
         RelayCall call = due.call;
-        long timeoutMillis = Math.min(call.deadlineMillis() - nowMillis, call.waitMillis() + due.attemptMillis);
+        long leftMillis = call.deadlineMillis() - nowMillis;
+        long timeoutMillis =
+                call.host().isNone() ? Math.min(leftMillis, call.waitMillis() + due.attemptMillis) : leftMillis;
         due.asked = host;
         due.attemptId = parts.hosts().register(host, due, nowMillis);
         schedule(due, nowMillis + timeoutMillis);

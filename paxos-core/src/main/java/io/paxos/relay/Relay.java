@@ -13,8 +13,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.random.RandomGenerator;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -228,7 +228,8 @@ public final class Relay {
         if (!busy.isEmpty() || !unlisted.isEmpty()) {
             return tickDueMillis;
         }
-        long checkMillis = calls.dueMillis() == Long.MAX_VALUE ? Long.MAX_VALUE : nowMillis + settings.retransmitMillis();
+        long checkMillis =
+                calls.dueMillis() == Long.MAX_VALUE ? Long.MAX_VALUE : nowMillis + settings.retransmitMillis();
         return Math.max(tickDueMillis, Math.min(checkMillis, sweepDueMillis));
     }
 
@@ -262,7 +263,10 @@ public final class Relay {
             RelayedSession session = Objects.requireNonNull(used.session);
             GroupRecord listed = placement.groups().get(used.number);
             if (listed == null) {
-                drop(used, new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, "group " + used.number + " was deleted"));
+                drop(
+                        used,
+                        new CommandOutcome.Refused(
+                                CommandOutcome.Reason.INVALID, "group " + used.number + " was deleted"));
                 continue;
             }
             session.follow(listed);

@@ -42,7 +42,8 @@ final class RelayServer {
         } else if (message instanceof Leave) {
             leave(message.id());
         } else if (!(message instanceof Attach || message instanceof Submit)) {
-            throw new MalformedFrameException("a caller sends " + message.getClass().getSimpleName());
+            throw new MalformedFrameException(
+                    "a caller sends " + message.getClass().getSimpleName());
         } else if (link != null && message instanceof Attach attach) {
             link.attach(attach.session());
         } else if (link != null && message instanceof Submit submit) {

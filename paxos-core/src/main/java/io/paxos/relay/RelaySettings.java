@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.relay;
 
-
 /**
  * The limits and timeouts of a {@link Relay}.
  *

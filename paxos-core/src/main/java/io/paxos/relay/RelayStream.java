@@ -45,7 +45,7 @@ final class RelayStream {
     private long sentOffset;
     private long acknowledgedOffset;
     private long progressMillis;
-    private long repeatedMillis;
+    private long repeatedMillis = Long.MIN_VALUE;
     private boolean hasRepeatedFirst;
     private boolean mustRepeatAll;
 

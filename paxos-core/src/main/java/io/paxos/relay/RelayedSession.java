@@ -77,7 +77,10 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
                         settings.sessionTimeoutMillis(),
                         settings.answerMillis()),
                 new RetryBudget(2.0 * settings.commandsMax(), 0.2, 100, nowMillis),
-                new RetryBackoff(2, Math.max(2, settings.timeoutMillis() / 2), parts.random().nextLong()),
+                new RetryBackoff(
+                        2,
+                        Math.max(2, settings.timeoutMillis() / 2),
+                        parts.random().nextLong()),
                 parts.random()::nextLong);
     }
 
@@ -217,7 +220,8 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
         } else if (answer instanceof Joined joined) {
             joinDeadlineMillis = Long.MAX_VALUE;
             session.onHomeConnected(
-                    new NodeLimits(settings.commandsMax(), settings.bytesMax(), 0, joined.commandBytesMax(), 0), atMillis);
+                    new NodeLimits(settings.commandsMax(), settings.bytesMax(), 0, joined.commandBytesMax(), 0),
+                    atMillis);
         } else if (answer instanceof Attached attached) {
             session.onAttached(attached.session(), attached.nextSequence(), attached.agreedTimeMillis(), atMillis);
         } else if (answer instanceof Gap gap) {

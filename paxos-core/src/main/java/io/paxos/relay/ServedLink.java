@@ -120,7 +120,8 @@ final class ServedLink {
         /** A command that another replica has accepted can exceed this one's limit. */
         private @Nullable String problemOf(byte[] command) {
             return command.length > replica.commandBytesMax()
-                    ? ClientRefusals.tooLarge(command.length, replica.commandBytesMax()).detail()
+                    ? ClientRefusals.tooLarge(command.length, replica.commandBytesMax())
+                            .detail()
                     : replica.validate(command);
         }
 

@@ -79,7 +79,7 @@ public abstract class RocksStateMachine<C, R, Q, A> extends TypedStateMachine<C,
     protected abstract R transact(C command, Entry entry);
 
     /**
-     * Ends the running command with this result, and undoes all its writes. Never returns, so write
+     * Ends the running command with this result, and undoes all its writes and events. Never returns, so write
      * {@code return refuse(result)}.
      */
     @SuppressWarnings("DoNotCallSuggester") // A caller cannot forget to throw.
@@ -113,7 +113,7 @@ public abstract class RocksStateMachine<C, R, Q, A> extends TypedStateMachine<C,
     @Override
     protected final R execute(C command, Entry entry) {
         try {
-            R result = running.run(() -> transact(command, entry));
+            R result = running.run(entry.events(), () -> transact(command, entry));
             if (running.isRefused()) {
                 rows.undoCommand();
             }

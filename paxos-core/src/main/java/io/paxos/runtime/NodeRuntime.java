@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.event.EventLog;
 import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
@@ -11,6 +10,7 @@ import io.paxos.driver.LogAnswer;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
+import io.paxos.event.EventLog;
 import io.paxos.journal.JournalDamage;
 import io.paxos.model.DurableState;
 import io.paxos.model.NodeId;

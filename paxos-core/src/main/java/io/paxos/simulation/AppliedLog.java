@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.event.EventRecord;
-import java.util.Map;
 import io.paxos.apply.LogIndex;
+import io.paxos.event.EventRecord;
 import io.paxos.model.Batch;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.model.emitted.EmittedEvents;
-import java.util.List;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import io.paxos.model.emitted.EmittedEvents;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -15,6 +14,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.session.SessionOpening;
-import io.paxos.relay.RelaySettings;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.host.AgentSettings;
@@ -18,6 +16,8 @@ import io.paxos.placement.PlacementCommand;
 import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.placement.PlannedHost;
+import io.paxos.relay.RelaySettings;
+import io.paxos.session.SessionOpening;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.property.ClientsSeeOneOrder;
 import io.paxos.simulation.property.Judges;

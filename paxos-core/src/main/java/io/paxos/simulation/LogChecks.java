@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.SplittableRandom;
-import java.util.ArrayList;
-import java.io.IOException;
-import io.paxos.event.EventLog;
 import io.paxos.apply.LogSlice;
 import io.paxos.driver.LogAnswer;
 import io.paxos.driver.LogRetention;
+import io.paxos.event.EventLog;
 import io.paxos.message.Message;
 import io.paxos.message.Message.SnapshotPiece;
 import io.paxos.message.Message.SnapshotRequest;
@@ -15,9 +12,12 @@ import io.paxos.model.Entry;
 import io.paxos.model.MemberId;
 import io.paxos.model.Position;
 import io.paxos.model.Proposal;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the answers to readers of the log, the log that each node retains, and the snapshots that it offers. */
@@ -114,7 +114,9 @@ final class LogChecks implements LogObserver {
     public List<byte[]> eventsOf(long operation) {
         SplittableRandom random = new SplittableRandom(operation);
         List<byte[]> events = new ArrayList<>();
-        for (int left = emitsOneIn > 0 && random.nextInt(emitsOneIn) == 0 ? random.nextInt(1, 4) : 0; left > 0; left--) {
+        for (int left = emitsOneIn > 0 && random.nextInt(emitsOneIn) == 0 ? random.nextInt(1, 4) : 0;
+                left > 0;
+                left--) {
             byte[] event = new byte[random.nextInt(random.nextInt(LARGE_EVENT_ONE_IN) == 0 ? LARGE_EVENT_BYTES : 40)];
             random.nextBytes(event);
             events.add(event);

@@ -74,13 +74,15 @@ final class RelayedClients {
         random.nextBytes(request);
         SimulatedRelayThread thread = process.relayThread();
         int[] results = {0};
-        var call = new RelayCall(group, FoundingId.NONE, NodeId.NONE, request, 0, thread.nowMillis() + timeoutMillis, result -> {
-            boolean isWrong = result instanceof RelayCall.Answered answered
-                    && !Arrays.equals(answered.answer(), SimulatedRelayTarget.reversed(request));
-            if (isWrong || ++results[0] > 1) {
-                cluster.recorder().reportViolation(CALLS, "a call to group " + group + " gets a wrong or second result");
-            }
-        });
+        var call = new RelayCall(
+                group, FoundingId.NONE, NodeId.NONE, request, 0, thread.nowMillis() + timeoutMillis, result -> {
+                    boolean isWrong = result instanceof RelayCall.Answered answered
+                            && !Arrays.equals(answered.answer(), SimulatedRelayTarget.reversed(request));
+                    if (isWrong || ++results[0] > 1) {
+                        cluster.recorder()
+                                .reportViolation(CALLS, "a call to group " + group + " gets a wrong or second result");
+                    }
+                });
         thread.execute(() -> process.core().relay().call(call, thread.nowMillis()));
     }
 

@@ -164,7 +164,8 @@ final class SimulatedClients<I, O> {
         scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> submitNext(client));
     }
 
-    private void submit(int client, SimulatedNode node, int bytesMin, boolean isExtra, Consumer<CommandOutcome> listener) {
+    private void submit(
+            int client, SimulatedNode node, int bytesMin, boolean isExtra, Consumer<CommandOutcome> listener) {
         long operation = ++lastOperation;
         boolean afterFaults = faultsEnded;
         I input = workload.nextInput(random, operation, lastAnswers.get(client));

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.random.RandomGenerator;
-import io.paxos.relay.RelayTarget;
-import java.util.function.Consumer;
-import java.util.IdentityHashMap;
 import io.paxos.host.CapacitySource;
 import io.paxos.host.HostCore;
 import io.paxos.host.HostIdentity;
@@ -16,12 +12,16 @@ import io.paxos.journal.SurvivingLog;
 import io.paxos.pass.Pass;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
+import io.paxos.relay.RelayTarget;
 import java.io.IOException;
+import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
@@ -291,7 +291,10 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
     @Override
     public void confirmPlacement(Consumer<Boolean> result) {
         long revision = cluster.checks().latest().revision();
-        cluster.scheduler().after(WORK_MICROS_MAX, () -> result.accept(!hasEnded() && placement().revision() >= revision));
+        cluster.scheduler()
+                .after(
+                        WORK_MICROS_MAX,
+                        () -> result.accept(!hasEnded() && placement().revision() >= revision));
     }
 
     @Override

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import org.jspecify.annotations.Nullable;
 import io.paxos.driver.LogAnswer;
 import io.paxos.driver.LogRead;
 import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One reader of the log. It requests one page at a time, changes nodes, and sometimes returns to an old position. It
@@ -110,7 +110,8 @@ final class SimulatedLogReader {
             checks.checkAnswer(asked, requested.slot(), answer, driver.log().firstSlot());
             // The node continues before the reader decodes the page, as with a real reader's thread.
             cluster.scheduler().after(random.nextLong(1, FAST_PAUSE_MICROS_MAX), () -> {
-                boolean isReadable = asked.process() == process || process.events().isEmpty();
+                boolean isReadable =
+                        asked.process() == process || process.events().isEmpty();
                 Position next = answer instanceof LogAnswer.Slots slots && isReadable
                         ? checks.checkPage(asked, process.events(), requested, slots.slice())
                         : null;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.event.EventLog;
 import io.paxos.StateMachine;
 import io.paxos.apply.Application;
 import io.paxos.apply.ApplyTask;
@@ -21,6 +20,7 @@ import io.paxos.driver.MembershipEdits;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
+import io.paxos.event.EventLog;
 import io.paxos.journal.Journal;
 import io.paxos.message.Frame;
 import io.paxos.model.Ballot;

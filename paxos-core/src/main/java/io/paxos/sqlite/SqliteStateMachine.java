@@ -120,11 +120,11 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
      */
     protected abstract R transact(C command, Entry entry);
 
-    /** Returns the result of a command that an error of the data has ended. All writes of the command are undone. */
+    /** Returns the result of a command that an error of the data has ended. Its writes and events are undone. */
     protected abstract R onDataError(C command, SqliteDataException error);
 
     /**
-     * Ends the running command with this result, and undoes all its writes. Never returns, so write
+     * Ends the running command with this result, and undoes all its writes and events. Never returns, so write
      * {@code return refuse(result)}.
      */
     @SuppressWarnings("DoNotCallSuggester") // A caller cannot forget to throw.
@@ -198,9 +198,11 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
         try {
             SqliteDataException migrationError = migrateFor(command);
             open.control("SAVEPOINT paxos_command");
-            R result = running.run(() -> migrationError == null
-                    ? transactOrRefuse(command, entry)
-                    : refuse(onDataError(command, migrationError)));
+            R result = running.run(
+                    entry.events(),
+                    () -> migrationError == null
+                            ? transactOrRefuse(command, entry)
+                            : refuse(onDataError(command, migrationError)));
             if (running.isRefused()) {
                 open.control("ROLLBACK TO paxos_command");
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.store;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +25,12 @@ public final class RunningCommand<R> {
     private volatile @Nullable Thread thread;
     private @Nullable R refusal;
 
-    /** Returns the code's result, or that of its refusal. A refusal counts even if the code has caught it. */
-    public R run(Supplier<R> code) {
+    /**
+     * Returns the code's result, or that of its refusal. A refusal counts even if the code has caught it.
+     *
+     * @param events the events of the command, which a refusal withdraws
+     */
+    public R run(List<byte[]> events, Supplier<R> code) {
         refusal = null;
         thread = Thread.currentThread();
         try {
@@ -35,6 +40,9 @@ public final class RunningCommand<R> {
             return Objects.requireNonNull(refusal);
         } finally {
             thread = null;
+            if (isRefused() && !events.isEmpty()) {
+                events.clear();
+            }
         }
     }
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.typed;
 
-import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.List;
 import java.util.Objects;
 
 /**

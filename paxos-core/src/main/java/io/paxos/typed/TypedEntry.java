@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.typed;
 
-import java.util.List;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import java.util.List;
 
 /**
  * An {@link io.paxos.model.Entry} with a decoded command.
@@ -15,7 +15,8 @@ import io.paxos.model.SessionId;
  * @param events the events that the command has emitted; see {@link Codec#decodeAll}
  * @param <C> commands
  */
-public record TypedEntry<C>(Position position, long agreedTimeMillis, SessionId session, C command, List<byte[]> events) {
+public record TypedEntry<C>(
+        Position position, long agreedTimeMillis, SessionId session, C command, List<byte[]> events) {
 
     /** Creates an entry without events. */
     public TypedEntry(Position position, long agreedTimeMillis, SessionId session, C command) {

@@ -99,7 +99,11 @@ public final class TypedLogReader<C> {
     private TypedEntry<C> decodeEntry(Entry entry) {
         try {
             return new TypedEntry<>(
-                    entry.position(), entry.agreedTimeMillis(), entry.session(), commands.decode(entry.command()), entry.events());
+                    entry.position(),
+                    entry.agreedTimeMillis(),
+                    entry.session(),
+                    commands.decode(entry.command()),
+                    entry.events());
         } catch (IllegalArgumentException undecodable) {
             throw new UndecodableEntryException(entry.position(), undecodable);
         }

@@ -2,8 +2,10 @@
 package io.paxos.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.paxos.session.SessionTable;
+import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
@@ -11,6 +13,18 @@ import org.junit.jupiter.api.Test;
  * The expected values follow from {@code docs/snapshot-format.md} and {@code docs/wire-format.md}. Never change them.
  */
 class StateHashChainTest {
+    private static StateDigest digestOfEvents(byte[]... events) {
+        StateHashChain chain = new StateHashChain(0, true);
+        chain.addEvents(List.of(events));
+        chain.endSlot(1, 0);
+        return chain.digest(1, 1, OptionalLong.empty());
+    }
+
+    @Test
+    void theHashOfTheResultsShowsWhereEachEventEnds() {
+        assertNotEquals(digestOfEvents(new byte[2], new byte[1]), digestOfEvents(new byte[1], new byte[2]));
+    }
+
     @Test
     void hashesFollowTheDocumentedFormulas() {
         StateHashChain chain = new StateHashChain(0, true);

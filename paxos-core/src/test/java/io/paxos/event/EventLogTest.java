@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.paxos.build.GoldenFile;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Entry;
@@ -14,6 +15,7 @@ import io.paxos.model.SessionId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -48,7 +50,8 @@ class EventLogTest {
         assertEquals(lastSlot - firstSlot + 1, read.size());
         for (Entry entry : read) {
             assertEquals(1, entry.events().size());
-            assertArrayEquals(eventOf(entry.position().slot(), bytes), entry.events().get(0));
+            assertArrayEquals(
+                    eventOf(entry.position().slot(), bytes), entry.events().get(0));
         }
     }
 
@@ -101,8 +104,24 @@ class EventLogTest {
 
         assertEvents(reopen(storage.afterPowerLoss(false, sector -> false), manifest, 100), 1, 100, 300);
         MemoryStorage killed = storage.afterKill();
-        assertEquals(List.of(), reopen(killed, manifest, 100).addTo(entries(101, 101)).get(0).events());
+        assertEquals(
+                List.of(),
+                reopen(killed, manifest, 100).addTo(entries(101, 101)).get(0).events());
         assertEquals(List.of("events-1"), killed.list());
+    }
+
+    @Test
+    void aShortFileIsReportedAndGivenUp() throws IOException {
+        append(1, 10, 8);
+        log.seal();
+        EventManifest manifest = log.force(10);
+        storage.replace("events-1", new byte[8]);
+        List<String> lost = new ArrayList<>();
+        EventLog reopened = new EventLog(storage);
+        reopened.open(manifest, 0, 10, (name, failure) -> lost.add(name + ": " + failure.getMessage()));
+
+        assertEquals(List.of("events-1: it is cut short"), lost);
+        assertEquals(10, reopened.start());
     }
 
     @Test

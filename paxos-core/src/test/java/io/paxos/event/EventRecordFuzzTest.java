@@ -3,6 +3,7 @@ package io.paxos.event;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.paxos.build.GoldenFile;
 import io.paxos.storage.Crc32c;

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.node;
 
-import io.paxos.node.LogFileFormat.StoredIndex;
-import io.paxos.event.EventManifest.EventFile;
-import io.paxos.event.EventManifest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,6 +9,8 @@ import io.paxos.apply.LogApplier;
 import io.paxos.apply.LogIndex;
 import io.paxos.build.GoldenFile;
 import io.paxos.driver.LogRetention;
+import io.paxos.event.EventManifest;
+import io.paxos.event.EventManifest.EventFile;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.model.DurableState;
 import io.paxos.model.FoundingId;
@@ -20,6 +19,7 @@ import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
+import io.paxos.node.LogFileFormat.StoredIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

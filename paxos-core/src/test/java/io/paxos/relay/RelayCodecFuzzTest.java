@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.paxos.build.GoldenFile;
 import io.paxos.message.MalformedFrameException;
@@ -53,7 +54,8 @@ final class RelayCodecFuzzTest {
                         1,
                         SESSION,
                         List.of(
-                                new SessionResult(14, SessionResult.Status.APPLIED, new Position(15, 16), new byte[] {17}),
+                                new SessionResult(
+                                        14, SessionResult.Status.APPLIED, new Position(15, 16), new byte[] {17}),
                                 new SessionResult(18, SessionResult.Status.RESULT_GONE, null, new byte[0]))),
                 new Gap(1, SESSION, 19),
                 new Refused(1, SESSION, 20, true),
@@ -69,7 +71,8 @@ final class RelayCodecFuzzTest {
 
     @Test
     void everyKindHasItsDocumentedBytesAndDecodesToItself() throws IOException {
-        assertEquals(RelayMessage.class.getPermittedSubclasses().length, messages().size());
+        assertEquals(
+                RelayMessage.class.getPermittedSubclasses().length, messages().size());
         ByteBuffer golden = ByteBuffer.wrap(GoldenFile.read("relay", "messages.hex"));
         for (RelayMessage message : messages()) {
             byte[] bytes = RelayCodec.encode(message);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.paxos.message.MalformedFrameException;
 import io.paxos.message.Message;
 import io.paxos.model.Value;
@@ -26,7 +27,8 @@ class RelayStreamTest {
         List<Message.Relayed> frames = new ArrayList<>();
         stream.flush(
                 nowMillis,
-                (offset, acknowledged, chunk) -> frames.add(new Message.Relayed(false, 1, 1, offset, acknowledged, chunk)));
+                (offset, acknowledged, chunk) ->
+                        frames.add(new Message.Relayed(false, 1, 1, offset, acknowledged, chunk)));
         return frames;
     }
 

@@ -49,6 +49,7 @@ class RocksStateMachineTest {
     /** A command runs the code of a test. */
     private static final class Tables extends RocksStateMachine<String, String, String, String> {
         Runnable code = () -> {};
+        Entry last;
         boolean verifiesAtStart = true;
 
         Tables() {
@@ -57,6 +58,7 @@ class RocksStateMachineTest {
 
         @Override
         protected String transact(String command, Entry entry) {
+            last = entry;
             code.run();
             return "done";
         }
@@ -110,6 +112,18 @@ class RocksStateMachineTest {
         assertEquals(List.of(), counts.scan(null, null, 0));
         assertEquals(1, files.scanPrefix(new byte[] {-1}, 9).size());
         assertThrows(IllegalArgumentException.class, () -> counts.scan(null, null, -1));
+    }
+
+    @Test
+    void refusalWithdrawsTheEvents() {
+        run(() -> machine.last.emit(new byte[] {1}));
+        assertEquals(1, machine.last.events().size());
+
+        run(() -> {
+            machine.last.emit(new byte[] {1});
+            machine.refuse("no");
+        });
+        assertEquals(List.of(), machine.last.events());
     }
 
     @Test

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.journal.MemoryStorage;
-import io.paxos.event.EventLog;
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,7 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.Driver;
+import io.paxos.event.EventLog;
 import io.paxos.journal.Journal;
+import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Incarnation;

@@ -11,6 +11,7 @@ import java.util.function.Function;
 /** A command is the release that it needs, and runs the code of a test. A query is a statement. */
 final class SqlScripts extends SqliteStateMachine<Long, String, String, String> {
     boolean verifiesAtStart = true;
+    Entry last;
     Function<SqlScripts, String> code = machine -> "done";
 
     SqlScripts(String... scripts) {
@@ -23,8 +24,8 @@ final class SqlScripts extends SqliteStateMachine<Long, String, String, String> 
 
     String run(long release, Function<SqlScripts, String> command) {
         code = command;
-        return Codec.STRING.decode(
-                apply(new Entry(new Position(1, 0), 0, new SessionId(1, 1), Codec.LONG.encode(release))));
+        last = new Entry(new Position(1, 0), 0, new SessionId(1, 1), Codec.LONG.encode(release));
+        return Codec.STRING.decode(apply(last));
     }
 
     @Override

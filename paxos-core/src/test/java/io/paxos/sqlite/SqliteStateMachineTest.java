@@ -125,6 +125,19 @@ class SqliteStateMachineTest {
     }
 
     @Test
+    void undoneCommandKeepsNoEvent() {
+        Map<String, Integer> eventsAfter = Map.of("DELETE FROM file", 1, "INSERT INTO item(id) VALUES(1)", 0);
+        eventsAfter.forEach((statement, events) -> {
+            items.run(machine -> {
+                machine.last.emit(new byte[] {1});
+                machine.update(statement);
+                return "done";
+            });
+            assertEquals(events, items.last.events().size(), statement);
+        });
+    }
+
+    @Test
     void commandMayCatchAnErrorOfTheDataAndContinue() {
         assertEquals("1 row", items.run(machine -> {
             var error = assertThrows(SqliteDataException.class, () -> machine.update("INSERT INTO item(id) VALUES(1)"));

@@ -25,7 +25,10 @@ final class EventMutants {
                 Mutant.of("events-shared-between-commands", "C7", "a command repeats the events of the previous one")
                         .in("event/EventReader", "if (record == null || order > 0) {", "if (record == null) {")
                         .in("event/EventReader", "} else if (order == 0) {", "} else if (order >= 0) {")
-                        .in("event/EventReader", "record = next();\n            } else", "record = order > 0 ? record : next();\n            } else")
+                        .in(
+                                "event/EventReader",
+                                "record = next();\n            } else",
+                                "record = order > 0 ? record : next();\n            } else")
                         .inRunsWithLogReaders(),
                 Mutant.of("events-not-committed", "C7", "a store loses the events of commands that it does not replay")
                         .in("apply/LogApplier", "stored.addEvents(record);", "")

@@ -10,12 +10,18 @@ final class RelayMutants {
 
     static List<Mutant> all() {
         return List.of(
-                Mutant.of("relay-ignores-fence", "C7", "commands after a rejected one reach the log with their old numbers")
+                Mutant.of(
+                                "relay-ignores-fence",
+                                "C7",
+                                "commands after a rejected one reach the log with their old numbers")
                         .in("relay/ServedLink", "if (fence.isBlocked(sequence)) {", "if (sequence < 0) {")
                         .in("relay/ServedLink", "fence.block(sequence), problem", "true, problem"),
                 Mutant.of("relay-accepts-duplicates", "C7", "a repeated chunk of a stream counts as new bytes")
                         .in("relay/RelayStream", "frame.offset() >= receivedOffset && ", "")
-                        .in("relay/RelayStream", "earlyChunks.put(frame.offset(), ", "earlyChunks.put(Math.max(receivedOffset, frame.offset()), ")
+                        .in(
+                                "relay/RelayStream",
+                                "earlyChunks.put(frame.offset(), ",
+                                "earlyChunks.put(Math.max(receivedOffset, frame.offset()), ")
                         .caughtBy(
                                 "io.paxos.relay.RelayStreamTest#messagesArriveOnceAndInOrderThroughLossDuplicatesAndReordering",
                                 "the session discards repeated commands, and a broken stream only ends"));
