@@ -50,7 +50,8 @@ public final class LogFields {
     /** Returns the page for a client that cannot read events. */
     public static LogPage withoutEvents(LogPage page) {
         List<Entry> entries = page.entries().stream()
-                .map(each -> new Entry(each.position(), each.agreedTimeMillis(), each.session(), each.command(), List.of()))
+                .map(each ->
+                        new Entry(each.position(), each.agreedTimeMillis(), each.session(), each.command(), List.of()))
                 .toList();
         return new LogPage(entries, page.next(), page.appliedSlot());
     }

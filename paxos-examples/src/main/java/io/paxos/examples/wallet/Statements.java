@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.wallet;
+
+import io.paxos.consumer.ConsumerPosition;
+import io.paxos.consumer.PageStore;
+import io.paxos.model.Entry;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The movements of all tenants in one ordinary database. It needs none of the rules, because it gets only events. */
+final class Statements implements PageStore, AutoCloseable {
+
+    private final Connection database;
+
+    Statements(Path file) throws SQLException {
+        database = DriverManager.getConnection("jdbc:sqlite:" + file);
+        run("PRAGMA journal_mode = WAL");
+        run("CREATE TABLE IF NOT EXISTS movement(tenant INTEGER, account TEXT, cents INTEGER)");
+        run("CREATE TABLE IF NOT EXISTS progress(tenant INTEGER PRIMARY KEY, position TEXT)");
+    }
+
+    @Override
+    public synchronized Optional<ConsumerPosition> position(int group) throws SQLException {
+        return run("SELECT position FROM progress WHERE tenant = ?", group).stream()
+                .findFirst()
+                .map(ConsumerPosition::parse);
+    }
+
+    @Override
+    public synchronized void store(
+            int group, List<Entry> entries, Optional<ConsumerPosition> previous, ConsumerPosition next)
+            throws SQLException {
+        run("BEGIN IMMEDIATE");
+        try {
+            if (!position(group).equals(previous)) {
+                throw new SQLException("another consumer has stored a page of group " + group);
+            }
+            for (Entry entry : entries) {
+                for (Movement each : Movement.CODEC.decodeAll(entry.events())) {
+                    run("INSERT INTO movement VALUES(?, ?, ?)", group, each.account(), each.cents());
+                }
+            }
+            run("REPLACE INTO progress VALUES(?, ?)", group, next.toString());
+            run("COMMIT");
+        } catch (SQLException | RuntimeException failed) {
+            run("ROLLBACK");
+            throw failed;
+        }
+    }
+
+    /** Returns the amounts of an account, oldest first. */
+    synchronized List<Long> of(int tenant, String account) throws SQLException {
+        return run("SELECT cents FROM movement WHERE tenant = ? AND account = ? ORDER BY rowid", tenant, account)
+                .stream()
+                .map(Long::valueOf)
+                .toList();
+    }
+
+    /** Returns the first column of the statement's rows. */
+    private List<String> run(String sql, Object... arguments) throws SQLException {
+        List<String> values = new ArrayList<>();
+        try (PreparedStatement statement = database.prepareStatement(sql)) {
+            for (int i = 0; i < arguments.length; i++) {
+                statement.setObject(i + 1, arguments[i]);
+            }
+            if (statement.execute()) {
+                ResultSet rows = statement.getResultSet();
+                while (rows.next()) {
+                    values.add(rows.getString(1));
+                }
+            }
+        }
+        return values;
+    }
+
+    @Override
+    public synchronized void close() throws SQLException {
+        database.close();
+    }
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.wallet;
+
+import io.paxos.model.Entry;
+import io.paxos.sqlite.SqliteDataException;
+import io.paxos.sqlite.SqliteRow;
+import io.paxos.sqlite.SqliteStateMachine;
+import io.paxos.typed.Codec;
+import io.paxos.typed.Codecs;
+import java.util.List;
+
+/** The accounts of one tenant. A result states whether the command was booked, and a query returns a balance. */
+final class Wallets extends SqliteStateMachine<Movement, Boolean, String, Long> {
+
+    static final Codecs<Movement, Boolean, String, Long> CODECS = Codecs.of(
+                    Movement.CODEC, Codec.<Boolean>of(booked -> new byte[booked ? 1 : 0], bytes -> bytes.length > 0))
+            .withQueries(Codec.STRING, Codec.LONG);
+
+    /** One command charges at most this many accounts, so that its events stay within their limit. */
+    private static final int FEES_PER_COMMAND_MAX = 1_000;
+
+    Wallets() {
+        super(CODECS, """
+                CREATE TABLE account(name TEXT PRIMARY KEY, cents INTEGER CHECK(cents >= 0), day INTEGER) STRICT
+                """);
+    }
+
+    @Override
+    protected Boolean transact(Movement command, Entry entry) {
+        if (command.account().equals(Movement.ALL_ACCOUNTS)) {
+            return chargeFees(command.cents(), entry);
+        }
+        book(command, entry);
+        return true;
+    }
+
+    /** Returns whether any account still owed the fee. Each pays once a day, however often a leader asks. */
+    private boolean chargeFees(long day, Entry entry) {
+        List<SqliteRow> due = rows(
+                "SELECT name FROM account WHERE day < ? AND cents > 0 ORDER BY name LIMIT ?",
+                day,
+                FEES_PER_COMMAND_MAX);
+        for (SqliteRow row : due) {
+            update("UPDATE account SET day = ? WHERE name = ?", day, row.text("name"));
+            book(new Movement(row.text("name"), -1), entry);
+        }
+        return !due.isEmpty();
+    }
+
+    /** An overdraft violates the constraint. The command is then undone, with its events. */
+    private void book(Movement movement, Entry entry) {
+        entry.emit(Movement.CODEC.encode(movement));
+        update("INSERT OR IGNORE INTO account VALUES(?, 0, 0)", movement.account());
+        update("UPDATE account SET cents = cents + ? WHERE name = ?", movement.cents(), movement.account());
+    }
+
+    @Override
+    protected Boolean onDataError(Movement command, SqliteDataException error) {
+        return false;
+    }
+
+    @Override
+    protected Long answer(String account) {
+        return number("SELECT cents FROM account WHERE name = ?", account);
+    }
+}

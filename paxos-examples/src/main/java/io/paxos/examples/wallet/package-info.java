@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A wallet service for many tenants. Each tenant has one group, with its accounts in SQLite.
+ *
+ * <p>{@code Wallets} holds the rules, and emits each movement of money as an event. {@code Statements} is a projection
+ * of these events. {@code WalletService} connects both to a host, a leader task and the tenants' logins.
+ */
+@NullMarked
+package io.paxos.examples.wallet;
+
+import org.jspecify.annotations.NullMarked;
