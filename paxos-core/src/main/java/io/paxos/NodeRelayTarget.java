@@ -163,7 +163,7 @@ record NodeRelayTarget(PaxosNode node) implements RelayTarget {
                 answer.completeExceptionally(new NoLeaderException("it knows no leader"));
             }
         });
-        var alsoUnused = answer.whenComplete((result, thrown) -> {
+        var unusedToo = answer.whenComplete((result, thrown) -> {
             timer.cancel(false);
             watch.close();
         });

@@ -161,7 +161,7 @@ final class RelayedLog implements ReplicatedLog {
                 result.completeExceptionally(refusal);
             }
         });
-        var alsoUnused = result.whenComplete((value, thrown) -> answer.cancel(false));
+        var unusedToo = result.whenComplete((value, thrown) -> answer.cancel(false));
         return result;
     }
 

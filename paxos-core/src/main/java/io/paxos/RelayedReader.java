@@ -54,13 +54,18 @@ final class RelayedReader implements LogReader {
         return known == null ? FoundingId.NONE : known.founding().id();
     }
 
+    /** Returns the log that this reader reads, or {@link FoundingId#NONE} before its first call. */
+    private FoundingId boundLog() {
+        return Objects.requireNonNull(founding.get());
+    }
+
     boolean isOfEarlierLog() {
         FoundingId current = currentLog();
-        return !current.isNone() && !founding.get().isNone() && !current.equals(founding.get());
+        return !current.isNone() && !boundLog().isNone() && !current.equals(boundLog());
     }
 
     PaxosException otherLogException() {
-        return new OtherLogException(founding.get(), currentLog());
+        return new OtherLogException(boundLog(), currentLog());
     }
 
     void endSubscriptions(PaxosException reason) {
@@ -79,7 +84,7 @@ final class RelayedReader implements LogReader {
         }
         CompletableFuture<FoundingId> id = new CompletableFuture<>();
         FoundingId candidate = currentLog();
-        if (founding.get().isNone()) {
+        if (boundLog().isNone()) {
             then(
                     log.call(candidate, NodeId.NONE, ReplicaCall.end(), log.defaultTimeout),
                     id,
@@ -95,7 +100,7 @@ final class RelayedReader implements LogReader {
                         }
                     });
         } else {
-            id.complete(founding.get());
+            id.complete(boundLog());
         }
         return id;
     }
@@ -114,11 +119,11 @@ final class RelayedReader implements LogReader {
                 next.accept(value);
             }
         });
-        var alsoUnused = result.whenComplete((value, thrown) -> step.cancel(false));
+        var unusedToo = result.whenComplete((value, thrown) -> step.cancel(false));
     }
 
     <T> CompletableFuture<T> call(NodeId host, ReplicaCall<T> call) {
-        return log.call(founding.get(), host, call, log.defaultTimeout);
+        return log.call(boundLog(), host, call, log.defaultTimeout);
     }
 
     List<NodeId> voters() {

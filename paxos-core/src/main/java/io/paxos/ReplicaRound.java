@@ -91,7 +91,7 @@ final class ReplicaRound<T> {
         } else if (isFirstSuccess) {
             CompletableFuture<Boolean> timer = RetryTimer.after(OTHERS_WAIT_MILLIS);
             var unused = timer.thenRun(() -> reader.log.relay.runCallback(this::finish));
-            var alsoUnused = answers.whenComplete((all, cancelled) -> timer.cancel(false));
+            var unusedToo = answers.whenComplete((all, cancelled) -> timer.cancel(false));
         }
     }
 

@@ -122,7 +122,7 @@ final class RelayStream {
 
     private static void transfer(ByteBuffer from, ByteBuffer to) {
         int count = Math.min(from.remaining(), to.remaining());
-        to.put(from.array(), from.position(), count);
+        to.put(from.slice(from.position(), count));
         from.position(from.position() + count);
     }
 

@@ -16,7 +16,7 @@ public final class RetryTimer {
         CompletableFuture<Boolean> timeout =
                 new CompletableFuture<Boolean>().completeOnTimeout(true, delayMillis, TimeUnit.MILLISECONDS);
         var unused = timeout.thenAccept(due::complete);
-        var alsoUnused = due.whenComplete((result, thrown) -> timeout.complete(false));
+        var unusedToo = due.whenComplete((result, thrown) -> timeout.complete(false));
         return due;
     }
 

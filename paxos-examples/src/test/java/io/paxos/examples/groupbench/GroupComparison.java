@@ -10,7 +10,7 @@ import java.util.List;
 import picocli.CommandLine;
 
 /**
- * Runs {@link BusyRounds} or {@link IdleRounds} for this library, and optionally for SOFAJRaft. Each system has three
+ * Runs {@link BusyRounds} or {@link IdleRounds} for this library, and optionally for a second system. Each has three
  * server processes and one client process on 127.0.0.1. It needs Linux. Without arguments, it lists its options.
  */
 public final class GroupComparison {
@@ -21,6 +21,9 @@ public final class GroupComparison {
         CommandLine parser = new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true);
         try {
             parser.parseArgs(arguments);
+            if (options.jraft != null && (options.otherJar != null || options.isOtherUnshared)) {
+                throw new CommandLine.ParameterException(parser, "a run compares two systems; omit --jraft");
+            }
         } catch (CommandLine.ParameterException mistake) {
             System.err.println(mistake.getMessage());
             parser.usage(System.err);
@@ -43,6 +46,9 @@ public final class GroupComparison {
                 home.resolve("paxos"),
                 commandOf(options, System.getProperty("java.class.path"), "PaxosSystem"),
                 groups -> new ClusterShape(groups, options.port, options.heartbeatMillis));
+        if (options.otherJar != null || options.isOtherUnshared) {
+            return List.of(paxos, startOther(options, home));
+        }
         if (options.jraft == null) {
             return List.of(paxos);
         }
@@ -54,6 +60,16 @@ public final class GroupComparison {
                         "JraftSystem"),
                 groups -> new ClusterShape(groups, options.port + 20, options.jraftHeartbeatMillis));
         return List.of(paxos, jraft);
+    }
+
+    private static Testbed startOther(GroupComparisonOptions options, Path home) throws IOException {
+        String jar = options.otherJar == null ? "" : options.otherJar.toRealPath() + ":";
+        List<String> command = commandOf(options, jar + System.getProperty("java.class.path"), "PaxosSystem");
+        command.add(1, "-D" + PaxosReplicas.UNSHARED_PROPERTY + "=" + options.isOtherUnshared);
+        return new Testbed(
+                home.resolve("other"),
+                command,
+                groups -> new ClusterShape(groups, options.port + 20, options.heartbeatMillis));
     }
 
     private static List<String> commandOf(GroupComparisonOptions options, String classPath, String mainClass) {

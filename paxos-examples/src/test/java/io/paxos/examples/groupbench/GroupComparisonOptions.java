@@ -55,6 +55,13 @@ final class GroupComparisonOptions {
     @Option(names = "--jraft-heartbeat", description = "Milliseconds, or 0 for its default. Elections start after 10.")
     int jraftHeartbeatMillis = 500;
 
+    @Option(names = "--other-jar", description = "Adds the system 'other': this library from another paxos-kv.jar.")
+    @Nullable
+    Path otherJar;
+
+    @Option(names = "--other-unshared", description = "Adds the system 'other': this library with sharedForce(false).")
+    boolean isOtherUnshared;
+
     @Option(names = "--jvm", split = ",", defaultValue = "-Xms256m,-Xmx2g", description = "For servers and clients.")
     List<String> jvm;
 

@@ -30,6 +30,8 @@ import java.util.stream.IntStream;
 
 /** One host. It has the default settings, except for a short {@code leaderWait}, which spreads the leaders sooner. */
 final class PaxosReplicas implements MeasuredServer {
+    static final String UNSHARED_PROPERTY = "groupbench.unshared";
+
     private final LongAdder forces = new LongAdder();
     private final LongAdder slots = new LongAdder();
     private final PaxosHost<DigestMachine> host;
@@ -46,6 +48,7 @@ final class PaxosReplicas implements MeasuredServer {
                 .groups(shape.groups())
                 .directory(directory)
                 .formatIfEmpty(true)
+                .sharedForce(!Boolean.getBoolean(UNSHARED_PROPERTY))
                 .leaderWait(Duration.ofSeconds(2))
                 .transport(NettyTransport.builder().peers(peers).build());
         Duration heartbeat = Duration.ofMillis(shape.heartbeatMillis());
