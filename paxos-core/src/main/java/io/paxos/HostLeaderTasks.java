@@ -63,7 +63,7 @@ final class HostLeaderTasks<M extends StateMachine> {
                 return () -> {};
             }
             created = task;
-            return task.start(leadership);
+            return leadership.isActive() ? task.start(leadership) : () -> {}; // The factory may have blocked for long.
         }
     }
 }

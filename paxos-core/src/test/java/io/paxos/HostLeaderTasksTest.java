@@ -130,6 +130,30 @@ class HostLeaderTasksTest {
     }
 
     @Test
+    void aTaskDoesNotStartIfTheLeadershipEndsWhileItsFactoryBlocks() throws InterruptedException {
+        CompletableFuture<Void> hasEnded = new CompletableFuture<>();
+        try (var hosts = counters.on(root, 1, 1)
+                .configure(builder -> builder.whileLeading(group -> leadership -> {
+                            events.add("waits");
+                            return () -> hasEnded.complete(null);
+                        })
+                        .whileLeading(group -> {
+                            events.add("waits");
+                            hasEnded.join();
+                            return leadership -> {
+                                events.add("starts");
+                                return () -> {};
+                            };
+                        }))
+                .start()) {
+            assertNext("waits");
+            assertNext("waits");
+            hosts.host(1).close();
+            assertEquals(List.of(), List.copyOf(events));
+        }
+    }
+
+    @Test
     void closeStopsAllTasksTogetherWhileTheHostStillServes() throws InterruptedException {
         int groups = 16; // The host closes only 12 replicas at once.
         CountDownLatch started = new CountDownLatch(groups);
