@@ -9,6 +9,14 @@ import java.util.List;
 final class SchemaState {
     private static final String SELECT = "SELECT version, scripts, digest FROM paxos_state";
 
+    /** Lists the tables whose rows follow the deletions in a table that does not exist. */
+    private static final String ORPHANED_TABLES = """
+            SELECT child.name || ' refers to ' || link."table" AS link
+            FROM main.sqlite_schema AS child, pragma_foreign_key_list(child.name) AS link
+            WHERE child.type = 'table' AND link.on_delete IN ('CASCADE', 'SET NULL', 'SET DEFAULT')
+            AND lower(link."table") NOT IN (SELECT lower(name) FROM main.sqlite_schema WHERE type = 'table')
+            ORDER BY 1""";
+
     private final SqlConnection writer;
     private final Schema schema;
     private TableHashes tables;
@@ -58,8 +66,28 @@ final class SchemaState {
 
     private static void run(SqlConnection writer, List<SqlText> statements) throws SQLException {
         for (SqlText statement : statements) {
-            writer.visit(statement.text(), ignored -> {});
+            if (statement.isDrop()) {
+                drop(writer, statement);
+            } else {
+                writer.visit(statement.text(), ignored -> {});
+            }
         }
+    }
+
+    /** SQLite first deletes the rows of a dropped table. Foreign keys would silently pass that on to other tables. */
+    private static void drop(SqlConnection writer, SqlText statement) throws SQLException {
+        List<String> before = orphanedTables(writer);
+        writer.run(statement.text());
+        for (String link : orphanedTables(writer)) {
+            if (!before.contains(link)) {
+                throw new SqliteDataException("the table " + link + " with ON DELETE, and would lose data;"
+                        + " replace or drop it first: " + statement.text());
+            }
+        }
+    }
+
+    private static List<String> orphanedTables(SqlConnection writer) throws SQLException {
+        return writer.rows(ORPHANED_TABLES).stream().map(row -> row.text("link")).toList();
     }
 
     int version() {

@@ -24,6 +24,7 @@ record SqlText(String text, String keywords) {
     private static final Pattern CHANGE = Pattern.compile("(?i)(WITH|INSERT|REPLACE|UPDATE|DELETE)\\b");
     private static final Pattern SAVEPOINT = Pattern.compile("(?is)(SAVEPOINT|RELEASE|ROLLBACK\\b.*\\bTO)\\b");
     private static final Pattern DEFINITION = Pattern.compile("(?i)(CREATE\\b(?!\\s+TEMP)|ALTER\\b|DROP\\b)");
+    private static final Pattern DROP = Pattern.compile("(?i)DROP\\b");
 
     private static final Pattern ENDS_TRANSACTION =
             Pattern.compile("(?i)\\b(OR|CONFLICT|RAISE\\s*\\()\\s*\\bROLLBACK\\b|\\bINITIALLY\\s+DEFERRED\\b");
@@ -94,6 +95,10 @@ record SqlText(String text, String keywords) {
 
     boolean changesRows() {
         return beginsWith(CHANGE);
+    }
+
+    boolean isDrop() {
+        return beginsWith(DROP);
     }
 
     private SqlText requireReplicable() {

@@ -142,6 +142,31 @@ class SqliteSchemaTest {
         assertEquals(8, machine.number("SELECT sum(price) FROM item"));
     }
 
+    /** This is SQLite's recipe for changing a table. It expects that foreign keys are off. */
+    @Test
+    void migrationThatReplacesATableLosesNoRowThatRefersToIt() throws Exception {
+        String first = FIRST + "; CREATE TABLE part(id INTEGER PRIMARY KEY, item REFERENCES Item ON DELETE CASCADE)";
+        String copyItems = "CREATE TABLE item2(id INTEGER PRIMARY KEY); INSERT INTO item2 SELECT id FROM item;";
+        String replaceItems = "DROP TABLE item; ALTER TABLE item2 RENAME TO item";
+        reopen(first, copyItems + replaceItems);
+        run(0, TEA);
+        run(0, "INSERT INTO part VALUES(1, 1)");
+
+        String result = run(2, "SELECT 1");
+
+        machine.commit(Map.of());
+        assertEquals(1, machine.number("SELECT count(*) FROM part"));
+        assertEquals("refused", result);
+
+        reopen(first, copyItems + """
+                CREATE TABLE part2(id INTEGER PRIMARY KEY, item REFERENCES item2 ON DELETE CASCADE);
+                INSERT INTO part2 SELECT * FROM part; DROP TABLE part; ALTER TABLE part2 RENAME TO part;
+                """ + replaceItems);
+        assertEquals("done", run(2, "SELECT 1"));
+        machine.commit(Map.of());
+        assertEquals(1, machine.number("SELECT count(*) FROM part"));
+    }
+
     @Test
     void commandOfALaterReleaseIsRefusedAtItsSubmissionAndStopsThisNodeInTheLog() throws Exception {
         reopen(FIRST);
