@@ -32,6 +32,15 @@ record SqlText(String text, String keywords) {
     private static final Pattern NONDETERMINISTIC = Pattern.compile(
             "(?i)\\b(random|randomblob|total_changes|sqlite_version)\\s*\\(|\\bCURRENT_(TIME|DATE|TIMESTAMP)\\b");
 
+    /** These can describe an earlier statement of the connection, which depends on the node's batches and restarts. */
+    private static final Pattern COUNTER = Pattern.compile("(?i)\\b(last_insert_rowid|changes)\\s*\\(\\s*\\)");
+
+    private static final Pattern TIME_FUNCTION =
+            Pattern.compile("(?i)\\b(?:date|time|datetime|julianday|unixepoch|timediff|(strftime))\\s*\\(");
+
+    private static final Pattern CLOCK_OR_ZONE = Pattern.compile("(?i)['\"](now|localtime|utc)['\"]");
+    private static final Pattern SUBSECOND = Pattern.compile("(?i)\\s*['\"]subsec(ond)?['\"]");
+
     private static final Pattern RESERVED_NAME = Pattern.compile("(?i)\\bpaxos(_|\\b)");
 
     /** Returns the statements of a script, without the semicolons between them. */
@@ -106,10 +115,39 @@ record SqlText(String text, String keywords) {
                 !ENDS_TRANSACTION.matcher(keywords).find(),
                 "a constraint must not roll back or be deferred, because a transaction holds many commands");
         require(
-                !NONDETERMINISTIC.matcher(keywords).find(),
+                !NONDETERMINISTIC.matcher(keywords).find() && !usesClockOrZone(),
                 "random numbers, the time and a connection's counters differ between nodes; use the command's values");
+        require(!COUNTER.matcher(keywords).find(), "a connection's counters differ between nodes; use RETURNING");
         require(!RESERVED_NAME.matcher(keywords).find(), "the names paxos and paxos_* are reserved");
         return this;
+    }
+
+    /** A function reads the clock also if its time is missing, or is {@code 'subsec'}. */
+    private boolean usesClockOrZone() {
+        for (Matcher call = TIME_FUNCTION.matcher(keywords); call.find(); ) {
+            int end = indexOutsideParentheses(call.end(), ")");
+            boolean hasFormat = call.group(1) != null;
+            int time = hasFormat ? Math.min(end, indexOutsideParentheses(call.end(), ",)") + 1) : call.end();
+            if (keywords.substring(time, end).isBlank()
+                    || SUBSECOND.matcher(text).region(time, end).lookingAt()
+                    || CLOCK_OR_ZONE.matcher(text).region(time, end).find()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the next index of one of the characters, or else the length of the statement. */
+    private int indexOutsideParentheses(int start, String characters) {
+        int depth = 0;
+        for (int i = start; i < keywords.length(); i++) {
+            char next = keywords.charAt(i);
+            if (depth == 0 && characters.indexOf(next) >= 0) {
+                return i;
+            }
+            depth += next == '(' ? 1 : next == ')' ? -1 : 0;
+        }
+        return keywords.length();
     }
 
     private boolean beginsWith(Pattern start) {

@@ -93,6 +93,32 @@ class SqliteStateMachineTest {
         assertArrayEquals(POSITION, items.metadata(0));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "datetime('now')",
+                "DATE ( /* today */ )",
+                "unixepoch('subsec')",
+                "strftime('%s')",
+                "strftime(printf('%s,', '%f'), 'subsecond')",
+                "julianday(coalesce(NULL, 'NOW'), '+1 day')",
+                "timediff('2020-01-01', 'now')",
+                "date(0, 'unixepoch') || time(0, 'unixepoch', 'localtime')",
+                "datetime('2020-01-01', 'utc')",
+                "last_insert_rowid()",
+                "changes( )"
+            })
+    void clockTimeZoneAndCountersOfANodeAreRefused(String value) {
+        assertEquals("refused", execute("INSERT INTO file(content) VALUES(" + value + ")"));
+        assertThrows(IllegalArgumentException.class, () -> new SqlScripts("CREATE TABLE a(b DEFAULT (" + value + "))"));
+    }
+
+    @Test
+    void givenTimesAndSimilarNamesAreAllowed() {
+        assertEquals("done", execute("SELECT date('2020-01-01'), 'now', strftime('%f', 0, 'subsec'), time(id) FROM file"));
+        assertDoesNotThrow(() -> new SqlScripts("CREATE TABLE changes(at DATETIME(6), zone DEFAULT 'utc')"));
+    }
+
     @Test
     void commandMayUseItsOwnSavepoints() throws Exception {
         items.run(machine -> {
