@@ -3,6 +3,7 @@ package io.paxos.sqlite;
 
 import io.paxos.DiskStateMachine;
 import io.paxos.model.Entry;
+import io.paxos.model.emitted.EmittedEvents;
 import io.paxos.store.RunningCommand;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * triggers are recursive. A {@code BEFORE} trigger must not change the row that fires it, or the digest becomes wrong.
  *
  * <p><b>Errors of the data</b> are equal on all nodes. A statement throws them as {@link SqliteDataException}. Unless
- * the command catches it, the command is undone, and {@link #onDataError} supplies its result.
+ * the command catches it, the command is undone, and {@link #onDataError} supplies its result. Events beyond
+ * {@link Entry#EVENT_BYTES_MAX} end a command in the same way.
  *
  * <p><b>Errors of the storage</b> are all others, such as a full disk or a lack of memory. A statement throws them as
  * {@link IllegalStateException}. They stop this node, even if the command catches them. A query fails alone.
@@ -218,8 +220,16 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
         try {
             return transact(command, entry);
         } catch (SqliteDataException error) {
-            return refuse(onDataError(command, error));
+            return refuseAfterUndo(command, error);
+        } catch (EmittedEvents.LimitException oversized) {
+            return refuseAfterUndo(command, new SqliteDataException(String.valueOf(oversized.getMessage())));
         }
+    }
+
+    /** Undoes the writes first, because {@link #onDataError} may read the tables for its result. */
+    private R refuseAfterUndo(C command, SqliteDataException error) {
+        database().control("ROLLBACK TO paxos_command");
+        return refuse(onDataError(command, error));
     }
 
     private @Nullable SqliteDataException migrateFor(C command) {

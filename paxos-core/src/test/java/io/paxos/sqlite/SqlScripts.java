@@ -13,6 +13,7 @@ final class SqlScripts extends SqliteStateMachine<Long, String, String, String> 
     boolean verifiesAtStart = true;
     Entry last;
     Function<SqlScripts, String> code = machine -> "done";
+    Function<SqlScripts, String> onDataError = machine -> "refused";
 
     SqlScripts(String... scripts) {
         super(Codecs.of(Codec.LONG, Codec.STRING).withQueries(Codec.STRING, Codec.STRING), scripts);
@@ -35,7 +36,7 @@ final class SqlScripts extends SqliteStateMachine<Long, String, String, String> 
 
     @Override
     protected String onDataError(Long release, SqliteDataException error) {
-        return "refused";
+        return onDataError.apply(this);
     }
 
     @Override

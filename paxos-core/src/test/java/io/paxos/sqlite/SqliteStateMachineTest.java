@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.model.Entry;
 import io.paxos.typed.Codec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -161,6 +162,26 @@ class SqliteStateMachineTest {
             });
             assertEquals(events, items.last.events().size(), statement);
         });
+    }
+
+    @Test
+    void resultOfAnErrorOfTheDataSeesNoUndoneWrite() {
+        items.onDataError = machine -> machine.number(COUNT) + " row";
+        assertEquals("1 row", execute("INSERT INTO item(id) VALUES(1)"));
+    }
+
+    @Test
+    void oversizedEventsUndoOnlyTheirCommand() throws Exception {
+        assertEquals("refused", items.run(machine -> {
+            machine.update("DELETE FROM item");
+            machine.last.emit(new byte[1]);
+            machine.last.emit(new byte[Entry.EVENT_BYTES_MAX]);
+            return "done";
+        }));
+
+        assertEquals(List.of(), items.last.events());
+        items.commit(Map.of());
+        assertEquals("1", query(COUNT));
     }
 
     @Test

@@ -16,6 +16,15 @@ public final class EmittedEvents extends AbstractList<byte[]> {
     /** The bytes that each event counts besides its own, so that empty events are bounded too. */
     public static final int OVERHEAD_BYTES = Integer.BYTES;
 
+    /** The refusal of an event beyond {@link #BYTES_MAX}. It is equal on all replicas. */
+    public static final class LimitException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        LimitException(String message) {
+            super(message);
+        }
+    }
+
     /** Null until the first event, so that a command without events allocates no more. */
     private @Nullable List<byte[]> events;
 
@@ -37,7 +46,7 @@ public final class EmittedEvents extends AbstractList<byte[]> {
         requireUnsealed();
         long total = (long) bytes + OVERHEAD_BYTES + Objects.requireNonNull(event, "event").length;
         if (total > BYTES_MAX) {
-            throw new IllegalArgumentException("event: " + event.length + " bytes would take the events of this command"
+            throw new LimitException("event: " + event.length + " bytes would take the events of this command"
                     + " to " + total + " bytes, above the limit of " + BYTES_MAX + "; emit a key instead of the data");
         }
         if (events == null) {
