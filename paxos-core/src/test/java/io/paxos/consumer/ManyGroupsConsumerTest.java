@@ -48,6 +48,19 @@ class ManyGroupsConsumerTest {
     }
 
     @Test
+    void anIdleLogGetsItsHoldAgain() {
+        MemoryGroups groups = new MemoryGroups(1);
+        MemoryGroups.MemoryLog log = groups.logs.get(1);
+        log.expiringWaits.set(25);
+        try (LogConsumer consumer = LogConsumer.ofLog("audit", log, pages)) {
+            eventually("the last wait", () -> groups.waitingReads.get() == 1);
+
+            assertEquals(3, log.holds.get());
+            assertEquals(0, consumer.status().get(0).lagSlots());
+        }
+    }
+
+    @Test
     void longBacklogsTakeTurnsWithShortOnes() {
         MemoryGroups groups = new MemoryGroups(100);
         for (int group = 1; group < 100; group++) {

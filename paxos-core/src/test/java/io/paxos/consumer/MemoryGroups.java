@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Groups without nodes, so that a test can have a thousand. A page has one entry, and a waiting read never expires. */
+/** Groups without nodes, so that a test can have a thousand. A page has one entry, and waits expire only on request. */
 final class MemoryGroups implements ReplicatedGroups {
     /** Counts the calls that would wake a group. */
     final AtomicInteger wakingCalls = new AtomicInteger();
@@ -42,6 +42,8 @@ final class MemoryGroups implements ReplicatedGroups {
 
     final class MemoryLog implements LogReader {
         final FoundingId id;
+        final AtomicInteger holds = new AtomicInteger();
+        final AtomicInteger expiringWaits = new AtomicInteger();
         volatile boolean isSilent;
         volatile long firstSlot = 1;
         private final List<String> commands = new ArrayList<>();
@@ -63,7 +65,7 @@ final class MemoryGroups implements ReplicatedGroups {
             if (isSilent) {
                 return new CompletableFuture<>();
             }
-            if (from.slot() <= commands.size() || wait.isZero()) {
+            if (from.slot() <= commands.size() || wait.isZero() || expiringWaits.getAndDecrement() > 0) {
                 return unlessTrimmed(from, pageAt(from));
             }
             waitingReads.incrementAndGet();
@@ -93,6 +95,7 @@ final class MemoryGroups implements ReplicatedGroups {
 
         @Override
         public CompletableFuture<HoldResult> hold(String name, Position from) {
+            holds.incrementAndGet();
             return unlessTrimmed(from, new HoldResult(List.of()));
         }
 

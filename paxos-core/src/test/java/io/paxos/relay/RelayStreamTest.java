@@ -70,6 +70,17 @@ class RelayStreamTest {
     }
 
     @Test
+    void aRepeatedChunkThatArrivesBringsAllOtherLostOnesAtOnce() {
+        sender.add(new Answer(1, new byte[5_500]));
+        assertEquals(6, flush(sender, 0).size());
+
+        flush(sender, 200).forEach(frame -> receiver.receive(frame, 200));
+        flush(receiver, 399).forEach(frame -> sender.receive(frame, 399));
+
+        assertEquals(5, flush(sender, 399).size());
+    }
+
+    @Test
     void anImpossibleLengthOrAcknowledgementEndsTheStream() {
         var tooLong = new Message.Relayed(false, 1, 1, 0, 0, Value.of(new byte[] {127, 0, 0, 0}));
         var ahead = new Message.Relayed(false, 1, 1, 0, 1, Value.of(new byte[0]));

@@ -101,6 +101,19 @@ class SqliteSchemaTest {
     }
 
     @Test
+    void repeatedQuerySeesTheColumnThatAMigrationHasAdded() throws Exception {
+        reopen(FIRST, "ALTER TABLE item ADD price DEFAULT 7");
+        run(1, TEA);
+        machine.commit(Map.of());
+        assertEquals("tea", machine.rows("SELECT * FROM item").get(0).text("name"));
+
+        run(2, "SELECT 1");
+        machine.commit(Map.of());
+
+        assertEquals(7, machine.rows("SELECT * FROM item").get(0).number("price"));
+    }
+
+    @Test
     void machineWithAMigrationSurvivesCrashes() {
         StateMachineCheck.of(SqliteSchemaTest::newCounter, Codec.LONG, random -> random.nextInt(40) == 0 ? 2L : 1L)
                 .strict()
