@@ -87,7 +87,9 @@ final class SchemaState {
     }
 
     private static List<String> orphanedTables(SqlConnection writer) throws SQLException {
-        return writer.rows(ORPHANED_TABLES).stream().map(row -> row.text("link")).toList();
+        return writer.rows(ORPHANED_TABLES).stream()
+                .map(row -> row.text("link"))
+                .toList();
     }
 
     int version() {

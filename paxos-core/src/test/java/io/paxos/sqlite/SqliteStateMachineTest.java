@@ -116,7 +116,8 @@ class SqliteStateMachineTest {
 
     @Test
     void givenTimesAndSimilarNamesAreAllowed() {
-        assertEquals("done", execute("SELECT date('2020-01-01'), 'now', strftime('%f', 0, 'subsec'), time(id) FROM file"));
+        assertEquals(
+                "done", execute("SELECT date('2020-01-01'), 'now', strftime('%f', 0, 'subsec'), time(id) FROM file"));
         assertDoesNotThrow(() -> new SqlScripts("CREATE TABLE changes(at DATETIME(6), zone DEFAULT 'utc')"));
     }
 

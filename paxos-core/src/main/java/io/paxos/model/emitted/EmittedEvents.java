@@ -46,8 +46,8 @@ public final class EmittedEvents extends AbstractList<byte[]> {
         requireUnsealed();
         long total = (long) bytes + OVERHEAD_BYTES + Objects.requireNonNull(event, "event").length;
         if (total > BYTES_MAX) {
-            throw new LimitException("event: " + event.length + " bytes would take the events of this command"
-                    + " to " + total + " bytes, above the limit of " + BYTES_MAX + "; emit a key instead of the data");
+            throw new LimitException("event: " + event.length + " bytes would take the events of this command" + " to "
+                    + total + " bytes, above the limit of " + BYTES_MAX + "; emit a key instead of the data");
         }
         if (events == null) {
             events = new ArrayList<>(2);
