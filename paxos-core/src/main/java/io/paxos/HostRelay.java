@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.host.HostedNode;
@@ -37,6 +38,7 @@ final class HostRelay implements RelayThread.Work {
     private final SubmissionLimiter allCommands;
     private final SubmissionLimiter allCalls;
     private final TimedOutCommands timedOut;
+    private final AtomicLong lastCallId = new AtomicLong();
 
     /** The completions of the current run. Only the relay's inputs and runs use this list. */
     private List<Runnable> completions = new ArrayList<>();
@@ -171,6 +173,7 @@ final class HostRelay implements RelayThread.Work {
         CompletableFuture<RelayCall.Answered> answer = new CompletableFuture<>();
         long nowMillis = RelayThread.nowMillis();
         var call = new RelayCall(
+                lastCallId.incrementAndGet(),
                 to.group,
                 to.founding,
                 to.host,

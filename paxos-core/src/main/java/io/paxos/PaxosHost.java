@@ -116,9 +116,17 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
         return runtime.relay.log(group);
     }
 
-    /** Returns the {@link #log} of the group that owns the key. Throws like {@link #groupOf(byte[])}. */
+    /**
+     * Returns the {@link #log} of the group that owns the key.
+     *
+     * @throws NoLeaderException while this host knows no groups yet, which is transient
+     * @throws IllegalStateException if the cluster was founded with 0 groups
+     */
     @Override
     public ReplicatedLog forKey(byte[] key) {
+        if (layout().hosts().isEmpty()) {
+            throw new NoLeaderException("this host does not know the groups yet; call awaitReady, or try again");
+        }
         return log(groupOf(key));
     }
 

@@ -101,6 +101,15 @@ class RelayedLogTest {
     }
 
     @Test
+    void aHostThatKnowsNoGroupsYetRefusesKeysAsTransient() {
+        try (var cluster = TestHostCluster.<Echo>builder(group -> new Echo()).hosts(3).groups(1).build()) {
+            PaxosHost<Echo> alone = cluster.start(1);
+
+            assertThrows(NoLeaderException.class, () -> alone.forKey("any"));
+        }
+    }
+
+    @Test
     void aNewGroupWorksAtOnceOnEveryHostAndADeletedOneRefuses() {
         try (var cluster = start(node -> {})) {
             cluster.host(1).createGroup(9, TIMEOUT).join();

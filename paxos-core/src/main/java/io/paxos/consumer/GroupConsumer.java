@@ -216,7 +216,7 @@ final class GroupConsumer {
                 },
                 failure -> {
                     context.turns.releasePage();
-                    unlessEnded(this::onStoreFailed).accept(failure);
+                    unlessEnded(this::onPageFailed).accept(failure);
                 });
     }
 
@@ -258,6 +258,24 @@ final class GroupConsumer {
             waiters.onReached(null);
             start();
         }
+    }
+
+    /** If the position has moved, another consumer with this name was faster, or the commit succeeded after all. */
+    private void onPageFailed(Throwable failure) {
+        context.callStore(
+                this::loadPosition,
+                unlessEnded(position -> {
+                    if (position.equals(stored)) {
+                        onStoreFailed(failure);
+                    } else {
+                        LOG.debug("{}: the store has refused a page, but its position has moved", label, failure);
+                        failures = 0;
+                        progress.onLoaded(position);
+                        progress.onConsumed(position);
+                        onLoaded(position);
+                    }
+                }),
+                unlessEnded(alsoFailed -> onStoreFailed(failure)));
     }
 
     private void onStoreFailed(Throwable failure) {

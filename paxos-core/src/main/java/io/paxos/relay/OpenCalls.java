@@ -8,7 +8,7 @@ import io.paxos.relay.RelayMessage.Answer;
 import io.paxos.relay.RelayMessage.Call;
 import io.paxos.relay.RelayMessage.Ended;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
+import java.util.TreeMap;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -25,7 +25,6 @@ import java.util.TreeSet;
 final class OpenCalls {
 
     private final class OpenCall implements CalledHosts.Listener {
-        private final long number = ++lastNumber;
         private final RelayCall call;
         private final ReplicaChoice choice;
         private long dueMillis;
@@ -55,10 +54,9 @@ final class OpenCalls {
     }
 
     private final RelayParts parts;
-    private final IdentityHashMap<RelayCall, OpenCall> open = new IdentityHashMap<>();
+    private final TreeMap<Long, OpenCall> open = new TreeMap<>();
     private final TreeSet<OpenCall> byDueTime = new TreeSet<>(
-            Comparator.<OpenCall>comparingLong(each -> each.dueMillis).thenComparingLong(each -> each.number));
-    private long lastNumber;
+            Comparator.<OpenCall>comparingLong(each -> each.dueMillis).thenComparingLong(each -> each.call.id()));
 
     OpenCalls(RelayParts parts) {
         this.parts = parts;
@@ -67,13 +65,13 @@ final class OpenCalls {
     /** Adds a call to a group that the placement has listed. */
     void add(RelayCall call, ReplicaChoice choice, long nowMillis) {
         OpenCall added = new OpenCall(call, choice);
-        open.put(call, added);
+        open.put(call.id(), added);
         schedule(added, nowMillis);
     }
 
     /** Forgets the call, if it is open. It gets no result. */
     void cancel(RelayCall call) {
-        OpenCall cancelled = open.remove(call);
+        OpenCall cancelled = open.remove(call.id());
         if (cancelled != null) {
             byDueTime.remove(cancelled);
             endAttempt(cancelled);

@@ -61,6 +61,7 @@ final class HostCluster {
     private long lastOperation;
     private long stallsEndMicros;
     private boolean hasFaults = true;
+    private long lastCallId;
 
     /** Creates one group. It receives this cluster, because the constructor has not returned yet. */
     interface GroupFactory {
@@ -171,6 +172,11 @@ final class HostCluster {
 
     VirtualTimeScheduler scheduler() {
         return scheduler;
+    }
+
+    /** Returns an id that no other relayed call of this run has. */
+    long nextCallId() {
+        return ++lastCallId;
     }
 
     long nowMicros() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.paxos.DiskStateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.emitted.EmittedEvents;
@@ -54,6 +56,8 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C, R, Q, A> implements DiskStateMachine {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SqliteStateMachine.class);
+    private static final int LOGGED_CHARS_MAX = 300;
     private static final long RESULT_BYTES_MAX = 64 << 20;
     private static final int CHECKED_MAX = 256;
 
@@ -93,6 +97,7 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
     private final RunningCommand<R> running = new RunningCommand<>();
     private final Map<String, SqlText> checkedForCommands = new ConcurrentHashMap<>();
     private volatile @Nullable SqliteDatabase database;
+    private long suspectErrors;
 
     /**
      * Creates a closed machine.
@@ -204,7 +209,7 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
                     entry.events(),
                     () -> migrationError == null
                             ? transactOrRefuse(command, entry)
-                            : refuse(onDataError(command, migrationError)));
+                            : refuseFor(command, migrationError));
             if (running.isRefused()) {
                 open.control("ROLLBACK TO paxos_command");
             }
@@ -229,6 +234,18 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
     /** Undoes the writes first, because {@link #onDataError} may read the tables for its result. */
     private R refuseAfterUndo(C command, SqliteDataException error) {
         database().control("ROLLBACK TO paxos_command");
+        return refuseFor(command, error);
+    }
+
+    /** Warns of errors that can be mistakes in a statement. Clients can cause them, so the warnings become rarer. */
+    private R refuseFor(C command, SqliteDataException error) {
+        if (!error.isConstraintViolation() && Long.bitCount(++suspectErrors) == 1) {
+            String text = String.valueOf(error.getMessage()).replaceAll("\\p{Cc}", " ");
+            LOG.warn(
+                    "a command is undone by an error that is no violated constraint ({} so far): {}",
+                    suspectErrors,
+                    text.substring(0, Math.min(text.length(), LOGGED_CHARS_MAX)));
+        }
         return refuse(onDataError(command, error));
     }
 

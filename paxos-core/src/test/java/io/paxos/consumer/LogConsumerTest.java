@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.consumer;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -130,6 +131,25 @@ class LogConsumerTest {
             assertEquals(
                     List.of(new ConsumerStatus(0, pages.position(0), 0, status.lag(), Optional.empty(), false)),
                     List.of(status));
+        }
+    }
+
+    @Test
+    void losingARaceForAPageIsNoFailure() {
+        CompletableFuture<LogConsumer> started = new CompletableFuture<>();
+        List<Optional<Throwable>> seen = new CopyOnWriteArrayList<>();
+        pages.beforeCommit = group -> seen.add(started.join().status().get(0).failure());
+        pages.afterCommit = group -> failIf(true); // The consumer cannot tell this from a faster rival.
+        try (var cluster = oneNode();
+                LogConsumer consumer = LogConsumer.ofLog("audit", cluster.leader(), pages)) {
+            started.complete(consumer);
+            for (int number = 1; number <= 3; number++) {
+                write(cluster.leader(), number, number);
+                consumer.caughtUp().join();
+            }
+
+            assertEquals(numbers(1, 3), pages.texts(0));
+            assertEquals(List.of(Optional.empty()), seen.stream().distinct().toList());
         }
     }
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
+import org.slf4j.LoggerFactory;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.Logger;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -150,6 +154,30 @@ class SqliteStateMachineTest {
         assertEquals(digest, items.digest());
         items.commit(Map.of());
         assertEquals("2", query(COUNT));
+    }
+
+    @Test
+    void invalidStatementIsLoggedEverMoreRarelyAndAConstraintNever() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger(SqliteStateMachine.class);
+        ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+        warnings.start();
+        logger.addAppender(warnings);
+        try {
+            for (int i = 0; i < 5; i++) {
+                assertEquals("refused", execute("INSERT INTO item(id) VALUES(1)"));
+                assertEquals("refused", execute("SELECT misspelled FROM item"));
+            }
+        } finally {
+            logger.detachAppender(warnings);
+        }
+
+        String thread = Thread.currentThread().getName();
+        List<String> texts = warnings.list.stream()
+                .filter(event -> event.getThreadName().equals(thread))
+                .map(ILoggingEvent::getFormattedMessage)
+                .toList();
+        assertEquals(3, texts.size(), texts::toString);
+        assertTrue(texts.get(2).matches(".*4 so far.*misspelled.*"), texts::toString);
     }
 
     @Test

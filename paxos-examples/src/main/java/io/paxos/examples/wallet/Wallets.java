@@ -21,27 +21,28 @@ final class Wallets extends SqliteStateMachine<Movement, Boolean, String, Long> 
 
     Wallets() {
         super(CODECS, """
-                CREATE TABLE account(name TEXT PRIMARY KEY, cents INTEGER CHECK(cents >= 0), day INTEGER) STRICT
+                CREATE TABLE account(name TEXT PRIMARY KEY, cents INTEGER CHECK(cents >= 0)) STRICT;
+                CREATE TABLE fee(day INTEGER, name TEXT, PRIMARY KEY(day, name)) STRICT
                 """);
     }
 
     @Override
     protected Boolean transact(Movement command, Entry entry) {
         if (command.account().equals(Movement.ALL_ACCOUNTS)) {
-            return chargeFees(command.cents(), entry);
+            return command.cents() > 0 && chargeFees(command.cents(), entry);
         }
         book(command, entry);
         return true;
     }
 
-    /** Returns whether any account still owed the fee. Each pays once a day, however often a leader asks. */
+    /** Returns whether any account still owed the day's fee. Each pays it once, however often it is charged. */
     private boolean chargeFees(long day, Entry entry) {
-        List<SqliteRow> due = rows(
-                "SELECT name FROM account WHERE day < ? AND cents > 0 ORDER BY name LIMIT ?",
-                day,
-                FEES_PER_COMMAND_MAX);
+        List<SqliteRow> due = rows("""
+                SELECT name FROM account WHERE cents > 0 AND name NOT IN (SELECT name FROM fee WHERE day = ?)
+                ORDER BY name LIMIT ?
+                """, day, FEES_PER_COMMAND_MAX);
         for (SqliteRow row : due) {
-            update("UPDATE account SET day = ? WHERE name = ?", day, row.text("name"));
+            update("INSERT INTO fee(day, name) VALUES(?, ?)", day, row.text("name"));
             book(new Movement(row.text("name"), -1), entry);
         }
         return !due.isEmpty();
@@ -50,7 +51,7 @@ final class Wallets extends SqliteStateMachine<Movement, Boolean, String, Long> 
     /** An overdraft violates the constraint. The command is then undone, with its events. */
     private void book(Movement movement, Entry entry) {
         entry.emit(Movement.CODEC.encode(movement));
-        update("INSERT OR IGNORE INTO account VALUES(?, 0, 0)", movement.account());
+        update("INSERT OR IGNORE INTO account(name, cents) VALUES(?, 0)", movement.account());
         update("UPDATE account SET cents = cents + ? WHERE name = ?", movement.cents(), movement.account());
     }
 
