@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.host.HostedNode;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** Gives the {@link Relay} of a host its thread, its limits, and the executor of its futures. Thread-safe. */

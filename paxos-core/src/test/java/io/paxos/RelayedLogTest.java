@@ -102,7 +102,10 @@ class RelayedLogTest {
 
     @Test
     void aHostThatKnowsNoGroupsYetRefusesKeysAsTransient() {
-        try (var cluster = TestHostCluster.<Echo>builder(group -> new Echo()).hosts(3).groups(1).build()) {
+        try (var cluster = TestHostCluster.<Echo>builder(group -> new Echo())
+                .hosts(3)
+                .groups(1)
+                .build()) {
             PaxosHost<Echo> alone = cluster.start(1);
 
             assertThrows(NoLeaderException.class, () -> alone.forKey("any"));

@@ -8,8 +8,8 @@ import io.paxos.relay.RelayMessage.Answer;
 import io.paxos.relay.RelayMessage.Call;
 import io.paxos.relay.RelayMessage.Ended;
 import java.util.Comparator;
-import java.util.TreeMap;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**

@@ -75,7 +75,14 @@ final class RelayedClients {
         SimulatedRelayThread thread = process.relayThread();
         int[] results = {0};
         var call = new RelayCall(
-                hosts.nextCallId(), group, FoundingId.NONE, NodeId.NONE, request, 0, thread.nowMillis() + timeoutMillis, result -> {
+                hosts.nextCallId(),
+                group,
+                FoundingId.NONE,
+                NodeId.NONE,
+                request,
+                0,
+                thread.nowMillis() + timeoutMillis,
+                result -> {
                     boolean isWrong = result instanceof RelayCall.Answered answered
                             && !Arrays.equals(answered.answer(), SimulatedRelayTarget.reversed(request));
                     if (isWrong || ++results[0] > 1) {

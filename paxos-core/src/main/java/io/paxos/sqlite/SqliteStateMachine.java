@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.paxos.DiskStateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.emitted.EmittedEvents;
@@ -22,6 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A state machine whose state consists of tables in SQLite. Pass the schema, and implement {@link #transact} and

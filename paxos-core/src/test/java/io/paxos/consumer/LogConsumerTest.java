@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.consumer;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -21,7 +21,9 @@ final class EventMutants {
                 Mutant.of("events-kept-after-snapshot", "C7", "a replay doubles the events after its snapshot")
                         .in(LOG, "if (file.firstSlot() > restoredSlot) {", "if (file.firstSlot() < 0) {")
                         .in(LOG, "file.lastSlot() <= restoredSlot && ", "")
-                        .inRunsWithLogReaders(),
+                        .caughtBy(
+                                LOG_TEST + "aStartInsideAFileGivesUpThatFile",
+                                "in a run, the manifest refuses the overlapping files"),
                 Mutant.of("events-shared-between-commands", "C7", "a command repeats the events of the previous one")
                         .in("event/EventReader", "if (record == null || order > 0) {", "if (record == null) {")
                         .in("event/EventReader", "} else if (order == 0) {", "} else if (order >= 0) {")
