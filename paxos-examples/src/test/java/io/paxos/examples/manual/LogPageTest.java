@@ -24,6 +24,13 @@ class LogPageTest {
                 import java.util.concurrent.Flow;
 
                 final class Reading {
+                    record Paid(String account, long amount) {}
+
+                    static Codec<Paid> EVENTS;
+                    Entry entry;
+                    String account;
+                    long amount;
+
                     interface Rows {
                         void replacePosition(int group, Optional<String> expected, String next);
                         void insert(Entry entry);
