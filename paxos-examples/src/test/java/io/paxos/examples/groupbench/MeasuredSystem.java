@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 interface MeasuredSystem {
     String ADDRESS = "127.0.0.1";
     int SERVERS = 3;
-    Duration TIMEOUT = Duration.ofMinutes(5);
+    Duration TIMEOUT = Duration.ofMinutes(20);
 
     /** A cluster uses 13 ports after {@code basePort}. A heartbeat of 0 selects the library's default. */
     record ClusterShape(int groups, int basePort, int heartbeatMillis) {}
