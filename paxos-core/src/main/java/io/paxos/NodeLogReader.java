@@ -40,7 +40,6 @@ final class NodeLogReader implements LogReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
     private static final long STATUS_POLL_MILLIS = 10;
-    private static final Duration WAIT_MAX = Duration.ofDays(1);
 
     private final PaxosNode node;
     private final NodeRuntime runtime;
@@ -65,10 +64,7 @@ final class NodeLogReader implements LogReader {
 
     @Override
     public CompletableFuture<LogPage> read(Position from, Duration wait) {
-        Objects.requireNonNull(from, "from");
-        if (wait.isNegative() || wait.compareTo(WAIT_MAX) > 0) {
-            throw new IllegalArgumentException("wait: " + wait + " is outside the allowed range PT0S.." + WAIT_MAX);
-        }
+        PageReads.requireValid(from, wait);
         if (!capacity.tryAcquire()) {
             return CompletableFuture.failedFuture(new OverloadedException(
                     node.configuration().node() + " has " + READS_MAX + " open reads of its log; try again later"));
@@ -102,12 +98,7 @@ final class NodeLogReader implements LogReader {
     @Override
     public LogPage readAndWait(Position from, Duration wait) throws InterruptedException {
         node.prepareToBlock();
-        CompletableFuture<LogPage> page = read(from, wait);
-        try {
-            return PaxosNode.await(page);
-        } finally {
-            page.cancel(false); // ends the read after an interrupt
-        }
+        return PageReads.await(read(from, wait));
     }
 
     @Override

@@ -124,10 +124,11 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     @Override
     public ReplicatedLog forKey(byte[] key) {
-        if (layout().hosts().isEmpty()) {
+        ClusterLayout layout = layout();
+        if (layout.hosts().isEmpty()) {
             throw new NoLeaderException("this host does not know the groups yet; call awaitReady, or try again");
         }
-        return log(groupOf(key));
+        return log(ownerOf(key, layout));
     }
 
     @Override
@@ -146,7 +147,11 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @throws IllegalStateException before the host is ready, or if the cluster was founded with 0 groups
      */
     public int groupOf(byte[] key) {
-        return layout().groupOfHashSlot(HashSlots.of(key))
+        return ownerOf(key, layout());
+    }
+
+    private static int ownerOf(byte[] key, ClusterLayout layout) {
+        return layout.groupOfHashSlot(HashSlots.of(key))
                 .orElseThrow(
                         () -> new IllegalStateException("no group owns keys yet; call awaitReady, and check groups(n)"))
                 .number();

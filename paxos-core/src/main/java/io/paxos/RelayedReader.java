@@ -32,8 +32,6 @@ final class RelayedReader implements LogReader {
     /** A longer wait takes several calls, so that a replica without a leader cannot keep the reader for long. */
     private static final long CALL_WAIT_MILLIS_MAX = 5_000;
 
-    private static final Duration WAIT_MAX = Duration.ofDays(1);
-
     private static final long RETRY_MILLIS = 100;
 
     final RelayedLog log;
@@ -140,10 +138,7 @@ final class RelayedReader implements LogReader {
 
     @Override
     public CompletableFuture<LogPage> read(Position from, Duration wait) {
-        Objects.requireNonNull(from, "from");
-        if (wait.isNegative() || wait.compareTo(WAIT_MAX) > 0) {
-            throw new IllegalArgumentException("wait: " + wait + " is outside the allowed range PT0S.." + WAIT_MAX);
-        }
+        PageReads.requireValid(from, wait);
         PageRead read = new PageRead(from, RelayThread.nowMillis() + wait.toMillis());
         then(logId(), read.page, id -> read.ask(NodeId.NONE));
         return read.page;
@@ -222,12 +217,7 @@ final class RelayedReader implements LogReader {
     @Override
     public LogPage readAndWait(Position from, Duration wait) throws InterruptedException {
         CallbackDispatcher.beforeBlocking();
-        CompletableFuture<LogPage> page = read(from, wait);
-        try {
-            return PaxosNode.await(page);
-        } finally {
-            page.cancel(false); // ends the read after an interrupt
-        }
+        return PageReads.await(read(from, wait));
     }
 
     @Override

@@ -23,7 +23,8 @@ final class RelayMutants {
                                 "earlyChunks.put(frame.offset(), ",
                                 "earlyChunks.put(Math.max(receivedOffset, frame.offset()), ")
                         .caughtBy(
-                                "io.paxos.relay.RelayStreamTest#messagesArriveOnceAndInOrderThroughLossDuplicatesAndReordering",
+                                "io.paxos.relay.RelayStreamTest#"
+                                        + "messagesArriveOnceAndInOrderThroughLossDuplicatesAndReordering",
                                 "the session discards repeated commands, and a broken stream only ends"));
     }
 }
