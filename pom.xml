@@ -723,6 +723,14 @@
       </modules>
     </profile>
 
+    <!-- Prepares jgroups-raft for GroupComparison. See docs/performance.md. -->
+    <profile>
+      <id>jgroups</id>
+      <modules>
+        <module>paxos-examples/src/jgroups</module>
+      </modules>
+    </profile>
+
     <!-- Both ways to skip the tests build only the jars. Maven cannot activate one profile by two properties. -->
     <profile>
       <id>skip-tests</id>

@@ -105,13 +105,7 @@ final class BusyRounds {
 
     private void compare(String system, String peer, int groups) {
         for (int inFlight : options.inFlight) {
-            Measures ours = table.latest(caseOf(system, groups, inFlight));
-            Measures theirs = table.latest(caseOf(peer, groups, inFlight));
-            Measures ratios = new Measures();
-            for (String name : List.of("ops_s", "p50_ms", "p99_ms", "host_us")) {
-                ratios.add(name, ours.get(name) / theirs.get(name));
-            }
-            table.add(caseOf(system + "/" + peer, groups, inFlight), ratios);
+            table.addRatios(system, peer, caseOf("", groups, inFlight));
         }
     }
 

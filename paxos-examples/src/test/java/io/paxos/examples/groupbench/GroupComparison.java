@@ -10,8 +10,9 @@ import java.util.List;
 import picocli.CommandLine;
 
 /**
- * Runs {@link BusyRounds} or {@link IdleRounds} for this library, and optionally for a second system. Each has three
- * server processes and one client process on 127.0.0.1. It needs Linux. Without arguments, it lists its options.
+ * Runs {@link BusyRounds}, {@link IdleRounds} or {@link LogRounds} for this library, and optionally for a second
+ * system. Each has three server processes and one client process on 127.0.0.1. It needs Linux. Without arguments, it
+ * lists its options.
  */
 public final class GroupComparison {
     private GroupComparison() {}
@@ -21,8 +22,8 @@ public final class GroupComparison {
         CommandLine parser = new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true);
         try {
             parser.parseArgs(arguments);
-            if (options.jraft != null && (options.otherJar != null || options.isOtherUnshared)) {
-                throw new CommandLine.ParameterException(parser, "a run compares two systems; omit --jraft");
+            if (options.mistake() != null) {
+                throw new CommandLine.ParameterException(parser, options.mistake());
             }
         } catch (CommandLine.ParameterException mistake) {
             System.err.println(mistake.getMessage());
@@ -32,6 +33,8 @@ public final class GroupComparison {
         List<Testbed> testbeds = startTestbeds(options);
         if (options.isBusy()) {
             new BusyRounds(options).run(testbeds);
+        } else if (options.isLog()) {
+            new LogRounds(options).run(testbeds);
         } else {
             new IdleRounds(options).run(testbeds);
         }
@@ -44,27 +47,39 @@ public final class GroupComparison {
                 + Files.getFileStore(home).type());
         Testbed paxos = new Testbed(
                 home.resolve("paxos"),
-                commandOf(options, System.getProperty("java.class.path"), "PaxosSystem"),
+                commandOf(options, System.getProperty("java.class.path"), ownMainClass(options)),
                 groups -> new ClusterShape(groups, options.port, options.heartbeatMillis));
-        if (options.otherJar != null || options.isOtherUnshared) {
+        if (options.hasOther()) {
             return List.of(paxos, startOther(options, home));
         }
-        if (options.jraft == null) {
-            return List.of(paxos);
+        if (options.jraft != null) {
+            var peer = new Peer("jraft", options.jraft, "JraftSystem", options.jraftHeartbeatMillis);
+            return List.of(paxos, startPeer(options, home, peer));
         }
-        Testbed jraft = new Testbed(
-                home.resolve("jraft"),
-                commandOf(
-                        options,
-                        options.jraft.resolve("classes").toRealPath() + ":" + options.jraft + "/*",
-                        "JraftSystem"),
-                groups -> new ClusterShape(groups, options.port + 20, options.jraftHeartbeatMillis));
-        return List.of(paxos, jraft);
+        if (options.jgroups != null) {
+            return List.of(paxos, startPeer(options, home, new Peer("jgroups", options.jgroups, "JgroupsSystem", 0)));
+        }
+        return List.of(paxos);
+    }
+
+    private record Peer(String name, Path libraries, String mainClass, int heartbeatMillis) {}
+
+    private static String ownMainClass(GroupComparisonOptions options) {
+        return options.isLog() ? "PaxosLogSystem" : "PaxosSystem";
+    }
+
+    private static Testbed startPeer(GroupComparisonOptions options, Path home, Peer peer) throws IOException {
+        String classPath = peer.libraries.resolve("classes").toRealPath() + ":" + peer.libraries + "/*";
+        return new Testbed(
+                home.resolve(peer.name),
+                commandOf(options, classPath, peer.mainClass),
+                groups -> new ClusterShape(groups, options.port + 20, peer.heartbeatMillis));
     }
 
     private static Testbed startOther(GroupComparisonOptions options, Path home) throws IOException {
         String jar = options.otherJar == null ? "" : options.otherJar.toRealPath() + ":";
-        List<String> command = commandOf(options, jar + System.getProperty("java.class.path"), "PaxosSystem");
+        List<String> command = commandOf(options, jar + System.getProperty("java.class.path"), ownMainClass(options));
+        command.addAll(1, options.otherJvm);
         command.add(1, "-D" + PaxosReplicas.UNSHARED_PROPERTY + "=" + options.isOtherUnshared);
         return new Testbed(
                 home.resolve("other"),

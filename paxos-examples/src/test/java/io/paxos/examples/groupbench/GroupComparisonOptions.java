@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -15,10 +16,11 @@ import picocli.CommandLine.Parameters;
 final class GroupComparisonOptions {
     enum GroupActivity {
         BUSY,
-        IDLE
+        IDLE,
+        LOG
     }
 
-    @Parameters(index = "0", paramLabel = "busy|idle")
+    @Parameters(index = "0", paramLabel = "busy|idle|log", description = "Busy groups, idle groups, or one log.")
     GroupActivity activity;
 
     @Parameters(index = "1", paramLabel = "DIR", description = "Each run creates its directory here. Its logs remain.")
@@ -40,7 +42,7 @@ final class GroupComparisonOptions {
     @Option(names = "--settle", description = "Seconds of load before each round.")
     int settleSeconds = 2;
 
-    @Option(names = "--warmup", description = "Seconds for each system. Default: at most 400 if busy, and 30 if idle.")
+    @Option(names = "--warmup", description = "Seconds for each system. Default: at most 400 if busy, and else 30.")
     @Nullable
     Integer warmUpSeconds;
 
@@ -50,6 +52,10 @@ final class GroupComparisonOptions {
     @Option(names = "--jraft", description = "Adds SOFAJRaft, from the directory that the profile jraft fills.")
     @Nullable
     Path jraft;
+
+    @Option(names = "--jgroups", description = "Adds jgroups-raft, from the directory that the profile jgroups fills.")
+    @Nullable
+    Path jgroups;
 
     /** The long default saves SOFAJRaft work. It also prevents elections under load, which would fail the run. */
     @Option(names = "--jraft-heartbeat", description = "Milliseconds, or 0 for its default. Elections start after 10.")
@@ -62,6 +68,9 @@ final class GroupComparisonOptions {
     @Option(names = "--other-unshared", description = "Adds the system 'other': this library with sharedForce(false).")
     boolean isOtherUnshared;
 
+    @Option(names = "--other-jvm", split = ",", description = "Adds the system 'other', with these further options.")
+    List<String> otherJvm = List.of();
+
     @Option(names = "--jvm", split = ",", defaultValue = "-Xms256m,-Xmx2g", description = "For servers and clients.")
     List<String> jvm;
 
@@ -70,6 +79,29 @@ final class GroupComparisonOptions {
 
     boolean isBusy() {
         return activity == GroupActivity.BUSY;
+    }
+
+    boolean hasOther() {
+        return otherJar != null || isOtherUnshared || !otherJvm.isEmpty();
+    }
+
+    boolean isLog() {
+        return activity == GroupActivity.LOG;
+    }
+
+    /** Returns what is wrong with the combination of options, or null. */
+    @Nullable
+    String mistake() {
+        if (Stream.of(jraft != null, jgroups != null, hasOther())
+                        .filter(isGiven -> isGiven)
+                        .count()
+                > 1) {
+            return "a run compares two systems; give only one of --jraft, --jgroups and --other-*";
+        }
+        if (isLog() && (jraft != null || groups != null || isOtherUnshared)) {
+            return "--jraft, --groups and --other-unshared need busy or idle";
+        }
+        return !isLog() && jgroups != null ? "--jgroups needs log" : null;
     }
 
     List<Integer> groups() {

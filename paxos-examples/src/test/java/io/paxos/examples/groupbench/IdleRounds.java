@@ -36,7 +36,8 @@ final class IdleRounds {
                 long startNanos = System.nanoTime();
                 testbed.found(groups);
                 System.out.println(name + " found_s=" + Measures.format(secondsSince(startNanos)));
-                testbed.client().ask("disconnect"); // Its sessions would renew themselves, and renewals are commands.
+                testbed.client().ask("disconnect"); // Its sessions would end later, and each end is a command.
+                testbed.awaitSleep();
                 Thread.sleep(options.warmUp().toMillis());
                 for (int round = 0; round < options.rounds; round++) {
                     measureRound(testbed, name);
@@ -73,7 +74,7 @@ final class IdleRounds {
         long startNanos = System.nanoTime();
         testbed.client().ask("write-to-each");
         times.add("wake_s", secondsSince(startNanos));
-        TimeUnit.SECONDS.sleep(2L * options.settleSeconds);
+        testbed.awaitSleep();
 
         startNanos = System.nanoTime();
         testbed.server(1).kill();

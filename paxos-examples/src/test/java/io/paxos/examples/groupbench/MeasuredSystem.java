@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -26,14 +27,28 @@ interface MeasuredSystem {
 
     MeasuredServer start(ClusterShape shape, int server, Path directory) throws IOException;
 
-    MeasuredClient connect(ClusterShape shape);
+    default MeasuredClient connect(ClusterShape shape) {
+        throw new UnsupportedOperationException("this system takes its load only inside the leader");
+    }
 
     /** Holds one replica of each group. */
     interface MeasuredServer {
         void awaitReady() throws InterruptedException;
 
         /** Asks for an even spread of the leaders. Returns the number of groups with another leader than planned. */
-        long spreadLeaders();
+        default long spreadLeaders() {
+            return 0;
+        }
+
+        /** Returns a client that calls this replica directly, if it leads the only log. */
+        default Optional<MeasuredClient> clientIfLeading() {
+            return Optional.empty();
+        }
+
+        /** Returns the number of replicas that will still fall asleep. */
+        default long awakeGroups() {
+            return 0;
+        }
 
         /** Enables the counters that cost time. */
         default void observe() {}
@@ -51,6 +66,6 @@ interface MeasuredSystem {
     interface MeasuredClient {
         void write(int group, byte[] command, Consumer<WriteResult> onResult);
 
-        void close();
+        default void close() {}
     }
 }

@@ -2,31 +2,24 @@
 package io.paxos.examples.groupbench;
 
 import static io.paxos.examples.groupbench.MeasuredSystem.ADDRESS;
-import static io.paxos.examples.groupbench.MeasuredSystem.SERVERS;
 import static io.paxos.examples.groupbench.MeasuredSystem.TIMEOUT;
 
 import io.paxos.HostBuilder;
+import io.paxos.Metric;
 import io.paxos.NodeTimings;
 import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
-import io.paxos.Snapshot;
-import io.paxos.StateMachine;
 import io.paxos.examples.groupbench.MeasuredSystem.ClusterShape;
 import io.paxos.examples.groupbench.MeasuredSystem.MeasuredServer;
-import io.paxos.model.Entry;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
-import java.io.DataInput;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** One host. It has the default settings, except for a short {@code leaderWait}, which spreads the leaders sooner. */
 final class PaxosReplicas implements MeasuredServer {
@@ -34,14 +27,12 @@ final class PaxosReplicas implements MeasuredServer {
 
     private final LongAdder forces = new LongAdder();
     private final LongAdder slots = new LongAdder();
-    private final PaxosHost<DigestMachine> host;
+    private final PaxosHost<PaxosDigestMachine> host;
     private final NettyClientEndpoint endpoint;
+    private Metric awake;
 
     PaxosReplicas(ClusterShape shape, int server, Path directory) throws IOException {
-        String peers = IntStream.rangeClosed(1, SERVERS)
-                .mapToObj(peer -> "n" + peer + "=" + ADDRESS + ":" + (shape.basePort() + peer))
-                .collect(Collectors.joining(","));
-        HostBuilder<DigestMachine> builder = PaxosHost.builder(group -> new DigestMachine())
+        HostBuilder<PaxosDigestMachine> builder = PaxosHost.builder(group -> new PaxosDigestMachine())
                 .cluster("bench")
                 .node("n" + server)
                 .hosts("n1", "n2", "n3")
@@ -50,7 +41,9 @@ final class PaxosReplicas implements MeasuredServer {
                 .formatIfEmpty(true)
                 .sharedForce(!Boolean.getBoolean(UNSHARED_PROPERTY))
                 .leaderWait(Duration.ofSeconds(2))
-                .transport(NettyTransport.builder().peers(peers).build());
+                .transport(NettyTransport.builder()
+                        .peers(PaxosSystem.peersOf(shape))
+                        .build());
         Duration heartbeat = Duration.ofMillis(shape.heartbeatMillis());
         if (!heartbeat.isZero()) {
             builder.eachReplica(replica ->
@@ -74,6 +67,17 @@ final class PaxosReplicas implements MeasuredServer {
                         .flatMap(replica -> replica.node().leader())
                         .equals(Optional.of(group.target().get(0))))
                 .count();
+    }
+
+    @Override
+    public long awakeGroups() {
+        if (awake == null) {
+            awake = host.metrics().all().stream()
+                    .filter(metric -> metric.name().equals("paxos.groups.awake"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+        return (long) awake.value();
     }
 
     @Override
@@ -109,7 +113,8 @@ final class PaxosReplicas implements MeasuredServer {
     public CompletableFuture<String> read(int group) {
         return host.group(group)
                 .map(replica -> replica.node()
-                        .read(ReadLevel.LINEARIZABLE, () -> replica.stateMachine().digest)
+                        .read(ReadLevel.LINEARIZABLE, () -> replica.stateMachine()
+                                .commands())
                         .thenApply(result -> result.value().toString()))
                 .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("the replica does not run")));
     }
@@ -118,30 +123,5 @@ final class PaxosReplicas implements MeasuredServer {
     public void stop() {
         endpoint.close();
         host.close();
-    }
-
-    private static final class DigestMachine implements StateMachine {
-        private CommandDigest digest = CommandDigest.EMPTY;
-
-        @Override
-        public byte[] apply(Entry entry) {
-            digest = digest.plus(ByteBuffer.wrap(entry.command()).getLong());
-            return ByteBuffer.allocate(Long.BYTES).putLong(digest.count()).array();
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            CommandDigest captured = digest;
-            return out -> {
-                out.writeLong(captured.count());
-                out.writeLong(captured.sum());
-                out.writeLong(captured.order());
-            };
-        }
-
-        @Override
-        public void restore(DataInput in) throws IOException {
-            digest = new CommandDigest(in.readLong(), in.readLong(), in.readLong());
-        }
     }
 }

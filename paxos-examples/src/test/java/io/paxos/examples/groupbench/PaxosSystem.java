@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** This library, through its public API. */
@@ -15,6 +16,12 @@ final class PaxosSystem implements MeasuredSystem {
 
     public static void main(String[] arguments) {
         new WorkerCommands(new PaxosSystem()).serve();
+    }
+
+    static String peersOf(ClusterShape shape) {
+        return IntStream.rangeClosed(1, SERVERS)
+                .mapToObj(peer -> "n" + peer + "=" + ADDRESS + ":" + (shape.basePort() + peer))
+                .collect(Collectors.joining(","));
     }
 
     static int clientPort(ClusterShape shape, int server) {
@@ -51,7 +58,7 @@ final class PaxosSystem implements MeasuredSystem {
         };
     }
 
-    private static WriteResult resultOf(Outcome outcome) {
+    static WriteResult resultOf(Outcome outcome) {
         if (outcome instanceof Outcome.Done) {
             return WriteResult.DONE;
         }

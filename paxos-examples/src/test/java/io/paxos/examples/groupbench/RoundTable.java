@@ -44,6 +44,16 @@ final class RoundTable {
         System.out.println(name + " round=" + rounds.size() + " " + row);
     }
 
+    /** Divides the latest rounds of two systems. The name of each case is its system, followed by the load. */
+    void addRatios(String system, String peer, String load) {
+        Measures ratios = new Measures();
+        for (String name : List.of("ops_s", "p50_ms", "p99_ms", "host_us")) {
+            ratios.add(
+                    name, latest(system + load).get(name) / latest(peer + load).get(name));
+        }
+        add(system + "/" + peer + load, ratios);
+    }
+
     Measures latest(String name) {
         List<Measures> rounds = roundsByCase.get(name);
         return rounds.get(rounds.size() - 1);

@@ -25,7 +25,10 @@ final class Testbed {
     private final List<String> command;
     private final IntFunction<ClusterShape> shapeByGroups;
     private final List<WorkerProcess> servers = new ArrayList<>();
-    private final WorkerProcess client;
+    private final WorkerProcess remoteClient;
+    /** The process that makes the load. */
+    private WorkerProcess client;
+
     private ClusterShape shape;
 
     Testbed(Path home, List<String> command, IntFunction<ClusterShape> shapeByGroups) throws IOException {
@@ -35,7 +38,8 @@ final class Testbed {
         for (int server = 1; server <= SERVERS; server++) {
             servers.add(WorkerProcess.start(command, home.resolve("n" + server + ".log")));
         }
-        client = WorkerProcess.start(command, home.resolve("client.log"));
+        remoteClient = WorkerProcess.start(command, home.resolve("client.log"));
+        client = remoteClient;
     }
 
     String name() {
@@ -56,6 +60,24 @@ final class Testbed {
 
     /** Founds the groups, waits until their leaders are spread, and writes once to each. */
     void found(int groups) throws IOException, InterruptedException {
+        startServers(groups);
+        awaitSpread();
+        sendShape(client);
+        client.ask("connect");
+        client.ask("write-to-each");
+    }
+
+    /** Founds one log, and lets its leader make the load. */
+    void foundLog() throws IOException, InterruptedException {
+        startServers(1);
+        int leader = askServers("connect-if-leading").indexOf("true");
+        if (leader < 0) {
+            throw new IllegalStateException(name() + " is ready, but has no leader");
+        }
+        client = servers.get(leader);
+    }
+
+    private void startServers(int groups) throws IOException, InterruptedException {
         signalAll("CONT");
         shape = shapeByGroups.apply(groups);
         for (int server = 1; server <= SERVERS; server++) {
@@ -63,10 +85,6 @@ final class Testbed {
         }
         receiveAll();
         askServers("ready");
-        awaitSpread();
-        sendShape(client);
-        client.ask("connect");
-        client.ask("write-to-each");
     }
 
     /** Replaces a killed server, and waits until it is ready. */
@@ -90,7 +108,7 @@ final class Testbed {
         for (WorkerProcess server : servers) {
             LinuxUsage.addProcessTime(totals, "host", server);
         }
-        LinuxUsage.addProcessTime(totals, "client", client);
+        LinuxUsage.addProcessTime(totals, "client", remoteClient);
         LinuxUsage.addMachineTime(totals);
         return totals.add("seconds", System.nanoTime() / 1e9);
     }
@@ -128,6 +146,17 @@ final class Testbed {
         }
     }
 
+    /** Waits until the work of earlier requests has ended. */
+    void awaitSleep() throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        while (!askServers("awake").stream().allMatch("0"::equals)) {
+            if (System.nanoTime() - startNanos > MeasuredSystem.TIMEOUT.toNanos()) {
+                throw new IllegalStateException(name() + " keeps replicas awake: " + askServers("awake"));
+            }
+            Thread.sleep(500);
+        }
+    }
+
     private void awaitSpread() throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         while (!askServers("spread").stream().allMatch("0"::equals)) {
@@ -140,7 +169,7 @@ final class Testbed {
     }
 
     private void signalAll(String name) throws IOException, InterruptedException {
-        client.signal(name);
+        remoteClient.signal(name);
         for (WorkerProcess server : servers) {
             server.signal(name);
         }

@@ -48,6 +48,11 @@ final class WorkerCommands {
     private Object answer(String[] words) throws IOException, InterruptedException {
         return switch (words[0]) {
             case "spread" -> server.spreadLeaders();
+            case "connect-if-leading" -> {
+                client = server.clientIfLeading().orElse(null);
+                yield client != null;
+            }
+            case "awake" -> server.awakeGroups();
             case "counters" -> counters();
             case "digests" -> readDigests();
             case "heap" -> measureHeapBytes();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Measures busy and idle groups on three servers. {@link io.paxos.examples.groupbench.GroupComparison} starts it.
+ * Measures one log or many groups on three servers. {@link io.paxos.examples.groupbench.GroupComparison} starts it.
  *
- * <p>The adapter for SOFAJRaft is in {@code src/jraft/java}, and has its own class path. So only the classes named
- * {@code Paxos*} may use this library.
+ * <p>The adapters for SOFAJRaft and jgroups-raft are in {@code src/jraft} and {@code src/jgroups}, and have their own
+ * class paths. So only the classes named {@code Paxos*} may use this library.
  */
 package io.paxos.examples.groupbench;

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.groupbench;
+
+import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
+import io.paxos.transport.netty.NettyTransport;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** One log of this library, with the default settings and without a client endpoint. */
+final class PaxosLogSystem implements MeasuredSystem {
+    public static void main(String[] arguments) {
+        new WorkerCommands(new PaxosLogSystem()).serve();
+    }
+
+    @Override
+    public MeasuredServer start(ClusterShape shape, int server, Path directory) {
+        var machine = new PaxosDigestMachine();
+        PaxosNode node = PaxosNode.builder()
+                .cluster("bench")
+                .node("n" + server)
+                .voters("n1", "n2", "n3")
+                .directory(directory)
+                .formatIfEmpty(true)
+                .transport(NettyTransport.builder()
+                        .peers(PaxosSystem.peersOf(shape))
+                        .build())
+                .stateMachine(machine)
+                .start();
+        return new LoneReplica(node, machine, "n" + server);
+    }
+
+    private record LoneReplica(PaxosNode node, PaxosDigestMachine machine, String name)
+            implements MeasuredServer, MeasuredClient {
+        @Override
+        public void awaitReady() throws InterruptedException {
+            node.awaitReady(TIMEOUT);
+        }
+
+        @Override
+        public Optional<MeasuredClient> clientIfLeading() {
+            return node.leader()
+                    .filter(leader -> leader.toString().equals(name))
+                    .map(unused -> this);
+        }
+
+        @Override
+        public void write(int group, byte[] command, Consumer<WriteResult> onResult) {
+            var unused = node.execute(command).thenAccept(outcome -> onResult.accept(PaxosSystem.resultOf(outcome)));
+        }
+
+        @Override
+        public Map<String, Long> counters() {
+            return Map.of("elections", node.counts().elections());
+        }
+
+        @Override
+        public CompletableFuture<String> read(int group) {
+            return node.read(ReadLevel.LINEARIZABLE, machine::commands)
+                    .thenApply(result -> result.value().toString());
+        }
+
+        @Override
+        public void stop() {
+            node.close();
+        }
+    }
+}
