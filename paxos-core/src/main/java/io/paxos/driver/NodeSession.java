@@ -312,6 +312,10 @@ final class NodeSession {
 
     /** See {@link TickPort.Timed}. */
     long dueMillis() {
-        return awaitsLeader() ? 0 : commands.nextDeadlineMillis();
+        return awaitsLeader() ? 0 : nextDeadlineMillis();
+    }
+
+    long nextDeadlineMillis() {
+        return commands.nextDeadlineMillis();
     }
 }

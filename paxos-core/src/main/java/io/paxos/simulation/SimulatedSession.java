@@ -81,6 +81,9 @@ final class SimulatedSession implements ClientSession.Port {
                 new RetryBudget(2 * WINDOW_MAX, 0.2, 100, nowMillis()),
                 new RetryBackoff(2, electionMillis / 2, random.nextLong()),
                 random::nextLong);
+        if (!cluster.name().equals(SimulatedCluster.NAME) && !outagePlanned) {
+            session.letExpireWhenIdle(); // as in a cluster with many groups
+        }
         scheduler.after(1, this::tick);
     }
 

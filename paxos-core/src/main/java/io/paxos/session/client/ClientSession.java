@@ -118,6 +118,7 @@ public final class ClientSession {
     /** The latest refusal by the home or the session table. Null if the session has made progress afterwards. */
     private @Nullable Refused lastRefusal;
 
+    private boolean expiresWhenIdle;
     private boolean closing;
     private boolean closeSent;
 
@@ -136,6 +137,11 @@ public final class ClientSession {
         this.cursor = new SendCursor(commands, budget);
         this.opener = new SessionOpener(random, settings.sessionTimeoutMillis());
         this.windowSizeMax = settings.commandsMax();
+    }
+
+    /** Lets an idle session expire instead of renewing it. The next command then opens a new one. */
+    public void letExpireWhenIdle() {
+        expiresWhenIdle = true;
     }
 
     /** Queues a command for the next {@link #flush}. */
@@ -438,7 +444,7 @@ public final class ClientSession {
         commands.completeOverdue(this::refusalForQueued, nowMillis);
         if (awaitingSinceMillis == NEVER) {
             if (state == State.ATTACHED && nowMillis - lastSentMillis >= settings.keepAliveMillis()) {
-                opener.keepAlive();
+                onIdle();
             }
         } else if (nowMillis - awaitingSinceMillis >= settings.answerMillis()) {
             consecutiveTimeouts++;
@@ -448,6 +454,14 @@ public final class ClientSession {
             } else {
                 resendAll();
             }
+        }
+    }
+
+    private void onIdle() {
+        if (expiresWhenIdle && opener.wasOpened() && commands.isEmpty()) {
+            retiring = true;
+        } else {
+            opener.keepAlive();
         }
     }
 

@@ -107,6 +107,9 @@ class ClientSessionModelTest {
                     new RetryBudget(50, 0.2, 100, now),
                     new RetryBackoff(5, 100, bound -> random.nextLong(bound)),
                     random::nextLong);
+            if (timing.answerMillis() % 2 == 0) {
+                client.letExpireWhenIdle();
+            }
         }
 
         private boolean chance(int percent) {

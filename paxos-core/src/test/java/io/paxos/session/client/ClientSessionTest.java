@@ -460,6 +460,28 @@ class ClientSessionTest {
     }
 
     @Test
+    void anIdleSessionThatMayExpireSendsNothingUntilTheNextCommand() {
+        client.letExpireWhenIdle();
+        open();
+        SessionId first = client.id();
+        result(20, 2, Status.APPLIED);
+        result(20, 3, Status.APPLIED);
+        tick(3_009);
+        assertSent();
+        tick(3_010);
+        assertSent("detach");
+        tick(100_000);
+        assertSent();
+
+        submit(3, 200_000);
+        tick(100_001);
+        attached(100_002, 1);
+        result(100_003, 1, Status.APPLIED);
+        assertSent("attach", "open 1/1", "2/2");
+        assertNotEquals(first, client.id());
+    }
+
+    @Test
     void refusedOpeningIsRetriedWithAnotherId() {
         submit(1, 5_000);
         client.onHomeConnected(LIMITS, 0);

@@ -30,6 +30,8 @@ final class CallRouter {
 
     /** Limits the ticks of idle groups. With 10,000 groups, each still gets two a second. */
     private static final int IDLE_TICKS_PER_MILLI = 20;
+    /** Each renewal of a session is a command. With more groups, an idle client would keep the cluster busy. */
+    private static final int RENEWED_GROUPS_MAX = 256;
 
     private enum Mode {
         UNKNOWN,
@@ -182,6 +184,9 @@ final class CallRouter {
                 return false;
             }
             group = new GroupClient(route, settings, hosts, limiterOf(number), completer, routes::reloadSoon);
+            if (table.groupCount() > RENEWED_GROUPS_MAX) {
+                group.log().letSessionExpireWhenIdle();
+            }
             groups.put(number, group);
         }
         group.log().offer(call);

@@ -74,6 +74,11 @@ final class LogClient implements RemoteReads.Port {
                 .collect(Collectors.joining(", "));
     }
 
+    /** See {@link ClientSession#letExpireWhenIdle}. */
+    void letSessionExpireWhenIdle() {
+        session.letExpireWhenIdle();
+    }
+
     /** Records that the list of links has grown by one. */
     void addNode() {
         unsentReads.add(new ArrayList<>());

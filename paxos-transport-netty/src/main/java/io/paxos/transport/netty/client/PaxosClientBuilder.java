@@ -201,6 +201,9 @@ public final class PaxosClientBuilder {
      * Sets how long the cluster keeps the session of a disconnected client. The session lets the cluster detect resent
      * commands. After a longer outage, the outcomes of commands in flight are unknown. Range: 1 s to 1 day. Default: 2
      * minutes.
+     *
+     * <p>The client renews an idle session after a third of this time. In a cluster with more than 256 groups, it lets
+     * the session expire instead, and its next command to that group opens a new one.
      */
     public PaxosClientBuilder sessionTimeout(Duration timeout) {
         this.sessionTimeout = timeout;

@@ -39,6 +39,10 @@ final class RouteTable {
         return groups.get(number);
     }
 
+    int groupCount() {
+        return groups.size();
+    }
+
     /** Returns the numbers of the groups in ascending order. */
     List<Integer> groupNumbers() {
         return groups.keySet().stream().sorted().toList();
