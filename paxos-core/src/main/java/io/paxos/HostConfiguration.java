@@ -174,7 +174,7 @@ final class HostConfiguration<M extends StateMachine> {
         return new HostSettings(
                 agentSettings,
                 timing,
-                HostSettings.UNCROWDED_REPLICAS_MAX,
+                HostSettings.Crowding.DEFAULT,
                 backlogBytesMax,
                 snapshotWritersMax,
                 JOURNAL,

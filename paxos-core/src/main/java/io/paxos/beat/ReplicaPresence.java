@@ -135,9 +135,10 @@ public final class ReplicaPresence implements NodeTicks {
         }
     }
 
-    /** Counts a tick in which the core should run. A core that hangs loses its claim until its next iteration. */
-    public synchronized void onTickDue(long missedTicksMax) {
-        if (++missedTicks > missedTicksMax) {
+    /** Counts ticks in which the core should run. A core that hangs loses its claim until its next iteration. */
+    public synchronized void onTicksDue(int count, long missedTicksMax) {
+        missedTicks += count;
+        if (missedTicks > missedTicksMax) {
             withdraw();
         }
     }

@@ -18,6 +18,7 @@ final class BriefIterations {
     private boolean wasSteady;
     private boolean isBrief;
     private boolean isSlotInput;
+    private boolean hadSlotInput;
 
     BriefIterations(DiskMonitor disk, ApplyFeed feed) {
         this.disk = disk;
@@ -28,6 +29,7 @@ final class BriefIterations {
     boolean begin(boolean isAllowed) {
         isBrief = isAllowed && wasSteady;
         isSlotInput = false;
+        hadSlotInput = false;
         return isBrief;
     }
 
@@ -45,7 +47,13 @@ final class BriefIterations {
 
     void afterInput() {
         isBrief &= isSlotInput;
+        hadSlotInput |= isSlotInput;
         isSlotInput = false;
+    }
+
+    /** Returns whether the last iteration has advanced a slot, so that further such inputs are likely. */
+    boolean hadSlotInput() {
+        return hadSlotInput;
     }
 
     /** Requests all checks, because the core has reported more than chosen slots. */

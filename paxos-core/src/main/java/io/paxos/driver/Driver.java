@@ -139,7 +139,8 @@ public final class Driver {
                         session::dueMillis,
                         snapshots::dueMillis,
                         logReads::dueMillis,
-                        divergenceDetector::dueMillis));
+                        divergenceDetector::dueMillis),
+                this::urgentMillis);
         core.setHost(new EffectRouter(parts, snapshots, chosenDispatcher, reads, duties));
         parts.outbox.setSnapshotStatusSource(snapshots::status);
     }
@@ -276,14 +277,19 @@ public final class Driver {
     }
 
     private long dueMillis() {
-        boolean hasWork = divergedReason != null
-                || backlogBytes() > 0
-                || feed.applied() < feed.knownChosen()
-                || !reads.isEmpty()
-                || !outcomeQueries.isEmpty()
-                || parts.mark.isAwaited();
+        boolean hasWork = hasUrgentWork() || backlogBytes() > 0 || feed.applied() < feed.knownChosen();
         long loadedMillis = load.dueMillis(clock);
         return hasWork ? 0 : Math.min(loadedMillis, duties.dueMillis(tickPort.runningVoters()));
+    }
+
+    private boolean hasUrgentWork() {
+        return divergedReason != null || !reads.isEmpty() || !outcomeQueries.isEmpty() || parts.mark.isAwaited();
+    }
+
+    private long urgentMillis() {
+        return hasUrgentWork() || !duties.changes().isEmpty()
+                ? 0
+                : Math.min(session.nextDeadlineMillis(), Math.min(snapshots.dueMillis(), logReads.dueMillis()));
     }
 
     private void checkDisk() {

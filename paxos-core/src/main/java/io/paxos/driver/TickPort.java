@@ -26,13 +26,16 @@ public final class TickPort {
     private final DriverParts parts;
 
     private final List<Timed> timed;
+    private final Timed urgent;
     private HostView view = HostView.NONE;
     private boolean isViewNew;
     private boolean hasPermit;
     private boolean isRequested;
 
-    TickPort(DriverParts parts, List<Timed> timed) {
+    /** @param urgent the timers that must fire on time even while ticks are rare */
+    TickPort(DriverParts parts, List<Timed> timed, Timed urgent) {
         this.parts = parts;
+        this.urgent = urgent;
 
         this.timed = timed;
     }
@@ -129,5 +132,16 @@ public final class TickPort {
             }
         }
         return Math.max(0, millis);
+    }
+
+    /**
+     * Returns for how long an awake driver can do without a tick. Meanwhile it only waits for its disk and its peers,
+     * whose answers are inputs. Its repetitions and its sleep are late.
+     */
+    public long tolerablePauseMillis() {
+        if (parts.brief.hadSlotInput() || !parts.replica.toleratesRareTicks()) {
+            return 0;
+        }
+        return Math.max(0, Math.max(0, urgent.dueMillis()) - parts.clock.iterationMillis());
     }
 }

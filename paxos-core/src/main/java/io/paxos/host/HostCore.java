@@ -99,7 +99,7 @@ public final class HostCore<N extends HostedNode> {
         this.limits =
                 new HostLimits(settings.backlogBytesMax(), new WritePermits(settings.stateWritersMax(), clockMillis));
         var beats = new HostBeats(settings.timing(), transport, random.nextLong(1, Long.MAX_VALUE));
-        this.ticks = new HostTicks(settings.timing(), settings.uncrowdedReplicasMax(), links, limits, beats);
+        this.ticks = new HostTicks(settings.timing(), settings.crowding(), links, limits, beats);
         var log = new HostLog(
                 storage.logDirectory(), settings.hostLog(), platform, new SplittableRandom(random.nextLong()));
         this.journals = new HostJournals(storage, settings.journal(), log);

@@ -29,6 +29,9 @@ final class HostLimits {
     /** Maximum number of restores that run during their transfers. Further replicas restore afterwards. */
     static final int PREPARATIONS_MAX = 2;
 
+    /** With more replicas to measure, the timer skips ticks. */
+    private static final int MEASURED_PER_TICK = 512;
+
     private final long backlogBytesMax;
     private final WritePermits permits;
     private final VolumeShare.Usage volumeUsage = new VolumeShare.Usage();
@@ -41,6 +44,8 @@ final class HostLimits {
 
     /** Guarded by this object. */
     private int preparations;
+    /** Guarded by this object. */
+    private int skippedTicks;
 
     /** Guarded by itself. */
     private final List<Share> woken = new ArrayList<>();
@@ -77,6 +82,10 @@ final class HostLimits {
             measured.addAll(woken);
             woken.clear();
         }
+        if (++skippedTicks <= measured.size() / MEASURED_PER_TICK) {
+            return;
+        }
+        skippedTicks = 0;
         long total = 0;
         int backlogs = 0;
         for (Share share : measured) {

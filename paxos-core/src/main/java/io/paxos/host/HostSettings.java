@@ -9,8 +9,6 @@ import io.paxos.relay.RelaySettings;
 /**
  * The settings of a {@link HostCore}.
  *
- * @param uncrowdedReplicasMax the most awake replicas that get every tick and heartbeat. Twice as many elections may
- *     always run at once
  * @param backlogBytesMax the limit for the queued bytes of all replicas together
  * @param stateWritersMax the most replicas that write their state at once
  * @param journal the options of each replica's log
@@ -18,13 +16,22 @@ import io.paxos.relay.RelaySettings;
 public record HostSettings(
         AgentSettings agent,
         Timing timing,
-        int uncrowdedReplicasMax,
+        Crowding crowding,
         long backlogBytesMax,
         int stateWritersMax,
         JournalOptions journal,
         HostLogOptions hostLog,
         RelaySettings relay) {
-    public static final int UNCROWDED_REPLICAS_MAX = 8;
+    /**
+     * How a host saves work while many replicas are awake.
+     *
+     * @param uncrowdedReplicasMax the most awake replicas that get every tick and heartbeat. Twice as many elections
+     *     may always run at once
+     * @param pauseMillisPerReplica by how much each awake replica lengthens the time between the ticks of all
+     */
+    public record Crowding(int uncrowdedReplicasMax, long pauseMillisPerReplica) {
+        public static final Crowding DEFAULT = new Crowding(8, 1);
+    }
 
     public long heartbeatMillis() {
         return timing.heartbeatMillis();

@@ -54,12 +54,16 @@ public final class HostTicks {
         }
 
         private long dueTick() {
-            return Math.max(task.dueTick(), gate == null ? 0 : gate.dueTick(isCore));
+            return gate == null ? task.dueTick() : gate.dueTick(task.dueTick(), isCore);
         }
 
         /** Call this method, on any thread, after the task's tick has changed. */
         public void update() {
-            long due = Math.max(dueTick(), tick + 1);
+            scheduleAfter(1);
+        }
+
+        private void scheduleAfter(int ticksMin) {
+            long due = Math.max(dueTick(), tick + ticksMin);
             if (due < scheduledTick) {
                 schedule(this, due);
             }
@@ -69,13 +73,17 @@ public final class HostTicks {
     /** While all replicas sleep, one run of the timer covers up to this many ticks. */
     private static final int IDLE_STRIDE_TICKS_MAX = 4;
 
-    /** The rate of ticks, for all cores together, at which a crowded host aims. */
-    private static final int CORE_TICKS_PER_MILLI = 1;
+    /** A due task stays due while it waits for a thread. If thousands do, the timer checks each only this often. */
+    private static final int CROWDED_RECHECK_TICKS = 32;
+
+    private static final long LONG_PAUSE_MILLIS_MAX = 1_000;
+    private static final int AVERAGED_TICKS = 32;
 
     private final long intervalNanos;
     private final long idleStrideTicks;
     private final long excusedTicks;
-    private final int uncrowdedReplicasMax;
+    private final Timing timing;
+    private final HostSettings.Crowding crowding;
     private final HostLinks links;
     private final HostLimits limits;
     private final HostBeats beats;
@@ -84,6 +92,9 @@ public final class HostTicks {
     private final ReplicaPresence placement;
     private volatile long tick;
     private volatile long lastTickNanos;
+    private volatile long longPauseMillis;
+    /** The recent time between two ticks while long pauses are in use. It is at least the planned interval. */
+    private volatile long meanTickNanos;
 
     // Guarded by this object.
     private final TreeMap<Long, Set<Timer>> timers = new TreeMap<>();
@@ -95,20 +106,23 @@ public final class HostTicks {
     private long checkedMillis;
     private long stalledMillis;
 
-    /** @param uncrowdedReplicasMax see {@link HostSettings#uncrowdedReplicasMax} */
-    HostTicks(Timing timing, int uncrowdedReplicasMax, HostLinks links, HostLimits limits, HostBeats beats) {
+    HostTicks(Timing timing, HostSettings.Crowding crowding, HostLinks links, HostLimits limits, HostBeats beats) {
         long intervalMillis = NodeTicks.intervalMillis(timing.heartbeatMillis());
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
         this.excusedTicks = HostView.EXCUSED_TIMEOUTS * timing.electionTimeoutMaxMillis() / intervalMillis;
         // A longer stride would count as lag, and would delay the beats.
         this.idleStrideTicks =
                 Math.max(1, Math.min(IDLE_STRIDE_TICKS_MAX, timing.electionTimeoutMinMillis() / 7 / intervalMillis));
-        this.uncrowdedReplicasMax = uncrowdedReplicasMax;
+        this.meanTickNanos = intervalNanos;
+        this.timing = timing;
+        this.crowding = crowding;
         this.links = links;
         this.limits = limits;
         this.beats = beats;
         this.permits = new ElectionPermits(
-                Math.max(1, 2 * uncrowdedReplicasMax), timing, () -> TimeUnit.NANOSECONDS.toMillis(lastTickNanos));
+                Math.max(1, 2 * crowding.uncrowdedReplicasMax()),
+                timing,
+                () -> TimeUnit.NANOSECONDS.toMillis(lastTickNanos));
         this.lag = new LagMeter(timing);
         this.placement = newPresence(0, List::of);
         links.passBeatsTo(beats);
@@ -144,8 +158,33 @@ public final class HostTicks {
         if (!load.isCrowded()) {
             return 0;
         }
-        long millis = Math.max(load.stretch(ofReplica.heartbeatMillis()), awakeReplicas() / CORE_TICKS_PER_MILLI);
+        long millis = Math.max(load.stretch(ofReplica.heartbeatMillis()), wantedPauseMillis());
         return Math.min(millis, ofReplica.electionTimeoutMinMillis() / 2);
+    }
+
+    private long wantedPauseMillis() {
+        return awakeReplicas() * crowding.pauseMillisPerReplica();
+    }
+
+    /**
+     * Returns the time between the ticks of a replica that only waits, or 0 unless very many are awake. Without it,
+     * thousands of waiting replicas would spend the processors on their ticks, and so lengthen their own wait.
+     */
+    long longPauseMillis() {
+        return longPauseMillis * intervalNanos / meanTickNanos; // A late timer must not lengthen it further.
+    }
+
+    /** Returns by how many ticks each check of a replica's watchdog is postponed. */
+    long watchdogDelayTicks() {
+        return 2 * TimeUnit.MILLISECONDS.toNanos(longPauseMillis) / intervalNanos;
+    }
+
+    private void planLongPause(long elapsedNanos) {
+        long tickNanos = longPauseMillis == 0 ? intervalNanos : Math.max(intervalNanos, elapsedNanos);
+        meanTickNanos += (tickNanos - meanTickNanos) / AVERAGED_TICKS;
+        long excusedMillis = HostView.EXCUSED_TIMEOUTS * timing.electionTimeoutMaxMillis();
+        long millis = Math.min(wantedPauseMillis(), Math.min(LONG_PAUSE_MILLIS_MAX, excusedMillis / 4));
+        longPauseMillis = millis > timing.electionTimeoutMinMillis() ? millis : 0;
     }
 
     synchronized void countAwake(int more) {
@@ -194,24 +233,28 @@ public final class HostTicks {
      * @param cores runs each core as a separate task, so that a hanging one holds back no other
      */
     public void tick(long nowNanos, Consumer<Runnable> cores) {
+        planLongPause(nowNanos - lastTickNanos);
         lastTickNanos = nowNanos;
         lag.onTick(TimeUnit.NANOSECONDS.toMillis(nowNanos), cores);
         sendBeats();
         long missedTicksMax = beats.load().stretch(excusedTicks);
-        placement.onTickDue(missedTicksMax);
+        placement.onTicksDue(1, missedTicksMax);
         permits.expire(beats.load());
+        int recheckTicks = longPauseMillis > 0 ? CROWDED_RECHECK_TICKS : 1;
         List<Runnable> due = new ArrayList<>();
         for (Timer timer : advance()) {
             if (timer.task.hasEnded()) {
                 continue;
             }
-            if (timer.dueTick() <= tick) {
-                if (timer.isCore && timer.gate != null) {
-                    timer.gate.onCoreDue(missedTicksMax);
-                }
-                timer.task.onDue(due);
+            if (timer.dueTick() > tick) {
+                timer.update();
+                continue;
             }
-            timer.update();
+            if (timer.isCore && timer.gate != null) {
+                timer.gate.onCoreDue(recheckTicks, missedTicksMax);
+            }
+            timer.task.onDue(due);
+            timer.scheduleAfter(recheckTicks);
         }
         due.forEach(cores);
         limits.measure();
@@ -231,7 +274,7 @@ public final class HostTicks {
     }
 
     private void sendBeats() {
-        boolean isCrowded = awakeReplicas() + permits.waiting() > uncrowdedReplicasMax;
+        boolean isCrowded = awakeReplicas() + permits.waiting() > crowding.uncrowdedReplicasMax();
         List<HostBeats.Addressed> due = beats.poll(lag.millis(), new HostView.Load(isCrowded, lag.isLagging()));
         if (!due.isEmpty() && !lag.isStuck()) {
             links.sendBeats(due);

@@ -5,11 +5,13 @@ import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembersView;
 import io.paxos.model.Founding;
 import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.HostRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.ReplicaRecord;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -41,8 +43,8 @@ final class LocalReplica {
     /** How many election timeouts a started replica that is not ready counts in the {@link StartQueue}. */
     private static final int START_TIMEOUTS_MAX = 2;
 
-    /** The same for a new group. Its hosts have just reported, so a delay most likely means that they are busy. */
-    private static final int FOUNDING_TIMEOUTS_MAX = 20;
+    /** The same if most of the group's hosts run. A delay then means that they are busy, and more starts add to it. */
+    private static final int BUSY_TIMEOUTS_MAX = 20;
 
     private final int group;
     private final NodeId self;
@@ -326,10 +328,15 @@ final class LocalReplica {
             awaitsChange = true;
         } else if (step == ReplicaStep.ADOPT && hasTurn()) {
             Founding founding = Objects.requireNonNull(log).founding();
-            startTimeouts = FOUNDING_TIMEOUTS_MAX;
+            startTimeouts = BUSY_TIMEOUTS_MAX;
             begin(() -> work.adopt(current, founding));
         } else if (step == ReplicaStep.RUN && hasTurn()) {
             contactsVersion = log == null ? 0 : log.settled().version();
+            if (log != null
+                    && problem.isEmpty()
+                    && areMostReachable(log.settled().voters())) {
+                startTimeouts = BUSY_TIMEOUTS_MAX;
+            }
             CompletableFuture<Boolean> begun = new CompletableFuture<>();
             startBegun = begun;
             begin(() -> {
@@ -337,6 +344,13 @@ final class LocalReplica {
                 return work.start(current, log);
             });
         }
+    }
+
+    private boolean areMostReachable(List<MemberId> voters) {
+        long reachable = voters.stream()
+                .filter(voter -> work.ports().isReachable(voter.node()))
+                .count();
+        return 2 * reachable > voters.size();
     }
 
     private void supervise(

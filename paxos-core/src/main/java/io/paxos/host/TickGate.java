@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Decides in which tick a replica runs next. The core closes the gate until a deadline.
  * <pre>
  *   open ── an iteration on a crowded host ──▶ closed for some ticks ── deadline ───────────▶ open
- *     └──── a tick finds no work ────────────▶ asleep ──────────────── input or deadline ──▶ open
+ *     ├──── a wait on a very crowded host ───▶ closed for a long pause ─ input or deadline ─▶ open
+ *     └──── a tick finds no work ────────────▶ asleep ──────────────── input or deadline ───▶ open
  * </pre>
  *
  * <p>The replica's watchdog pauses during a sleep, but not while the gate is merely closed.
@@ -30,6 +31,9 @@ final class TickGate implements NodeTicks {
     private volatile long dueTick;
 
     private volatile boolean isAsleep;
+    /** Whether the last iteration has planned a pause that would otherwise count as a pause of the process. */
+    private volatile boolean hasLongPause;
+
     private volatile long wokeNanos;
 
     // Guarded by this object.
@@ -63,14 +67,14 @@ final class TickGate implements NodeTicks {
 
     @Override
     public void onInput() {
-        if (isAsleep) {
-            set(0, false);
+        if (isAsleep || hasLongPause) {
+            open();
         }
     }
 
     @Override
     public boolean allowsBriefIteration() {
-        return dueTick != 0 && sleepMillis == 0;
+        return dueTick != 0 && sleepMillis == 0 && !hasLongPause;
     }
 
     private void open() {
@@ -81,9 +85,10 @@ final class TickGate implements NodeTicks {
 
     @Override
     public void beforeIteration(Driver driver) {
-        if (sleepMillis > 0) {
+        if (sleepMillis > 0 || hasLongPause) {
             sleepMillis = 0;
             set(0, false);
+            hasLongPause = false;
             driver.tickPort().onSlept(TimeUnit.NANOSECONDS.toMillis(wokeNanos));
         }
         presence.beforeIteration(driver);
@@ -100,13 +105,23 @@ final class TickGate implements NodeTicks {
     @Override
     public void afterIteration(Driver driver) {
         presence.afterIteration(driver);
-        long millis = sleepMillis > 0 ? sleepMillis : ticks.pauseMillis(timing);
+        long millis = sleepMillis > 0 ? sleepMillis : planPause(driver);
         if (millis > 0) {
             close(millis, sleepMillis > 0, Objects.requireNonNull(load));
             if (presence.hasInputs()) {
                 open();
             }
         }
+    }
+
+    private long planPause(Driver driver) {
+        long shortMillis = ticks.pauseMillis(timing);
+        long longMillis = ticks.longPauseMillis();
+        if (longMillis > shortMillis) {
+            longMillis = Math.min(longMillis, driver.tickPort().tolerablePauseMillis());
+        }
+        hasLongPause = longMillis > shortMillis;
+        return Math.max(shortMillis, longMillis);
     }
 
     void close(long millis, boolean sleeps, NodeLoad waiting) {
@@ -117,7 +132,7 @@ final class TickGate implements NodeTicks {
     }
 
     private synchronized void set(long tick, boolean sleeps) {
-        if (isAsleep && !sleeps) {
+        if (isExcused() && tick == 0) {
             wokeNanos = ticks.lastTickNanos() - originNanos;
         }
         isAsleep = sleeps && !hasEnded;
@@ -132,14 +147,17 @@ final class TickGate implements NodeTicks {
         }
     }
 
-    /** Returns the first tick in which the core or another task of the replica may run. */
-    long dueTick(boolean isCore) {
-        return isCore ? dueTick : isAsleep ? Long.MAX_VALUE : 0;
+    /** Returns the first tick in which the core or another task of the replica may run, given the task's own. */
+    long dueTick(long ofTask, boolean isCore) {
+        if (isCore) {
+            return Math.max(ofTask, dueTick);
+        }
+        return isAsleep || ofTask == Long.MAX_VALUE ? Long.MAX_VALUE : ofTask + ticks.watchdogDelayTicks();
     }
 
-    void onCoreDue(long missedTicksMax) {
+    void onCoreDue(int count, long missedTicksMax) {
         open();
-        presence.onTickDue(missedTicksMax);
+        presence.onTicksDue(count, missedTicksMax);
     }
 
     @Override
@@ -154,6 +172,11 @@ final class TickGate implements NodeTicks {
     @Override
     public long wokeNanos() {
         return wokeNanos;
+    }
+
+    @Override
+    public boolean isExcused() {
+        return isAsleep || (hasLongPause && dueTick != 0);
     }
 
     @Override

@@ -7,8 +7,8 @@ import io.paxos.driver.DriverOptions;
 /**
  * Decides which ticks a core may skip. A <em>tick</em> is a periodic iteration, which lets the core check its timers.
  *
- * <p>Any thread may call {@link #onInput}, {@link #end}, {@link #wokeNanos} and {@link #isAsleep}. Only the thread that
- * runs the core calls the other methods.
+ * <p>Any thread may call {@link #onInput}, {@link #end}, {@link #wokeNanos}, {@link #isExcused} and {@link #isAsleep}.
+ * Only the thread that runs the core calls the other methods.
  */
 public interface NodeTicks {
     /** Skips no tick. */
@@ -51,9 +51,14 @@ public interface NodeTicks {
     /** Reports that the node has stopped. */
     default void end() {}
 
-    /** Returns the time of the core's clock at which its last sleep ended, or 0. */
+    /** Returns the time of the core's clock at which its last sleep or long pause ended, or 0. */
     default long wokeNanos() {
         return 0;
+    }
+
+    /** Returns whether the core sleeps or takes a long pause, so that its silence is no stall. */
+    default boolean isExcused() {
+        return isAsleep();
     }
 
     /** Returns whether the core gets no ticks. Its last status then stays valid. */

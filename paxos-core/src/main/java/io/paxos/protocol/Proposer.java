@@ -540,7 +540,12 @@ final class Proposer {
 
     /** Whether this replica leads, and has nothing to propose, announce or transfer. */
     boolean hasNoWork() {
-        return isRecovered() && !draining && restartMillis == Long.MAX_VALUE && pending.isEmpty() && window.isEmpty();
+        return onlyAwaitsVotes() && pending.isEmpty() && window.isEmpty();
+    }
+
+    /** Whether this replica leads, and needs its timers only to repeat messages. */
+    boolean onlyAwaitsVotes() {
+        return isRecovered() && !draining && restartMillis == Long.MAX_VALUE && window.onlyAwaitsVotes();
     }
 
     void onAsleep() {

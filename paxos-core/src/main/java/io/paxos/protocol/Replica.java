@@ -422,6 +422,11 @@ public final class Replica {
         return voter == null ? 0 : voter.sleep().millisUntilDue(voter.election(), nowMillis);
     }
 
+    /** Returns whether claims excuse the silence of all voters, and no election, transfer or lease needs the time. */
+    public boolean toleratesRareTicks() {
+        return voter != null && voter.sleep().toleratesRareTicks(nowMillis);
+    }
+
     public boolean isCanvassing() {
         return voter != null && voter.election().isCanvassing();
     }

@@ -86,10 +86,24 @@ final class Sleep {
     }
 
     private boolean isRoleSettled(long nowMillis) {
-        FollowedLeader followed = shared.followed;
-        return followed.isLive(nowMillis)
-                && followed.ballot().equals(shared.acceptor.promised())
+        return hasPromisedLeader(nowMillis)
                 && (proposer.isIdle() || (proposer.hasNoWork() && readRounds.isUnused(nowMillis)));
+    }
+
+    private boolean hasPromisedLeader(long nowMillis) {
+        return shared.followed.isLive(nowMillis) && shared.followed.ballot().equals(shared.acceptor.promised());
+    }
+
+    /** See {@link Replica#toleratesRareTicks}. */
+    boolean toleratesRareTicks(long nowMillis) {
+        return peers.thinHeartbeats(shared.learner.knownChosen() + 1)
+                && hasPromisedLeader(nowMillis)
+                && !shared.grants.isBound(nowMillis)
+                && shared.lostValues.isEmpty()
+                && shared.memberships.history().isComplete()
+                && (proposer.isIdle()
+                        ? peers.of(shared.followed.ballot().owner()).votes()
+                        : proposer.onlyAwaitsVotes() && readRounds.isUnused(nowMillis));
     }
 
     private boolean allVotersAgree() {

@@ -257,7 +257,12 @@ final class SlotWindow {
     }
 
     boolean isEmpty() {
-        return inFlight.isEmpty() && membershipCommand == null && !notifier.isDue(true, 0);
+        return inFlight.isEmpty() && onlyAwaitsVotes();
+    }
+
+    /** Whether no notice and no membership command waits for the time to pass. */
+    boolean onlyAwaitsVotes() {
+        return membershipCommand == null && !notifier.isDue(true, 0);
     }
 
     void setHostCrowded(boolean isCrowded) {

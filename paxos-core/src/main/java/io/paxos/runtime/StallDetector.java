@@ -118,7 +118,7 @@ final class StallDetector {
 
     /** Returns for how long the core has been awake without publishing a status. */
     private long coreMillis(long nowNanos) {
-        return ticks.isAsleep()
+        return ticks.isExcused()
                 ? 0
                 : TimeUnit.NANOSECONDS.toMillis(nowNanos - Math.max(lastStatusNanos, ticks.wokeNanos()));
     }

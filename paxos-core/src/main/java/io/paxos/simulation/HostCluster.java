@@ -129,7 +129,7 @@ final class HostCluster {
         this.hostSettings = new HostSettings(
                 agentSettings,
                 config.driverOptions().timing(),
-                scheduler.independentRandom("crowds").nextInt(3) == 0 ? 0 : HostSettings.UNCROWDED_REPLICAS_MAX,
+                drawCrowding(scheduler.independentRandom("crowds")),
                 traits.nextInt(4) == 0 ? traits.nextLong(BACKLOG_BYTES_MIN, 8 * BACKLOG_BYTES_MIN) : Long.MAX_VALUE,
                 traits.nextInt(1, 3),
                 placementGroup.journalOptions(),
@@ -140,6 +140,13 @@ final class HostCluster {
         this.beatFaults = new BeatFaults(this);
         this.checks = new HostChecks(this, groups);
         placementGroup.nodes().forEach(node -> hosts.add(new SimulatedHost(this, node, random.split())));
+    }
+
+    /** Lets a few groups behave like hundreds, or like thousands. */
+    private static HostSettings.Crowding drawCrowding(SplittableRandom random) {
+        return random.nextInt(3) == 0
+                ? new HostSettings.Crowding(0, random.nextBoolean() ? 1 : 500)
+                : HostSettings.Crowding.DEFAULT;
     }
 
     /** Sessions expire within a run, and most messages need several chunks in some runs. */

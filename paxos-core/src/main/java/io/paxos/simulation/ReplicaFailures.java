@@ -84,7 +84,7 @@ final class ReplicaFailures {
 
     /** On crowded hosts, the groups elect in turn. */
     private int yieldTimeouts() {
-        return groups.size() > cluster.hostSettings().uncrowdedReplicasMax() ? HostView.EXCUSED_TIMEOUTS : 0;
+        return groups.size() > cluster.hostSettings().crowding().uncrowdedReplicasMax() ? HostView.EXCUSED_TIMEOUTS : 0;
     }
 
     private void lose(SimulatedNode leader, SimulatedHost host, Loss loss) {

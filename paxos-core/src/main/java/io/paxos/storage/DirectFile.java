@@ -29,6 +29,8 @@ public final class DirectFile implements StorageFile {
     /** File systems whose direct writes are known to be durable, and visible to cached reads. */
     private static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs");
 
+    private static volatile @Nullable OpenOption directOption;
+
     private final StorageFile reader;
     private final StorageFile writer;
 
@@ -63,6 +65,15 @@ public final class DirectFile implements StorageFile {
      * @throws UnsupportedOperationException if the Java runtime lacks the module {@code jdk.unsupported}
      */
     public static OpenOption directOption() {
+        OpenOption known = directOption;
+        if (known == null) {
+            known = findDirectOption();
+            directOption = known;
+        }
+        return known;
+    }
+
+    private static OpenOption findDirectOption() {
         try {
             // Newer compilers warn about any direct reference to this class, and no annotation suppresses that.
             Class<?> options = Class.forName("com.sun.nio.file.ExtendedOpenOption");

@@ -31,6 +31,14 @@ final class HolderStatuses {
 
     /** @param applied at most 9, which is the last chosen slot */
     static DriverStatus of(MemberId self, boolean isLoading, long applied) {
+        return of(self, isLoading, applied, true);
+    }
+
+    static DriverStatus unready(MemberId self) {
+        return of(self, true, 0, false);
+    }
+
+    private static DriverStatus of(MemberId self, boolean isLoading, long applied, boolean isReady) {
         Ballot ballot = new Ballot(1, self);
         var replica = new ReplicaStatus(
                 ReplicaStatus.Role.LEADING,
@@ -53,7 +61,7 @@ final class HolderStatuses {
                 self,
                 1,
                 applied,
-                true,
+                isReady,
                 0,
                 DiskStatus.HEALTHY,
                 0,

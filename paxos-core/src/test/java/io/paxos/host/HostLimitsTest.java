@@ -44,6 +44,19 @@ class HostLimitsTest {
     }
 
     @Test
+    void theLimitStillAppliesWhileTheTimerSkipsTicks() {
+        HostParts.Load tiny = new HostParts.Load();
+        tiny.valueBytes = 1;
+        for (int i = 0; i < 600; i++) {
+            host.newReplica(tiny);
+        }
+        SharedLimits share = host.newReplica(load).limits();
+
+        assertEquals(List.of(false, false), refusalsWith(share, 1_000, 0));
+        assertEquals(List.of(true, true), refusalsWith(share, 1_000, 0));
+    }
+
+    @Test
     void twoReplicasAtOnceMayRestoreDuringTheirTransfers() {
         SharedLimits first = host.newReplica(load).limits();
         SharedLimits second = host.newReplica(load).limits();

@@ -25,11 +25,7 @@ public final class HostParts {
             new HostLinks(new InProcessNetwork().transport(new NodeId(1)), Pass::ofCurrentThread, System::nanoTime);
     final HostLimits limits = new HostLimits(300, new WritePermits(1, () -> 0));
     public final HostTicks ticks = new HostTicks(
-            TIMING,
-            HostSettings.UNCROWDED_REPLICAS_MAX,
-            links,
-            limits,
-            new HostBeats(TIMING, links.placementTransport(), 1));
+            TIMING, HostSettings.Crowding.DEFAULT, links, limits, new HostBeats(TIMING, links.placementTransport(), 1));
 
     /** A load that a test sets. */
     public static final class Load implements NodeLoad {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.node.NodeTicks;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +57,38 @@ class HostTicksTest {
         assertEquals(List.of(0, 0, 0), List.of(core.visits, watchdog.visits, host.ticks.awakeReplicas()));
         tick(2);
         assertEquals(List.of(2, 1, 1), List.of(core.runs, watchdog.runs, host.ticks.awakeReplicas()));
+    }
+
+    @Test
+    void aVeryCrowdedHostRarelyVisitsATaskThatWaitsForAThread() {
+        Task core = new Task();
+        host.ticks.add(core, true);
+        tick(64);
+        assertEquals(64, core.visits);
+
+        host.ticks.countAwake(100);
+        tick(64);
+        assertEquals(66, core.visits);
+    }
+
+    @Test
+    void theLongPauseFollowsTheAwakeReplicasUpToAQuarterOfTheExcuse() {
+        List<Long> pauses = new ArrayList<>();
+        for (int more : List.of(60, 40, 9_900, -10_000)) {
+            host.ticks.countAwake(more);
+            tick(1);
+            pauses.add(host.ticks.longPauseMillis());
+        }
+        assertEquals(List.of(0L, 100L, 225L, 0L), pauses);
+    }
+
+    @Test
+    void aLateTimerPlansFewerTicksForTheLongPause() {
+        host.ticks.countAwake(200);
+        for (long tick = 0; tick < 1_000; tick++) {
+            host.ticks.tick(tick * 8_000_000, Runnable::run);
+        }
+        assertEquals(50, host.ticks.longPauseMillis());
     }
 
     @Test

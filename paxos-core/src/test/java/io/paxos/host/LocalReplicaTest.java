@@ -10,7 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.paxos.driver.DriverStatus;
+import io.paxos.driver.MembershipEdits;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
@@ -39,6 +43,7 @@ class LocalReplicaTest {
     private Placement placement = planned(2, 0, 1, 1);
     private Supplier<HostedNode> start;
     private boolean forceFails;
+    private boolean areHostsReachable = true;
     private long nowMillis;
     private FileHostStorage files;
     private ReplicaDirectories directories;
@@ -123,6 +128,51 @@ class LocalReplicaTest {
         assertEquals(List.of("its start has not ended after 60 s; check its state machine"), problems);
     }
 
+    @Test
+    void aRestartedReplicaKeepsItsTurnLongerWhileMostHostsOfItsGroupRun() {
+        runSteps(1);
+        placement = founded(placement);
+        runSteps(1);
+        start = UnreadyNode::new;
+
+        areHostsReachable = false;
+        assertEquals(List.of(true, false), isStartingAfterRestart(199, 200));
+        areHostsReachable = true;
+        assertEquals(List.of(true, false), isStartingAfterRestart(1_999, 2_000));
+    }
+
+    private List<Boolean> isStartingAfterRestart(long millis, long laterMillis) {
+        ReplicaWork work = new ReplicaWork(directories, new Ports());
+        replica = new LocalReplica(1, n(1), replica.directory(), work, starts, 100);
+        runSteps(1);
+        return List.of(replica.isStarting(nowMillis + millis), replica.isStarting(nowMillis + laterMillis));
+    }
+
+    private static final class UnreadyNode implements HostedNode {
+        @Override
+        public DriverStatus status() {
+            return HolderStatuses.unready(new MemberId(n(1), new Incarnation(1)));
+        }
+
+        @Override
+        public Failure failure() {
+            return null;
+        }
+
+        @Override
+        public CompletableFuture<?> changeMembership(MembershipEdits request, long timeoutMillis) {
+            throw new AssertionError("unexpected change");
+        }
+
+        @Override
+        public void transferLeadership(NodeId target) {
+            throw new AssertionError("unexpected transfer");
+        }
+
+        @Override
+        public void close() {}
+    }
+
     private final class FailingStorage implements HostStorage {
         @Override
         public List<String> list() throws IOException {
@@ -193,7 +243,7 @@ class LocalReplicaTest {
 
         @Override
         public boolean isReachable(NodeId host) {
-            return true;
+            return areHostsReachable;
         }
     }
 }

@@ -136,6 +136,39 @@ class SleepTest {
     }
 
     @Test
+    void onlyALeaderThatAwaitsVotesAmongClaimsToleratesRareTicks() {
+        sleepAsLeader();
+        a.submit(Given.command(1, "x"));
+        a.force();
+        assertFalse(a.replica.toleratesRareTicks(), "the hosts are not crowded");
+
+        load = new HostView.Load(true, true);
+        see(active(B), active(C));
+        assertTrue(a.replica.toleratesRareTicks());
+
+        a.votes(B, ballot, Given.slot(2));
+        assertFalse(a.replica.toleratesRareTicks(), "the notice waits for a tick");
+        a.later(10);
+        assertTrue(a.replica.toleratesRareTicks());
+
+        hasOldHost = true;
+        see(active(B), Claim.NONE);
+        assertFalse(a.replica.toleratesRareTicks(), "an old host needs each heartbeat");
+    }
+
+    @Test
+    void aFollowerNeedsItsTicksOnceItsLeaderMakesNoClaim() {
+        sleepAsFollower();
+        load = new HostView.Load(true, true);
+        see(active(B), active(C));
+        assertTrue(a.replica.toleratesRareTicks());
+
+        a.hear(B, new Heartbeat(ballot, 2, true, 0));
+        see(Claim.NONE, active(C));
+        assertFalse(a.replica.toleratesRareTicks());
+    }
+
+    @Test
     void aSleepingLeaderWakesForTheNextExpiry() {
         sleepAsLeader();
         a.step(new Event.NextExpiry(60_000));
