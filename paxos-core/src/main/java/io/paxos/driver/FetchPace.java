@@ -81,7 +81,7 @@ final class FetchPace {
         return (int) Math.max(options.pieceBytes(), Math.min(sourcePieceBytesMax, wantedBytes));
     }
 
-    /** Returns how many bytes may be requested but not yet stored. */
+    /** Returns how many bytes may be requested but not yet received. */
     long windowBytes() {
         long bytesMin = (long) options.piecesMax() * options.pieceBytes();
         double linkBytes = hasLostPieces ? 0 : ROUND_TRIPS_IN_WINDOW * bytesPerMillisecond * (double) roundTripMillis;

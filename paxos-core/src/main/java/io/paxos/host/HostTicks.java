@@ -181,7 +181,8 @@ public final class HostTicks {
 
     private void planLongPause(long elapsedNanos) {
         long tickNanos = longPauseMillis == 0 ? intervalNanos : Math.max(intervalNanos, elapsedNanos);
-        meanTickNanos += (tickNanos - meanTickNanos) / AVERAGED_TICKS;
+        long meanNanos = meanTickNanos;
+        meanTickNanos = meanNanos + (tickNanos - meanNanos) / AVERAGED_TICKS;
         long excusedMillis = HostView.EXCUSED_TIMEOUTS * timing.electionTimeoutMaxMillis();
         long millis = Math.min(wantedPauseMillis(), Math.min(LONG_PAUSE_MILLIS_MAX, excusedMillis / 4));
         longPauseMillis = millis > timing.electionTimeoutMinMillis() ? millis : 0;
