@@ -27,9 +27,15 @@ final class CommandValidator {
     /** Returns the refusal, or null if the state machine accepts the command. */
     @Nullable
     InvalidCommandException check(byte[] command) {
+        return check(command, 0);
+    }
+
+    /** @param statedRelease the release that the command needs according to a later release of the state machine */
+    @Nullable
+    InvalidCommandException check(byte[] command, int statedRelease) {
         try {
             machine.validate(command);
-            return checkReleases(command);
+            return statedRelease > runtime.clients().release() ? refusalAsOlder(statedRelease) : checkReleases(command);
         } catch (Throwable thrown) {
             // Catch Error too, because a malformed command can cause a StackOverflowError or an OutOfMemoryError.
             String reason = thrown.toString();
@@ -48,9 +54,16 @@ final class CommandValidator {
         }
         int required = machine.requiredRelease(command);
         List<NodeId> older = members.releases().membersBelow(required);
-        return older.isEmpty()
-                ? null
-                : new InvalidCommandException(
-                        "the command needs release " + required + " of the state machine; first upgrade " + older);
+        return older.isEmpty() ? null : refusalFor(required, older.toString());
+    }
+
+    private InvalidCommandException refusalAsOlder(int required) {
+        MembersView members = runtime.status().cluster().members();
+        return refusalFor(required, members == null ? "all members" : members.releases().membersBelow(required).toString());
+    }
+
+    private static InvalidCommandException refusalFor(int required, String older) {
+        return new InvalidCommandException(
+                "the command needs release " + required + " of the state machine; first upgrade " + older);
     }
 }

@@ -7,7 +7,6 @@ import io.paxos.host.HostCore;
 import io.paxos.host.HostPlatform;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
-import io.paxos.instance.UsedMachines;
 import io.paxos.journal.Journal;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
@@ -30,10 +29,10 @@ import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -64,6 +63,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     private final SharedThreads threads;
     private final HostLogWriter logWriter;
     private final HostedNode placementHandle;
+    private final Map<Integer, GroupMachines<M>> machines = new ConcurrentHashMap<>();
     private final ReentrantLock sendLock = new ReentrantLock();
 
     /** Leaves space for the shutdown while a state machine fills the heap. */
@@ -261,7 +261,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
 
     @Override
     public NodeHandle<M> start(HostPorts.ReplicaStart start, ReplicaParts parts) {
-        M stateMachine = newStateMachine(start.group());
+        M stateMachine = relayMachineOf(start.group()).createForReplica();
         NodeConfiguration ofReplica = configuration
                 .replica(start)
                 .directory(directory.replicas().pathOf(start.directory()))
@@ -298,15 +298,12 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         }
     }
 
-    private M newStateMachine(int group) {
-        try {
-            M machine = Objects.requireNonNull(configuration.stateMachines.apply(group), "the result is null");
-            String user = "group " + group + " in " + configuration.directory;
-            UsedMachines.claim(machine, user, machine instanceof DiskStateMachine);
-            return machine;
-        } catch (Throwable thrown) {
-            throw new NodeStartException("its state machine cannot be created: " + thrown, thrown);
-        }
+    @Override
+    public GroupMachines<M> relayMachineOf(int group) {
+        // A session sends its commands again after a timeout, so its checks can hold twice its limit.
+        long bytesMax = 2L * configuration.relaySettings().bytesMax();
+        return machines.computeIfAbsent(
+                group, key -> new GroupMachines<>(configuration, key, () -> threads.newCheckExecutor(key, bytesMax)));
     }
 
     @Override
@@ -323,7 +320,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
 
     @Override
     public RelayTarget relayTargetOf(NodeHandle<M> replica) {
-        return new NodeRelayTarget(replica.group().node());
+        return new NodeRelayTarget(replica.group().node(), relayMachineOf(replica.group().number()).replicaChecks());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.model.range.AllowedRange;
+import io.paxos.relay.CheckExecutor;
 import io.paxos.relay.RelayFields;
 import io.paxos.relay.RelayTarget;
 import io.paxos.runtime.ClientSessions;
@@ -27,7 +28,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Lets the relays of all hosts use one replica of this host. */
-record NodeRelayTarget(PaxosNode node) implements RelayTarget {
+record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTarget {
 
     private static final long WAIT_MILLIS_MAX = 60_000;
     private static final long HANGING_MILLIS = 1_000;
@@ -47,6 +48,11 @@ record NodeRelayTarget(PaxosNode node) implements RelayTarget {
     }
 
     @Override
+    public int release() {
+        return sessions().release();
+    }
+
+    @Override
     public long agreedTimeMillis() {
         return sessions().agreedTimeMillis();
     }
@@ -62,8 +68,10 @@ record NodeRelayTarget(PaxosNode node) implements RelayTarget {
     }
 
     @Override
-    public @Nullable String validate(byte[] command) {
-        return node.clients().validate(command).orElse(null);
+    public @Nullable String validate(byte[] command, int requiredRelease) {
+        var validator = new CommandValidator(node.configuration().stateMachine(), node.runtime());
+        InvalidCommandException invalid = validator.check(command, requiredRelease);
+        return invalid == null ? null : invalid.getMessage();
     }
 
     @Override

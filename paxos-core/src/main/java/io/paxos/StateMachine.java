@@ -114,7 +114,8 @@ public interface StateMachine {
      * of a member with a lower release, which would stop or diverge at it. A member whose release is unknown does not
      * count.
      *
-     * <p>The rules of {@link #validate} hold for this method too. The node calls it only during an upgrade.
+     * <p>The rules of {@link #validate} hold for this method too. The node calls it only during an upgrade. A host
+     * also calls it before {@link PaxosHost#log} passes a command to a replica with a lower release.
      *
      * @return 0, the default, if every release can apply the command
      */

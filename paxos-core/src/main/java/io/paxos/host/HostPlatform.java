@@ -7,6 +7,7 @@ import io.paxos.node.NodeEnvironment;
 import io.paxos.node.NodeStart;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
+import io.paxos.relay.RelayMachine;
 import io.paxos.relay.RelayPorts;
 import io.paxos.relay.RelayTarget;
 import io.paxos.transport.Transport;
@@ -65,6 +66,8 @@ public interface HostPlatform<N extends HostedNode> extends HostLinks.Senders, H
     void confirmPlacement(Consumer<Boolean> result);
 
     RelayTarget relayTargetOf(N replica);
+
+    RelayMachine relayMachineOf(int group);
 
     /** Returns the source of the relay's session ids. It must differ at each start. */
     RandomGenerator newRelayRandom();

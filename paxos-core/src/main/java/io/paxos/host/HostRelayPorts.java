@@ -6,6 +6,7 @@ import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.placement.Placement;
 import io.paxos.relay.Relay;
+import io.paxos.relay.RelayMachine;
 import io.paxos.relay.RelayPorts;
 import io.paxos.relay.RelayTarget;
 import io.paxos.transport.Transport;
@@ -39,6 +40,11 @@ record HostRelayPorts<N extends HostedNode>(HostCore<N> core, HostPlatform<N> pl
             core.requestStart(group);
         }
         return replica == null || replica.failure() != null ? null : platform.relayTargetOf(replica);
+    }
+
+    @Override
+    public RelayMachine machine(int group) {
+        return platform.relayMachineOf(group);
     }
 
     @Override

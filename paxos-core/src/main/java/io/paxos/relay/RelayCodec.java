@@ -51,7 +51,7 @@ final class RelayCodec {
         } else if (message instanceof Attach attach) {
             out.putSession(attach.session());
         } else if (message instanceof Submit submit) {
-            out.putList(submit.commands(), out::putCommand);
+            out.putList(submit.commands(), out::putCommand).putList(submit.requiredReleases(), out::putInt);
         } else if (message instanceof Call call) {
             out.putInt(call.group()).putFounding(call.founding());
             out.putLong(call.timeoutMillis()).putBytes(call.request());
@@ -63,7 +63,7 @@ final class RelayCodec {
 
     private static void encodeAnswer(RelayMessage message, RelayFields out) {
         if (message instanceof Joined joined) {
-            out.putInt(joined.commandBytesMax());
+            out.putInt(joined.commandBytesMax()).putInt(joined.release());
         } else if (message instanceof Attached attached) {
             out.putSession(attached.session()).putLong(attached.nextSequence()).putLong(attached.agreedTimeMillis());
         } else if (message instanceof Results results) {
@@ -100,10 +100,10 @@ final class RelayCodec {
         return switch (code) {
             case 1 -> new Join(id, in.getInt(), in.getFounding());
             case 2 -> new Attach(id, in.getSession());
-            case 3 -> new Submit(id, in.getList(in::getCommand));
+            case 3 -> new Submit(id, in.getList(in::getCommand), in.getList(in::getInt));
             case 4 -> new Call(id, in.getInt(), in.getFounding(), in.getLong(), in.getBytes());
             case 5 -> new Leave(id);
-            case 6 -> new Joined(id, in.getInt());
+            case 6 -> new Joined(id, in.getInt(), in.getInt());
             case 7 -> new Attached(id, in.getSession(), in.getLong(), in.getLong());
             case 8 -> new Results(id, in.getSession(), in.getList(() -> decodeResult(in)));
             case 9 -> new Gap(id, in.getSession(), in.getLong());

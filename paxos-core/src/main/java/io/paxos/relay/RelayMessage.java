@@ -26,7 +26,19 @@ sealed interface RelayMessage {
     /** Subscribes to the session's results, and ends the link's earlier subscription. */
     record Attach(long id, SessionId session) implements RelayMessage {}
 
-    record Submit(long id, List<Command> commands) implements RelayMessage {}
+    /** @param requiredReleases one for each command if the caller has a later release than the replica; else none */
+    record Submit(long id, List<Command> commands, List<Integer> requiredReleases) implements RelayMessage {
+        public Submit {
+            if (!requiredReleases.isEmpty() && requiredReleases.size() != commands.size()) {
+                throw new IllegalArgumentException(
+                        requiredReleases.size() + " releases do not match " + commands.size() + " commands");
+            }
+        }
+
+        int requiredRelease(int index) {
+            return requiredReleases.isEmpty() ? 0 : requiredReleases.get(index);
+        }
+    }
 
     /** The answer is {@link Answer} or {@link Ended}. */
     record Call(long id, int group, FoundingId founding, long timeoutMillis, byte[] request) implements RelayMessage {}
@@ -36,7 +48,7 @@ sealed interface RelayMessage {
 
     // ---- from the server ----
 
-    record Joined(long id, int commandBytesMax) implements RelayMessage {}
+    record Joined(long id, int commandBytesMax, int release) implements RelayMessage {}
 
     record Attached(long id, SessionId session, long nextSequence, long agreedTimeMillis) implements RelayMessage {}
 

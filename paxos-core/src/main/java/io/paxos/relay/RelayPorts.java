@@ -22,6 +22,8 @@ public interface RelayPorts {
     @Nullable
     RelayTarget replica(int group);
 
+    RelayMachine machine(int group);
+
     boolean isReachable(NodeId host);
 
     /** Returns whether the host's release knows {@link Message.Relayed}. */

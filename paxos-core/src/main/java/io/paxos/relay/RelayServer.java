@@ -47,7 +47,7 @@ final class RelayServer {
         } else if (link != null && message instanceof Attach attach) {
             link.attach(attach.session());
         } else if (link != null && message instanceof Submit submit) {
-            link.submit(submit.commands());
+            link.submit(submit);
         }
     }
 
@@ -65,7 +65,7 @@ final class RelayServer {
         RelayTarget replica = find(join.id(), join.group(), join.founding());
         if (replica != null) {
             links.put(join.id(), new ServedLink(join.id(), replica, ports, this::answerForLink));
-            answers.accept(new Joined(join.id(), replica.commandBytesMax()));
+            answers.accept(new Joined(join.id(), replica.commandBytesMax(), replica.release()));
         }
     }
 

@@ -8,7 +8,10 @@ import io.paxos.session.SessionReceiver;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One start of a replica, as it serves the relays of all hosts. No method blocks. Any thread may run the callbacks. */
+/**
+ * One start of a replica, as it serves the relays of all hosts. Only {@link #validate} may block. Any thread may run
+ * the callbacks.
+ */
 public interface RelayTarget {
 
     /** Receives the one answer to a call. */
@@ -24,15 +27,25 @@ public interface RelayTarget {
 
     int commandBytesMax();
 
+    /** Returns the release of the replica's state machine. */
+    int release();
+
     long agreedTimeMillis();
 
     void attach(SessionId session, SessionReceiver receiver);
 
     void detach(SessionId session, SessionReceiver receiver);
 
-    /** Returns why the command must not enter the log, or null. */
+    /** Returns the executor for {@link #validate}. */
+    CheckExecutor checks();
+
+    /**
+     * Returns why the command must not enter the log, or null.
+     *
+     * @param requiredRelease the release that the command needs according to its sender, or 0
+     */
     @Nullable
-    String validate(byte[] command);
+    String validate(byte[] command, int requiredRelease);
 
     /** Returns false if the replica is overloaded or has stopped, and has accepted none of the commands. */
     boolean submit(List<Command> commands);

@@ -28,14 +28,18 @@ import io.paxos.session.client.RetryBudget;
 import io.paxos.session.client.SessionSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * This host's session in one group. It links the {@link ClientSession} to one replica at a time, its <em>home</em>. A
  * move only changes the home, so commands take effect once across moves.
  * <pre>
- *   no home ── work to do ──▶ JOINING ── Joined ──▶ LINKED
+ *   no home ── work to do ──▶ JOINING ── Joined, and this host's release is known ──▶ LINKED
  *   any ── ended, silent, moved away or restored ──▶ no home
  * </pre>
+ *
+ * <p>A home with an older release may take a new kind of command for an old one. So this host then states the release
+ * that each command requires, and the home rejects those beyond its own.
  */
 final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
 
@@ -44,6 +48,7 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
 
     private final NodeId self;
     private final RelaySettings settings;
+    private final RelayPorts ports;
     private final CalledHosts hosts;
     private final ReplicaChoice choice;
     private final ClientSession session;
@@ -57,6 +62,12 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
     private NodeId home = NodeId.NONE;
     private long linkId;
     private long joinDeadlineMillis = Long.MAX_VALUE;
+    private boolean hasJoined;
+    private boolean isHomeOlder;
+
+    /** Changes with the home and the attachment, which makes the results of earlier checks obsolete. */
+    private long generation;
+
     private List<Command> unsent = new ArrayList<>();
     private long unsentBytes;
     private long nowMillis;
@@ -65,6 +76,7 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
     RelayedSession(RelayParts parts, GroupRecord group, ReplicaChoice choice, Runnable onChanged, long nowMillis) {
         this.self = parts.self();
         this.settings = parts.settings();
+        this.ports = parts.ports();
         this.hosts = parts.hosts();
         this.group = group;
         this.choice = choice;
@@ -137,7 +149,7 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
         nowMillis = atMillis;
         session.tick(atMillis);
         if (atMillis >= joinDeadlineMillis) {
-            leaveHome("it does not answer");
+            leaveHome(hasJoined ? "this host's state machine does not report its release" : "it does not answer");
         }
     }
 
@@ -164,23 +176,83 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
             hosts.leave(home, linkId);
             home = NodeId.NONE;
             joinDeadlineMillis = Long.MAX_VALUE;
+            hasJoined = false;
+            generation++;
             unsent.clear();
             unsentBytes = 0;
             session.onHomeLost();
         }
     }
 
-    private void sendCommands() {
-        if (!unsent.isEmpty()) {
-            hosts.send(home, new Submit(linkId, unsent));
-            unsent = new ArrayList<>();
-            unsentBytes = 0;
+    private void onJoined(Joined joined) {
+        hasJoined = true;
+        if (home.equals(self)) {
+            onLinked(joined, joined.release());
+            return;
         }
+        check(0, machine -> {
+            try {
+                int release = machine.release();
+                return () -> onLinked(joined, release);
+            } catch (RuntimeException failed) {
+                return () -> onMachineFailed("this host cannot check commands: " + failed.getMessage());
+            }
+        });
+    }
+
+    private void onLinked(Joined joined, int ownRelease) {
+        joinDeadlineMillis = Long.MAX_VALUE;
+        isHomeOlder = joined.release() < ownRelease;
+        session.onHomeConnected(
+                new NodeLimits(settings.commandsMax(), settings.bytesMax(), 0, joined.commandBytesMax(), 0), nowMillis);
+    }
+
+    private void onMachineFailed(String reason) {
+        session.refuseQueued(new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, reason));
+        leaveHome(reason);
+    }
+
+    /**
+     * Runs a check on another thread, and then the action that it returns on the relay's thread. A check that finds no
+     * space is lost like a message, so a timeout repeats it.
+     */
+    private void check(long bytes, Function<RelayMachine, Runnable> check) {
+        RelayMachine machine = ports.machine(group.number());
+        long checkedGeneration = generation;
+        machine.checks().tryExecute(bytes, () -> {
+            Runnable action = check.apply(machine);
+            ports.execute(() -> {
+                if (generation == checkedGeneration) {
+                    action.run();
+                    onChanged.run();
+                }
+            });
+        });
+    }
+
+    private void sendCommands() {
+        if (unsent.isEmpty()) {
+            return;
+        }
+        List<Command> commands = unsent;
+        if (isHomeOlder) {
+            check(unsentBytes, machine -> {
+                List<Integer> required = commands.stream()
+                        .map(each -> each.kind() == Command.Kind.COMMAND ? machine.requiredRelease(each.payload()) : 0)
+                        .toList();
+                return () -> hosts.send(home, new Submit(linkId, commands, required));
+            });
+        } else {
+            hosts.send(home, new Submit(linkId, commands, List.of()));
+        }
+        unsent = new ArrayList<>();
+        unsentBytes = 0;
     }
 
     @Override
     public void attach(SessionId id, long boot) {
         sendCommands();
+        generation++;
         hosts.send(home, new Attach(linkId, id));
     }
 
@@ -218,10 +290,7 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
         if (answer instanceof Results results) {
             session.onResults(results.session(), results.results(), atMillis);
         } else if (answer instanceof Joined joined) {
-            joinDeadlineMillis = Long.MAX_VALUE;
-            session.onHomeConnected(
-                    new NodeLimits(settings.commandsMax(), settings.bytesMax(), 0, joined.commandBytesMax(), 0),
-                    atMillis);
+            onJoined(joined);
         } else if (answer instanceof Attached attached) {
             session.onAttached(attached.session(), attached.nextSequence(), attached.agreedTimeMillis(), atMillis);
         } else if (answer instanceof Gap gap) {

@@ -11,6 +11,7 @@ import io.paxos.relay.RelayMessage.LeaderChanged;
 import io.paxos.relay.RelayMessage.Refused;
 import io.paxos.relay.RelayMessage.Rejected;
 import io.paxos.relay.RelayMessage.Results;
+import io.paxos.relay.RelayMessage.Submit;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.client.ClientRefusals;
@@ -67,19 +68,21 @@ final class ServedLink {
         }
     }
 
-    void submit(List<Command> commands) {
+    /**
+     * Queues the commands for their validation. They may reach the replica after the attachment has ended. That is as
+     * safe as a delay in the network.
+     */
+    void submit(Submit submit) {
         Attachment current = attachment;
-        List<Command> accepted = new ArrayList<>(commands.size());
-        for (Command command : commands) {
+        long bytes = 0;
+        for (Command command : submit.commands()) {
             if (current == null || !mayComeFrom(current.session, command)) {
                 throw new MalformedFrameException("a caller must not submit " + command);
             }
-            if (current.accepts(command)) {
-                accepted.add(command);
-            }
+            bytes += command.encodedLength();
         }
-        if (current != null && !accepted.isEmpty() && !replica.submit(accepted)) {
-            answers.accept(new Refused(id, current.session, accepted.get(0).sequence(), true));
+        if (current != null && !replica.checks().tryExecute(bytes, () -> current.checkAndSubmit(submit))) {
+            answers.accept(new Ended(id, "too many commands wait for its state machine's validation"));
         }
     }
 
@@ -97,32 +100,47 @@ final class ServedLink {
     /** The replica's threads call the receiver, so each answer first moves to the relay's thread. */
     private final class Attachment implements SessionReceiver {
         private final SessionId session;
+
+        /** Only the replica's checks use the fence. */
         private final RejectionFence fence = new RejectionFence();
 
         Attachment(SessionId session) {
             this.session = session;
         }
 
-        boolean accepts(Command command) {
+        void checkAndSubmit(Submit submit) {
+            List<Command> commands = submit.commands();
+            List<Command> accepted = new ArrayList<>(commands.size());
+            for (int index = 0; index < commands.size(); index++) {
+                if (accepts(commands.get(index), submit.requiredRelease(index))) {
+                    accepted.add(commands.get(index));
+                }
+            }
+            if (!accepted.isEmpty() && !replica.submit(accepted)) {
+                refused(accepted.get(0).sequence(), Refusal.OVERLOADED);
+            }
+        }
+
+        private boolean accepts(Command command, int requiredRelease) {
             long sequence = command.sequence();
             if (fence.isBlocked(sequence)) {
                 return false;
             }
-            String problem = command.kind() == Command.Kind.COMMAND ? problemOf(command.payload()) : null;
+            String problem = command.kind() == Command.Kind.COMMAND ? problemOf(command.payload(), requiredRelease) : null;
             if (problem == null) {
                 fence.onForwarded(sequence);
             } else {
-                answers.accept(new Rejected(id, session, sequence, fence.block(sequence), problem));
+                answer(new Rejected(id, session, sequence, fence.block(sequence), problem));
             }
             return problem == null;
         }
 
         /** A command that another replica has accepted can exceed this one's limit. */
-        private @Nullable String problemOf(byte[] command) {
+        private @Nullable String problemOf(byte[] command, int requiredRelease) {
             return command.length > replica.commandBytesMax()
                     ? ClientRefusals.tooLarge(command.length, replica.commandBytesMax())
                             .detail()
-                    : replica.validate(command);
+                    : replica.validate(command, requiredRelease);
         }
 
         private void answer(RelayMessage answer) {

@@ -111,6 +111,10 @@ final class ApplyWorker implements SerialTask, TaskApplier.Host {
         return agreedTimeMillis;
     }
 
+    int release() {
+        return logApplier.release();
+    }
+
     SessionCensus sessionCensus() {
         return logApplier.sessionCensus();
     }

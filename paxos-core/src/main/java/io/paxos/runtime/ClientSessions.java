@@ -184,6 +184,11 @@ public final class ClientSessions {
         return applyWorker.agreedTimeMillis();
     }
 
+    /** Returns the release that the state machine reported at the node's start. */
+    public int release() {
+        return applyWorker.release();
+    }
+
     public SessionCensus sessionCensus() {
         return applyWorker.sessionCensus();
     }

@@ -24,6 +24,11 @@ final class Lanes implements Executor {
         return lanes.get(Math.floorMod(assigned.getAndIncrement(), lanes.size()));
     }
 
+    /** Returns a lane without changing the rotation. */
+    Lane at(int index) {
+        return lanes.get(Math.floorMod(index, lanes.size()));
+    }
+
     /** Runs a task that belongs to no replica. */
     @Override
     public void execute(Runnable task) {

@@ -4,6 +4,7 @@ package io.paxos.runtime;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.host.HostTicks;
 import io.paxos.pass.Pass;
+import io.paxos.relay.CheckExecutor;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -93,6 +94,11 @@ public final class SharedThreads extends ThreadSource {
     @Override
     Executor newListenerExecutor(int eventsMax, ThreadFactory factory) {
         return new SerialExecutor(workers, eventsMax);
+    }
+
+    /** Returns an executor for calls of one group's state machine besides {@code apply}. They may hang alike. */
+    public CheckExecutor newCheckExecutor(int group, long bytesMax) {
+        return new CheckQueue(new ApplyExecutor(appliers.at(group), workers, System::nanoTime), bytesMax);
     }
 
     /** A thread serves other groups too, so a hanging state machine must not hold it. */

@@ -12,11 +12,14 @@ import io.paxos.journal.SurvivingLog;
 import io.paxos.pass.Pass;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
+import io.paxos.relay.RelayMachine;
 import io.paxos.relay.RelayTarget;
 import java.io.IOException;
 import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -45,6 +48,7 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
     private final SimulatedHostLogWriter logWriter;
     private final SimulatedRelayThread relayThread;
     private final IdentityHashMap<SimulatedHostedNode, SimulatedRelayTarget> relayTargets = new IdentityHashMap<>();
+    private final Map<Integer, RelayMachine> relayMachines = new TreeMap<>();
     private final Pass pass = new Pass();
     private final HostCore<SimulatedHostedNode> core;
 
@@ -262,7 +266,7 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
         }
         var replica = new SimulatedHostedNode(group.cluster(), node, process);
         transport.setSender(start.group(), process);
-        var target = new SimulatedRelayTarget(group.relayedClients(), replica);
+        var target = new SimulatedRelayTarget(group.relayedClients(), replica, newRelayChecks("validations", start.group()));
         relayTargets.put(replica, target);
         process.setStatusListener(() -> {
             core.agent().onStatus(start.group());
@@ -300,6 +304,16 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
     @Override
     public RelayTarget relayTargetOf(SimulatedHostedNode replica) {
         return Objects.requireNonNull(relayTargets.get(replica));
+    }
+
+    @Override
+    public RelayMachine relayMachineOf(int group) {
+        return relayMachines.computeIfAbsent(
+                group, key -> new SimulatedRelayMachine(cluster, host.id(), newRelayChecks("releases", group)));
+    }
+
+    private SimulatedRelayChecks newRelayChecks(String kind, int group) {
+        return new SimulatedRelayChecks(cluster, this, kind + " of group " + group + " on " + host.id());
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.paxos.model.Ballot;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
+import io.paxos.relay.CheckExecutor;
 import io.paxos.relay.RelayTarget;
 import io.paxos.session.SessionReceiver;
 import java.util.LinkedHashSet;
@@ -20,11 +21,13 @@ final class SimulatedRelayTarget implements RelayTarget {
     private final RelayedClients clients;
     private final SimulatedHostedNode replica;
     private final SimulatedProcess process;
+    private final CheckExecutor checks;
     private final Set<Runnable> leaderWatchers = new LinkedHashSet<>();
     private final Set<SessionReceiver> receivers = new LinkedHashSet<>();
     private Ballot leader = Ballot.NONE;
 
-    SimulatedRelayTarget(RelayedClients clients, SimulatedHostedNode replica) {
+    SimulatedRelayTarget(RelayedClients clients, SimulatedHostedNode replica, CheckExecutor checks) {
+        this.checks = checks;
         this.clients = clients;
         this.replica = replica;
         this.process = replica.process();
@@ -55,6 +58,11 @@ final class SimulatedRelayTarget implements RelayTarget {
     }
 
     @Override
+    public int release() {
+        return SimulatedRelayMachine.releaseOf(replica.node().id());
+    }
+
+    @Override
     public long agreedTimeMillis() {
         return process.agreedTimeMillis();
     }
@@ -75,8 +83,13 @@ final class SimulatedRelayTarget implements RelayTarget {
     }
 
     @Override
-    public @Nullable String validate(byte[] command) {
-        return clients.rejects(replica.node().id(), command) ? "a simulated rejection" : null;
+    public CheckExecutor checks() {
+        return checks;
+    }
+
+    @Override
+    public @Nullable String validate(byte[] command, int requiredRelease) {
+        return requiredRelease > release() || clients.rejects(replica.node().id(), command) ? "a simulated rejection" : null;
     }
 
     @Override

@@ -45,10 +45,10 @@ final class RelayCodecFuzzTest {
         return List.of(
                 new Join(1, 2, FOUNDING),
                 new Attach(1, SESSION),
-                new Submit(1, List.of(new Command(Command.Kind.COMMAND, SESSION, 1, 7, 6, new byte[] {8}))),
+                new Submit(1, List.of(new Command(Command.Kind.COMMAND, SESSION, 1, 7, 6, new byte[] {8})), List.of(23)),
                 new Call(1, 2, FOUNDING, 9, new byte[] {10}),
                 new Leave(1),
-                new Joined(1, 11),
+                new Joined(1, 11, 24),
                 new Attached(1, SESSION, 12, 13),
                 new Results(
                         1,

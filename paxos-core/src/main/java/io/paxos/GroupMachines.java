@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.instance.UsedMachines;
+import io.paxos.relay.CheckExecutor;
+import io.paxos.relay.RelayMachine;
+import java.lang.ref.Reference;
+import java.lang.ref.SoftReference;
+import java.lang.ref.WeakReference;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the state machines of one group on one host. The relay asks the latest one for releases. If none is left, it
+ * gets an instance that never applies a command. Thread-safe.
+ */
+final class GroupMachines<M extends StateMachine> implements RelayMachine {
+    private final HostConfiguration<M> configuration;
+    private final int group;
+    private final Supplier<CheckExecutor> executors;
+    private final CheckExecutor checks;
+
+    /** Each start gets its own, so that a restart ends a hanging validation. */
+    private volatile CheckExecutor replicaChecks;
+
+    /** Negative until the first question. */
+    private volatile int release = -1;
+
+    /** Never keeps the state of an ended replica in memory. Guarded by this object. */
+    private Reference<@Nullable M> latest = new WeakReference<>(null);
+
+    GroupMachines(HostConfiguration<M> configuration, int group, Supplier<CheckExecutor> executors) {
+        this.configuration = configuration;
+        this.group = group;
+        this.executors = executors;
+        this.checks = executors.get();
+        this.replicaChecks = checks;
+    }
+
+    /** @throws NodeStartException if the factory fails, or returns a used instance */
+    synchronized M createForReplica() {
+        try {
+            M machine = create();
+            String user = "group " + group + " in " + configuration.directory;
+            UsedMachines.claim(machine, user, machine instanceof DiskStateMachine);
+            latest = new WeakReference<>(machine);
+            replicaChecks = executors.get();
+            return machine;
+        } catch (Throwable thrown) {
+            throw new NodeStartException("its state machine cannot be created: " + thrown, thrown);
+        }
+    }
+
+    private M create() {
+        return Objects.requireNonNull(configuration.stateMachines.apply(group), "the result is null");
+    }
+
+    private synchronized M latest() {
+        M machine = latest.get();
+        if (machine == null) {
+            machine = create();
+            latest = new SoftReference<>(machine);
+        }
+        return machine;
+    }
+
+    /** Returns the executor for the validations of the latest replica. */
+    CheckExecutor replicaChecks() {
+        return replicaChecks;
+    }
+
+    @Override
+    public CheckExecutor checks() {
+        return checks;
+    }
+
+    @Override
+    public int release() {
+        try {
+            if (release < 0) {
+                release = Math.max(0, latest().release());
+            }
+            return release;
+        } catch (Throwable thrown) {
+            throw new IllegalStateException(
+                    "the state machine of group " + group + " cannot be created: " + thrown, thrown);
+        }
+    }
+
+    @Override
+    public int requiredRelease(byte[] command) {
+        try {
+            return latest().requiredRelease(command);
+        } catch (Throwable undecodable) { // A malformed command can also cause an Error.
+            return release;
+        }
+    }
+}
