@@ -11,13 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Keeps one {@link GroupConsumer} for each group of the cluster. Runs on the loop, unless a method states otherwise.
+ * Keeps one {@link GroupConsumer} for each selected group. Runs on the loop, unless a method states otherwise.
  *
  * <p>Group 0 confirms each list, the requests never overlap, and a number is never used again. So a group that has left
  * the list is deleted. While no list arrives, the known groups continue.
@@ -35,6 +36,7 @@ final class GroupPoller {
 
     private final ConsumerContext context;
     private final ReplicatedGroups groups;
+    private final IntPredicate selection;
     private final Map<Integer, GroupConsumer> consumers;
     private final Consumer<Throwable> onPermanentFailure;
 
@@ -52,10 +54,12 @@ final class GroupPoller {
     GroupPoller(
             ConsumerContext context,
             ReplicatedGroups groups,
+            IntPredicate selection,
             Map<Integer, GroupConsumer> consumers,
             Consumer<Throwable> onPermanentFailure) {
         this.context = context;
         this.groups = groups;
+        this.selection = selection;
         this.consumers = consumers;
         this.onPermanentFailure = onPermanentFailure;
         this.problem = new ConsumerProgress(0, context.threads);
@@ -87,7 +91,7 @@ final class GroupPoller {
         List.copyOf(consumers.keySet()).stream()
                 .filter(group -> !listed.contains(group))
                 .forEach(this::remove);
-        numbers.stream().filter(group -> !consumers.containsKey(group)).forEach(this::add);
+        numbers.stream().filter(group -> !consumers.containsKey(group) && selection.test(group)).forEach(this::add);
         problem = null;
         served.forEach(request -> request.action.run());
         failures = 0;
@@ -151,7 +155,8 @@ final class GroupPoller {
     private void stop(GroupConsumer consumer, Throwable failure) {
         ConsumerStatus status = consumer.status();
         if (!status.isStopped()) {
-            String description = consumer.describeStop(failure);
+            String description = consumer.describeStop(failure)
+                    + (GroupConsumer.isGap(failure) ? "" : ". To omit this group, pass a selection to ofGroups");
             LOG.error("{}, group {}: the consumer has stopped {}", context.name, status.group(), description);
         }
         consumer.onStopped(failure);

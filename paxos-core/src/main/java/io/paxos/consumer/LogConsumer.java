@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ public final class LogConsumer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogConsumer.class);
     private static final int STORE_CALLS_MAX = 8;
     private static final long CLOSE_SECONDS_MAX = 10;
+    private static final IntPredicate ALL_GROUPS = group -> true;
 
     private final String name;
     private final Object source;
@@ -60,12 +62,12 @@ public final class LogConsumer implements AutoCloseable {
     /** The failure of all further futures. Null until the threads have ended. */
     private volatile @Nullable Throwable refusal;
 
-    private LogConsumer(String name, Object source, @Nullable ReplicatedGroups groups, PageStore store) {
+    private LogConsumer(String name, Object source, @Nullable ReplicatedGroups groups, IntPredicate selection, PageStore store) {
         this.name = new HoldName(name).text();
         this.source = source;
         this.threads = new ConsumerThreads("paxos-consumer-" + name, groups == null ? 1 : STORE_CALLS_MAX, this::fail);
         this.context = new ConsumerContext(name, Objects.requireNonNull(store, "store"), threads);
-        this.poller = groups == null ? null : new GroupPoller(context, groups, consumers, this::fail);
+        this.poller = groups == null ? null : new GroupPoller(context, groups, selection, consumers, this::fail);
         RunningConsumers.claim(source, name);
     }
 
@@ -77,12 +79,12 @@ public final class LogConsumer implements AutoCloseable {
      * @throws IllegalStateException if a consumer with this name already runs on the given object
      */
     public static LogConsumer ofLog(String name, ReplicatedLog log, PageStore store) {
-        return new LogConsumer(name, log.reader(), null, store).startLog(log::reader, !(log instanceof PaxosNode));
+        return new LogConsumer(name, log.reader(), null, ALL_GROUPS, store).startLog(log::reader, !(log instanceof PaxosNode));
     }
 
     /** Like {@link #ofLog(String, ReplicatedLog, PageStore)}, for the log of a reader. */
     public static LogConsumer ofLog(String name, LogReader reader, PageStore store) {
-        return new LogConsumer(name, Objects.requireNonNull(reader, "reader"), null, store)
+        return new LogConsumer(name, Objects.requireNonNull(reader, "reader"), null, ALL_GROUPS, store)
                 .startLog(() -> reader, true);
     }
 
@@ -94,9 +96,24 @@ public final class LogConsumer implements AutoCloseable {
      * which {@link #status} and the log then report. That group checks its stored position again every five seconds.
      *
      * <p>Each group has one open read, and an idle group stays asleep. At most 64 pages wait for the store.
+     *
+     * <p>A group that the login may not read stops like one with a gap, and fails {@link #caughtUp}. So a wrong right
+     * loses no entries silently. For a login with some groups, pass a selection.
      */
     public static LogConsumer ofGroups(String name, ReplicatedGroups groups, PageStore store) {
-        LogConsumer consumer = new LogConsumer(name, Objects.requireNonNull(groups, "groups"), groups, store);
+        return ofGroups(name, groups, ALL_GROUPS, store);
+    }
+
+    /**
+     * Like {@link #ofGroups(String, ReplicatedGroups, PageStore)}, for some groups, such as those of one tenant. The
+     * others are not read, held, reported or awaited.
+     *
+     * @param selection is asked for each group without a consumer, about every two seconds. It must not block. A group
+     *     stays selected until it is deleted. An exception ends the consumer
+     */
+    public static LogConsumer ofGroups(String name, ReplicatedGroups groups, IntPredicate selection, PageStore store) {
+        Objects.requireNonNull(selection, "selection");
+        LogConsumer consumer = new LogConsumer(name, Objects.requireNonNull(groups, "groups"), groups, selection, store);
         consumer.threads.execute(Objects.requireNonNull(consumer.poller)::list);
         return consumer;
     }
@@ -141,7 +158,7 @@ public final class LogConsumer implements AutoCloseable {
      *
      * @param group 0 for a consumer of one log
      * @return behaves like {@link #caughtUp}. It fails with an {@link IllegalArgumentException} if the group does not
-     *     exist, or is deleted first
+     *     exist, is not selected, or is deleted first
      */
     public CompletableFuture<Void> reached(int group, Position position) {
         Objects.requireNonNull(position, "position");
@@ -163,7 +180,7 @@ public final class LogConsumer implements AutoCloseable {
                 future.complete(null);
             } else {
                 future.completeExceptionally(new IllegalArgumentException("consumer " + name + " has no group " + group
-                        + (poller == null ? "; one log is group 0" : "; it was deleted, or never created")));
+                        + (poller == null ? "; one log is group 0" : "; it was deleted, never created, or is not selected")));
             }
         }));
     }

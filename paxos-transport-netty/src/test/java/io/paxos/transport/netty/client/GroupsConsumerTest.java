@@ -21,7 +21,10 @@ import io.paxos.consumer.ConsumerStatus;
 import io.paxos.consumer.LogConsumer;
 import io.paxos.consumer.PageStore;
 import io.paxos.model.Entry;
+import io.paxos.model.Position;
 import io.paxos.testing.TestCluster;
+import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.GroupGuard;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -141,6 +144,26 @@ class GroupsConsumerTest {
             assertEquals(List.of(1), groupsOf(consumer));
             client.close();
             failureOf(NodeClosedException.class, consumer.ended());
+        }
+    }
+
+    @Test
+    void aLoginWithSomeGroupsIsRefusedForAllAndCatchesUpWithItsSelection() throws Exception {
+        GroupGuard tenants = (login, group) -> group == 2 ? Optional.empty() : Optional.of(ClientRight.ADMIN);
+        try (SocketHosts hosts = new SocketHosts(root, 1, 3, 1)
+                        .start(endpoint -> endpoint.guard(login -> Optional.of(ClientRight.ADMIN), tenants));
+                PaxosClient client = hosts.connect(1, builder -> builder.login("ann", "secret"))) {
+            try (LogConsumer consumer = LogConsumer.ofGroups("audit", client, store)) {
+                assertRefused("NOPERM user 'ann' has no right in group 2, the log needs admin", consumer.caughtUp());
+            }
+
+            try (LogConsumer consumer = LogConsumer.ofGroups("audit", client, group -> group != 2, store)) {
+                consumer.caughtUp().join();
+                write(client, 1, 3);
+                assertConsumed(consumer);
+                assertEquals(List.of(1, 3), groupsOf(consumer));
+                failureOf(IllegalArgumentException.class, consumer.reached(2, Position.FIRST));
+            }
         }
     }
 
