@@ -85,7 +85,8 @@ final class FollowerReads {
         AtomicBoolean isStarting = new AtomicBoolean(true);
         answer.whenComplete((page, thrown) -> {
             if (isStarting.get() && Thread.currentThread().equals(starter)) {
-                RetryTimer.schedule(0, () -> finish(read, page, thrown)); // This thread may serve another subscriber.
+                // This thread may serve another subscriber.
+                RetryTimer.schedule(0, RetryTimer.POOL, () -> finish(read, page, thrown));
             } else {
                 finish(read, page, thrown);
             }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -119,7 +120,12 @@ final class HostRelay implements RelayThread.Work {
                 completion.accept(outcome);
             });
         });
-        execute(() -> host.core.relay().submit(group, pending, advanceTo(nowMillis)));
+        Runnable input = () -> host.core.relay().submit(group, pending, advanceTo(nowMillis));
+        if (allCommands.commands() == 1) {
+            thread.executeAndRun(input);
+        } else {
+            thread.execute(input); // The relay's thread collects the commands of a busy host into batches.
+        }
     }
 
     private static String overloadOf(String requests, int group) {
@@ -137,6 +143,15 @@ final class HostRelay implements RelayThread.Work {
             return false;
         }
         return true;
+    }
+
+    /** Returns the commands in flight, including those that have timed out and may still take effect. */
+    int openCommands() {
+        return allCommands.commands();
+    }
+
+    int openCalls() {
+        return allCalls.commands();
     }
 
     void ask(int group, CommandToken token, long timeoutMillis, Consumer<CommandOutcome> completion) {
@@ -165,44 +180,51 @@ final class HostRelay implements RelayThread.Work {
      */
     record Destination(int group, FoundingId founding, NodeId host, SubmissionLimiter limiter) {}
 
-    /** Returns the answer, or a {@link PaxosException}. Cancelling the future ends the call. */
-    CompletableFuture<RelayCall.Answered> call(Destination to, byte[] request, long waitMillis, long timeoutMillis) {
+    /** Returns the decoded answer, or a {@link PaxosException}. Cancelling the future ends the call. */
+    <T> CompletableFuture<T> call(Destination to, ReplicaCall<T> call, long timeoutMillis) {
+        byte[] request = call.request();
         if (!reserve(to.limiter, allCalls, request.length)) {
             return CompletableFuture.failedFuture(new OverloadedException(overloadOf("reads", to.group)));
         }
-        CompletableFuture<RelayCall.Answered> answer = new CompletableFuture<>();
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        AtomicBoolean isOpen = new AtomicBoolean(true);
         long nowMillis = RelayThread.nowMillis();
-        var call = new RelayCall(
+        var relayed = new RelayCall(
                 lastCallId.incrementAndGet(),
                 to.group,
                 to.founding,
                 to.host,
                 request,
-                waitMillis,
-                nowMillis + waitMillis + timeoutMillis,
-                result -> completions.add(() -> complete(answer, to, result)));
-        execute(() -> host.core.relay().call(call, advanceTo(nowMillis)));
-        CompletableFuture<RelayCall.Answered> returned = new CompletableFuture<>();
-        var unused = answer.whenComplete((answered, thrown) -> {
-            to.limiter.release(request.length);
-            allCalls.release(request.length);
-            if (thrown == null) {
-                returned.complete(answered);
-            } else {
-                returned.completeExceptionally(thrown);
+                call.waitMillis(),
+                nowMillis + call.waitMillis() + timeoutMillis,
+                result -> completions.add(() -> {
+                    if (isOpen.getAndSet(false)) {
+                        releaseCall(to, request);
+                        complete(answer, call, to, result);
+                    }
+                }));
+        execute(() -> host.core.relay().call(relayed, advanceTo(nowMillis)));
+        var unused = answer.whenComplete((value, thrown) -> {
+            if (isOpen.getAndSet(false)) {
+                releaseCall(to, request);
+                execute(() -> host.core.relay().cancel(relayed));
             }
         });
-        unused = returned.whenComplete((answered, thrown) -> {
-            if (answer.cancel(false)) {
-                execute(() -> host.core.relay().cancel(call));
-            }
-        });
-        return returned;
+        return answer;
     }
 
-    private void complete(CompletableFuture<RelayCall.Answered> answer, Destination to, RelayCall.Result result) {
+    private void releaseCall(Destination to, byte[] request) {
+        to.limiter.release(request.length);
+        allCalls.release(request.length);
+    }
+
+    private <T> void complete(CompletableFuture<T> answer, ReplicaCall<T> call, Destination to, RelayCall.Result result) {
         if (result instanceof RelayCall.Answered answered) {
-            answer.complete(answered);
+            try {
+                answer.complete(call.decode(answered));
+            } catch (RuntimeException refusal) {
+                answer.completeExceptionally(refusal);
+            }
         } else if (result instanceof RelayCall.Unanswered unanswered) {
             answer.completeExceptionally(new ReadTimedOutException(unanswered.reason()));
         } else if (result instanceof RelayCall.OtherLog other) {

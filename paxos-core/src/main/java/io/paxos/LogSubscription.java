@@ -174,7 +174,7 @@ final class LogSubscription implements Flow.Subscription {
         if (page != null) {
             arrived = page;
         } else if (cause != null && LogReader.canRetry(cause)) {
-            RetryTimer.schedule(RETRY_MILLIS, () -> read(from));
+            RetryTimer.schedule(RETRY_MILLIS, RetryTimer.POOL, () -> read(from));
             return;
         } else {
             failure = cause == null ? thrown : cause;

@@ -114,7 +114,7 @@ final class NodeLogReader implements LogReader {
         if (founding.isNone()) {
             checkEnd(
                     Position.FIRST,
-                    () -> RetryTimer.schedule(STATUS_POLL_MILLIS, () -> completeLogId(id)),
+                    () -> RetryTimer.schedule(STATUS_POLL_MILLIS, RetryTimer.POOL, () -> completeLogId(id)),
                     id::completeExceptionally);
         } else {
             id.complete(founding);
@@ -313,7 +313,8 @@ final class NodeLogReader implements LogReader {
                 releasePermit();
             } else if (answer instanceof LogAnswer.Slots slots) {
                 if (completesInline && !runtime.events().isEmpty()) {
-                    RetryTimer.schedule(0, () -> onSlots(from, slots)); // The core must not wait for a file.
+                    // The core must not wait for a file.
+                    RetryTimer.schedule(0, RetryTimer.POOL, () -> onSlots(from, slots));
                 } else {
                     onSlots(from, slots);
                 }

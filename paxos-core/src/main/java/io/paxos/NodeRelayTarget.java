@@ -162,8 +162,7 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
         var unused = watch.ended()
                 .whenComplete((none, thrown) -> answer.completeExceptionally(
                         thrown == null ? new NodeClosedException("its replica has stopped") : thrown));
-        CompletableFuture<Boolean> timer = RetryTimer.after(waitMillis);
-        unused = timer.thenRun(() -> {
+        Runnable cancelTimer = RetryTimer.schedule(waitMillis, RetryTimer.TIMER, () -> {
             ReadResult<byte[]> last = unchanged.get();
             if (last != null && watch.isConnected()) {
                 answer.complete(last);
@@ -172,7 +171,7 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
             }
         });
         var unusedToo = answer.whenComplete((result, thrown) -> {
-            timer.cancel(false);
+            cancelTimer.run();
             watch.close();
         });
         return answer;

@@ -95,7 +95,7 @@ final class RelayedHolds {
     private void scheduleCheck() {
         if (!isCheckScheduled && !holds.isEmpty()) {
             isCheckScheduled = true;
-            var unused = RetryTimer.after(CHECK_MILLIS).thenRun(this::check);
+            RetryTimer.schedule(CHECK_MILLIS, RetryTimer.TIMER, this::check);
         }
     }
 

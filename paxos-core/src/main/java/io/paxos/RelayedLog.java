@@ -7,7 +7,6 @@ import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
-import io.paxos.relay.RelayCall;
 import io.paxos.relay.RelaySettings;
 import io.paxos.session.client.ClientRefusals;
 import io.paxos.session.client.CommandOutcome;
@@ -25,10 +24,10 @@ final class RelayedLog implements ReplicatedLog {
     /** Maximum number of open reads per group, so that a stalled group leaves space for the others. */
     private static final int CALLS_MAX = 4_096;
 
-    final HostRelay relay;
     final int group;
     final Duration defaultTimeout;
 
+    private final HostRelay relay;
     private final SubmissionLimiter commands;
     private final SubmissionLimiter calls;
     private final int bytesMax;
@@ -56,6 +55,15 @@ final class RelayedLog implements ReplicatedLog {
     @Nullable
     GroupRecord record() {
         return relay.host.placement().groups().get(group);
+    }
+
+    boolean isReachable(NodeId host) {
+        return relay.host.isReachable(host);
+    }
+
+    /** Runs a task that completes a future, or calls a listener. */
+    void runCallback(Runnable callback) {
+        relay.runCallback(callback);
     }
 
     // ---- commands ----
@@ -144,25 +152,7 @@ final class RelayedLog implements ReplicatedLog {
 
     /** Calls a replica, and decodes its answer. Cancelling the future ends the call. */
     <T> CompletableFuture<T> call(FoundingId founding, NodeId host, ReplicaCall<T> call, Duration timeout) {
-        CompletableFuture<RelayCall.Answered> answer = relay.call(
-                new HostRelay.Destination(group, founding, host, calls),
-                call.request(),
-                call.waitMillis(),
-                millisOf(timeout));
-        CompletableFuture<T> result = new CompletableFuture<>(); // A derived future would wrap the failure.
-        var unused = answer.whenComplete((answered, thrown) -> {
-            try {
-                if (thrown == null) {
-                    result.complete(call.decode(answered));
-                } else {
-                    result.completeExceptionally(thrown);
-                }
-            } catch (RuntimeException refusal) {
-                result.completeExceptionally(refusal);
-            }
-        });
-        var unusedToo = result.whenComplete((value, thrown) -> answer.cancel(false));
-        return result;
+        return relay.call(new HostRelay.Destination(group, founding, host, calls), call, millisOf(timeout));
     }
 
     @Override
@@ -184,7 +174,7 @@ final class RelayedLog implements ReplicatedLog {
 
     @Override
     public Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        return new RelayedWatch(this, query.clone(), Objects.requireNonNull(listener, "listener")).start();
+        return new RelayedWatch(this, relay.watchCapacity, query.clone(), Objects.requireNonNull(listener, "listener")).start();
     }
 
     /** Returns a new reader after a restore, because the earlier one stays with its log. */
@@ -238,7 +228,7 @@ final class RelayedLog implements ReplicatedLog {
         return relay.host
                 .group(group)
                 .map(own -> own.node().leader().isPresent())
-                .orElseGet(() -> known != null && known.voters().stream().anyMatch(relay.host::isReachable));
+                .orElseGet(() -> known != null && known.voters().stream().anyMatch(this::isReachable));
     }
 
     @Override

@@ -42,7 +42,7 @@ final class RelayedReader implements LogReader {
 
     RelayedReader(RelayedLog log) {
         this.log = log;
-        this.followers = new LogFollowers(this::read, log.relay::runCallback);
+        this.followers = new LogFollowers(this::read, log::runCallback);
     }
 
     /** Returns the group's present log, or {@link FoundingId#NONE} while it has none. */
@@ -193,13 +193,17 @@ final class RelayedReader implements LogReader {
 
         /** A gap is final for the caller, so a reachable voter that has not answered gets the whole timeout. */
         private void onAllAsked() {
-            boolean mayAnswer = unanswered.stream().anyMatch(log.relay.host::isReachable);
+            boolean mayAnswer = unanswered.stream().anyMatch(log::isReachable);
             if (mayAnswer && RelayThread.nowMillis() < waitEndMillis + log.defaultTimeout.toMillis()) {
                 unanswered.clear();
-                then(RetryTimer.after(RETRY_MILLIS), page, due -> askOtherVoter());
+                RetryTimer.schedule(RETRY_MILLIS, RetryTimer.TIMER, () -> {
+                    if (!page.isDone()) {
+                        askOtherVoter();
+                    }
+                });
             } else {
                 Throwable gap = trimmed(from, firstSlotsOfTrimmed);
-                log.relay.runCallback(() -> page.completeExceptionally(gap));
+                log.runCallback(() -> page.completeExceptionally(gap));
             }
         }
     }

@@ -6,6 +6,7 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.runtime.RetryTimer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,20 +20,22 @@ final class RelayedWatch implements Watch {
     private static final long RETRY_MILLIS = 100;
 
     private final RelayedLog log;
+    private final Semaphore capacity;
     private final byte[] query;
     private final WatchDelivery<ReadResult<byte[]>> delivery;
     private final AtomicBoolean hasCapacity = new AtomicBoolean();
     private volatile @Nullable CompletableFuture<?> openCall;
     private volatile boolean isConnected;
 
-    RelayedWatch(RelayedLog log, byte[] query, Consumer<ReadResult<byte[]>> listener) {
+    RelayedWatch(RelayedLog log, Semaphore capacity, byte[] query, Consumer<ReadResult<byte[]>> listener) {
         this.log = log;
+        this.capacity = capacity;
         this.query = query;
         this.delivery = new WatchDelivery<>(ReadResult::value, listener, this::release);
     }
 
     Watch start() {
-        if (log.relay.watchCapacity.tryAcquire()) {
+        if (capacity.tryAcquire()) {
             hasCapacity.set(true);
             call(null);
         } else {
@@ -62,11 +65,11 @@ final class RelayedWatch implements Watch {
         if (result != null) {
             byte[] known = result.value().clone(); // The listener owns the original.
             if (delivery.offer(result)) {
-                log.relay.runCallback(delivery::deliver);
+                log.runCallback(delivery::deliver);
             }
             call(known);
         } else if (thrown != null && LogReader.canRetry(thrown)) {
-            RetryTimer.schedule(RETRY_MILLIS, () -> call(null));
+            RetryTimer.schedule(RETRY_MILLIS, RetryTimer.POOL, () -> call(null));
         } else {
             delivery.end(thrown instanceof NodeClosedException ? null : thrown);
         }
@@ -74,7 +77,7 @@ final class RelayedWatch implements Watch {
 
     private void release() {
         if (hasCapacity.getAndSet(false)) {
-            log.relay.watchCapacity.release();
+            capacity.release();
         }
         CompletableFuture<?> call = openCall;
         if (call != null) {

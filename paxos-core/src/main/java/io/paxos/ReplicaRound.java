@@ -42,7 +42,7 @@ final class ReplicaRound<T> {
 
         private boolean hasReachableVoterWithoutAnswer() {
             return reader.voters().stream()
-                    .anyMatch(voter -> !trimmed.containsKey(voter) && reader.log.relay.host.isReachable(voter));
+                    .anyMatch(voter -> !trimmed.containsKey(voter) && reader.log.isReachable(voter));
         }
     }
 
@@ -89,9 +89,8 @@ final class ReplicaRound<T> {
         if (isLast) {
             finish();
         } else if (isFirstSuccess) {
-            CompletableFuture<Boolean> timer = RetryTimer.after(OTHERS_WAIT_MILLIS);
-            var unused = timer.thenRun(() -> reader.log.relay.runCallback(this::finish));
-            var unusedToo = answers.whenComplete((all, cancelled) -> timer.cancel(false));
+            Runnable cancelTimer = RetryTimer.schedule(OTHERS_WAIT_MILLIS, reader.log::runCallback, this::finish);
+            var unused = answers.whenComplete((all, cancelled) -> cancelTimer.run());
         }
     }
 

@@ -96,6 +96,14 @@ class RelayedChecksTest {
         return new String(log.submitAndWait(command.getBytes(UTF_8), TIMEOUT), UTF_8);
     }
 
+    private static double metric(PaxosHost<?> host, String name) {
+        return host.metrics().all().stream()
+                .filter(metric -> metric.name().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .value();
+    }
+
     @Test
     void anOldReplicaRefusesANewKindOfCommandThatItsCodecWouldAccept() {
         try (var cluster = start(1)) {
@@ -151,6 +159,8 @@ class RelayedChecksTest {
                         .value();
                 assertEquals("0", new String(read, UTF_8));
                 assertFalse(stuck.isDone() || next.isDone());
+                assertEquals(2, metric(cluster.host(2), "paxos.relay.commands"));
+                assertEquals(0, metric(cluster.host(2), "paxos.relay.reads"));
 
                 resumed.complete(null);
                 assertEquals("1", new String(stuck.join(), UTF_8));

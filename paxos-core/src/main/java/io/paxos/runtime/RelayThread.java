@@ -1,17 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.pass.Pass;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 
-/** Runs the relay of a host. The thread starts with the first input, so an unused relay costs none. Thread-safe. */
+/**
+ * Runs the relay of a host. The thread starts with the first input, so an unused relay costs none. Thread-safe.
+ *
+ * <p>While the thread is idle, a producer with an open {@link Pass} runs the relay itself, at the end of that pass.
+ * This saves a thread switch for each step of a command. The relay calls no code of the application, so it cannot hang.
+ */
 public final class RelayThread {
-
     /** Inputs between two runs. The bound lets the answers leave while inputs keep arriving. */
     private static final int INPUTS_PER_RUN_MAX = 4_096;
+
+    /** Inputs that a producer runs itself. More justify a thread switch. */
+    private static final int BORROWED_INPUTS_MAX = 64;
 
     /** The work of the thread besides its inputs. */
     public interface Work {
@@ -28,6 +37,14 @@ public final class RelayThread {
     private final Thread thread;
     private final Work work;
     private final AtomicBoolean isStarted = new AtomicBoolean();
+    private final Runnable runBorrowed = this::runBorrowed;
+
+    /** Lets one thread at a time run the inputs and the work. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** When the thread runs without an input. Written with the lock. */
+    private volatile long dueMillis;
+
     private volatile boolean isWaiting;
     private volatile boolean isClosing;
     private volatile boolean hasEnded;
@@ -46,10 +63,57 @@ public final class RelayThread {
         if (hasEnded) {
             runRemaining();
         } else if (isWaiting) {
-            LockSupport.unpark(thread);
+            runAtEndOfPassOrWake();
         } else if (!isStarted.get() && isStarted.compareAndSet(false, true)) {
             start();
         }
+    }
+
+    /** Like {@link #execute}, but runs an idle relay on this thread. Use it if no further input is likely soon. */
+    public void executeAndRun(Runnable input) {
+        Pass pass = Pass.ofCurrentThread();
+        pass.begin();
+        try {
+            execute(input);
+        } finally {
+            pass.end();
+        }
+    }
+
+    private void runAtEndOfPassOrWake() {
+        Pass pass = Pass.ofCurrentThread();
+        if (!pass.isOpen()) {
+            LockSupport.unpark(thread);
+        } else if (!lock.isHeldByCurrentThread()) { // The holder checks the inputs after its run.
+            pass.runAtEnd(runBorrowed);
+        }
+    }
+
+    private void runBorrowed() {
+        boolean isDueEarlier = false;
+        if (isWaiting && lock.tryLock()) {
+            try {
+                long nextMillis = isClosing ? Long.MAX_VALUE : runInputs(BORROWED_INPUTS_MAX);
+                isDueEarlier = nextMillis < dueMillis;
+                dueMillis = Math.min(dueMillis, nextMillis);
+            } catch (Throwable thrown) {
+                close();
+                work.onFailure(thrown);
+            } finally {
+                lock.unlock();
+            }
+        }
+        if (isDueEarlier || (isWaiting && !inputs.isEmpty())) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    private long runInputs(int countMax) {
+        Runnable input;
+        for (int left = countMax; left > 0 && (input = inputs.poll()) != null; left--) {
+            input.run();
+        }
+        return work.run(nowMillis());
     }
 
     private void start() {
@@ -64,11 +128,8 @@ public final class RelayThread {
     private void runUntilClosed() {
         try {
             while (!isClosing) {
-                Runnable input;
-                for (int left = INPUTS_PER_RUN_MAX; left > 0 && (input = inputs.poll()) != null; left--) {
-                    input.run();
-                }
-                await(work.run(nowMillis()));
+                runInOnePass();
+                await();
             }
         } catch (Throwable thrown) {
             work.onFailure(thrown);
@@ -77,30 +138,50 @@ public final class RelayThread {
         }
     }
 
-    private void await(long dueMillis) {
+    private void runInOnePass() {
+        Pass pass = Pass.ofCurrentThread();
+        pass.beginLending();
+        lock.lock();
+        try {
+            if (!isClosing) {
+                dueMillis = runInputs(INPUTS_PER_RUN_MAX);
+            }
+        } finally {
+            lock.unlock();
+            pass.end();
+        }
+    }
+
+    private void await() {
         isWaiting = true;
         if (inputs.isEmpty() && !isClosing) {
-            Thread.interrupted(); // A validation may have set the flag, which would end every wait.
+            Thread.interrupted(); // An inline callback may have set the flag, which would end every wait.
+            long untilMillis = dueMillis;
             LockSupport.parkNanos(
-                    dueMillis == Long.MAX_VALUE ? dueMillis : TimeUnit.MILLISECONDS.toNanos(dueMillis - nowMillis()));
+                    untilMillis == Long.MAX_VALUE ? untilMillis : TimeUnit.MILLISECONDS.toNanos(untilMillis - nowMillis()));
         }
         isWaiting = false;
     }
 
     private void end() {
+        isClosing = true;
+        lock.lock();
         try {
             work.close();
         } finally {
             hasEnded = true;
+            lock.unlock();
             runRemaining();
         }
     }
 
-    private synchronized void runRemaining() {
-        for (Runnable input = inputs.poll(); input != null; input = inputs.poll()) {
-            input.run();
+    private void runRemaining() {
+        lock.lock();
+        try {
+            runInputs(Integer.MAX_VALUE);
+        } finally {
+            lock.unlock();
         }
-        work.run(nowMillis());
     }
 
     /** Ends the relay soon, and does not wait for that. */
