@@ -153,7 +153,7 @@
       junit.jupiter.execution.timeout.default = ${test.timeout}
       junit.jupiter.execution.timeout.threaddump.enabled = true
       jazzer.hooks = ${jazzer.hooks}</test.configuration>
-    <!-- Without hooks, fuzz tests only replay their saved inputs. See docs/testing.md. -->
+    <!-- Without hooks, fuzz tests only replay their saved inputs. See docs/contributing.md. -->
     <jazzer.hooks>false</jazzer.hooks>
   </properties>
 

@@ -41,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #restore} is optional. It imports the snapshot of a member that holds its state in memory, into the open
  * transaction of an empty store. It should commit a large state in steps, because the node discards the store after a
  * crash during the import. A {@link #digest} must include the open transaction, and be stored with it.
+ *
+ * <p><b>Copies and results.</b> The node calls {@link #checkpoint} only for {@link PaxosNode#snapshot}, or for a member
+ * that no log can serve. A commit keeps at most 32 MiB of results. A retry of a command whose result was not kept gets
+ * {@link Outcome.DoneResultGone}.
  */
 public interface DiskStateMachine extends StateMachine {
     /**

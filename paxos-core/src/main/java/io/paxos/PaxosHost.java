@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One host of a cluster with many logs, called <em>groups</em>. Each group lives on a few of the hosts, and each
- * replica is an ordinary {@link PaxosNode}. Thread-safe. See {@code docs/groups.md}.
+ * replica is a {@link PaxosNode} that the host manages. Thread-safe. See {@code docs/groups.md}.
  *
  * <p>Order, exactly-once execution, read levels, positions and agreed time hold per group.
  *
@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #awaitSettled} waits for that. Repeating such a call is harmless. Its future fails with
  * {@link IllegalArgumentException} if the goal is impossible, and with a {@link PaxosException} if group 0, which
  * stores the layout, does not answer within the timeout.
+ *
+ * <p>A host starts 64 replicas at a time, and first those that clients request. An idle group sleeps. {@link
+ * ReadResult#age} grows meanwhile, and the first leased read after a sleep takes a round trip.
  *
  * @param <M> the type of the state machines
  */

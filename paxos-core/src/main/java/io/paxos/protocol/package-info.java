@@ -14,6 +14,21 @@
  *
  * <p>What must never happen here: reading a clock, starting a thread, using a file or socket, logging, using global
  * randomness, iterating in hash order, or re-entering a step. Each protocol role has its own file.
+ *
+ * <p>The protocol differs from the papers in these points:
+ * <ul>
+ *   <li>A promise carries only the votes after the chosen prefix, which bounds its size.
+ *   <li>A node's own answers count only after the force, because it may crash.
+ *   <li>An acceptor does not vote in a slot that it knows as chosen, because the proposal may differ.
+ *   <li>A candidate fetches chosen values instead of proposing them again, which saves a round.
+ *   <li>A ballot includes the incarnation, so that a wiped node cannot reuse one.
+ *   <li>A new leader proposes one slot even without gaps, which shows that it can choose values.
+ *   <li>Only the running maximum of the timestamps increases, because an old value can be chosen late.
+ *   <li>Each set of voters gets its own ballot, so that recovery, reads and leases follow one rule.
+ * </ul>
+ *
+ * <p>Every voter votes at once, so that the leader can use the fastest follower. The leader limits its timestamps, and
+ * the apply step does not correct them, so that members of different versions agree.
  */
 @NullMarked
 package io.paxos.protocol;

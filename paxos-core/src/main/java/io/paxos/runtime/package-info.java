@@ -29,6 +29,14 @@
  * <p>In: frames, commands and reads. Out: frames, file writes, calls of the state machine, and results.
  *
  * <p>What must never happen: one thread dies while the node still appears healthy, or an interrupt closes a file.
+ *
+ * <p>The leader forces on its journal thread, so that a slow disk does not delay heartbeats. A follower with a fast
+ * disk may force small writes on its I/O thread. Callbacks and {@code apply} have a thread each, because either may
+ * block. After a long pause, a node processes its inbox before any timer fires.
+ *
+ * <p>A shared thread of a host is a <em>lane</em>. It runs all its ready groups in one <em>pass</em>, and only then
+ * wakes other threads and flushes each connection. A slow state machine moves to a worker. If a call hangs, another
+ * thread takes over its lane.
  */
 @NullMarked
 package io.paxos.runtime;

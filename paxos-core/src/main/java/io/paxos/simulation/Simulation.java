@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The same seed, options and workload give the same events in any JVM of one version. Instances are immutable and
  * thread-safe. Each run uses only the caller's thread.
  *
+ * <p>Runs with hosts omit the checks before a restore. A group that is restored with data has no log readers, and a
+ * reference state machine checks it instead of the model. No fault damages the file {@code addresses}.
+ *
  * @param <S> states of the workload's model
  * @param <I> inputs of the workload's model
  * @param <O> outputs of the workload's model

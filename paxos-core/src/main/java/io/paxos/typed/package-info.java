@@ -8,6 +8,8 @@
  * program work together.
  *
  * <p>What must never happen: one node skips a command that another node has applied.
+ *
+ * <p>Commands have no envelope with a release number, because an undeclared upgrade would then skip commands.
  */
 @NullMarked
 package io.paxos.typed;

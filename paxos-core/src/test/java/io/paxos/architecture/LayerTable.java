@@ -14,7 +14,15 @@ import java.util.Set;
 
 /**
  * The allowed dependencies between layers. A layer is a package below the root, with its subpackages. Keep this table
- * equal to the one in docs/architecture.md, and explain a new dependency in docs/decisions.md.
+ * equal to the one in docs/architecture.md, and give the reason for a new dependency here:
+ *
+ * <ul>
+ *   <li>{@code simulation} uses {@code typed}, because the default model needs only the codec of the commands.
+ *   <li>{@code consumer} uses {@code callback} for its own threads, so that a blocked store delays no node or client.
+ *   <li>{@code journal} uses {@code hostlog}. Groups share forces, but repair and retention stay per replica.
+ *   <li>{@code host} uses {@code node} and {@code transport}, so that the simulator runs the parts that groups share.
+ *   <li>{@code beat} uses {@code driver} to read the state of each replica.
+ * </ul>
  */
 final class LayerTable {
     /** The root package, which is the API for applications. */

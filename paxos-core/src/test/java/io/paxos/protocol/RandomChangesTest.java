@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Random membership changes under message loss, partitions, and crashes between any two records. */
+/**
+ * Random membership changes under message loss, partitions, and crashes between any two records.
+ * {@code -Dchanges.runs=1 -Dchanges.seed=…} replays one run.
+ */
 class RandomChangesTest {
     private static final List<MemberId> NODES = List.of(Given.A, Given.B, Given.C, Given.D, Given.E);
 

@@ -9,6 +9,11 @@ import java.util.stream.IntStream;
  *
  * <p>Usage: {@code java … io.paxos.simulation.SimulationSpeed firstSeed seeds [nodesMin nodesMax [none]]}. The property
  * {@code simulation.kind} selects {@code plain}, {@code stores} or {@code hosts}. {@code none} disables the faults.
+ *
+ * <p>{@code -Dsimulation.members=changing} puts membership changes into every run, and {@code
+ * -Dsimulation.always=SLOW_LINKS} does the same for a {@code FaultClass}. Pass {@code -XX:+UseParallelGC
+ * -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6}, because the compiler otherwise takes much of the
+ * processor time.
  */
 final class SimulationSpeed {
 

@@ -31,6 +31,8 @@ import picocli.CommandLine;
 /**
  * Compares what operators and their scripts see with the files in {@code golden/outputs}. Each cluster has one voter,
  * so no output depends on an election. The unusual ids separate its threads from those of other tests.
+ *
+ * <p>{@code -Doutputs.rewrite=true} rewrites the files and fails once, so that you review them.
  */
 class GoldenOutputsTest {
     private static final Path FOLDER = Path.of("src/test/resources/golden/outputs");

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures a row of the memory table in docs/deployment.md: the peak resident memory of three nodes on Linux. The nodes
+ * Measures the peak resident memory of three nodes on Linux, for the sizing advice in docs/operations.md. The nodes
  * take the state, and then overwrites while clients stall. One node misses the overwrites, and catches up.
  *
  * <p>Arguments: an empty directory, {@code memory} or {@code disk}, the state in MiB, and the heap in MiB.

@@ -6,8 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.ClientGateway;
+import io.paxos.HostBuilder;
 import io.paxos.NodeBuilder;
+import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
+import io.paxos.StateMachine;
+import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.transport.netty.NettyTransport;
@@ -36,7 +40,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Compares {@code docs/configuration.md} with the four builders: methods, defaults and numeric ranges. */
+/** Compares {@code docs/configuration.md} with the five builders: methods, defaults and numeric ranges. */
 class ConfigurationPageTest {
     private static final int UNUSED_PORT = Ports.free();
     private static final Pattern QUANTITY = Pattern.compile("(-?[\\d,]+)(?: (\\w+))?");
@@ -58,6 +62,7 @@ class ConfigurationPageTest {
 
     enum BuilderSection {
         NODE("Node"),
+        HOST("Host"),
         TRANSPORT("Transport"),
         ENDPOINT("Client endpoint"),
         CLIENT("Client");
@@ -92,6 +97,12 @@ class ConfigurationPageTest {
             } else if (setter.getName().equals("sendBufferBytes")) { // Any argument fixes the size.
                 assertEquals("follows the link", listed);
                 assertTrue(before.contains("sendBufferBytes=262144, sendBufferBytesMax=16777216"), before);
+            } else if (setter.getName().equals("groups")) {
+                assertEquals("required", listed);
+                var refusal = assertThrows(IllegalArgumentException.class, hostWithoutGroups()::start);
+                assertTrue(refusal.getMessage().contains("groups"), refusal::toString);
+            } else if (setter.getName().equals("meteredGroupsMax")) { // Any argument fixes the number.
+                assertEquals("automatic", listed);
             } else {
                 call(builder, setter, List.of(listed.split(", ", -1)));
                 assertEquals(before, stateOf(builder), "default of " + setter.getName());
@@ -163,10 +174,20 @@ class ConfigurationPageTest {
                         .directory(Path.of("unused"))
                         .transport(new InProcessNetwork().transport(new NodeId(1)))
                         .stateMachine(entry -> entry.command());
+            case HOST -> hostWithoutGroups().groups(1);
             case TRANSPORT -> NettyTransport.builder().bind("127.0.0.1", 0);
             case ENDPOINT -> NettyClientEndpoint.on("127.0.0.1", 0).gateway(unusedGateway());
             case CLIENT -> PaxosClient.builder().address("127.0.0.1", UNUSED_PORT);
         };
+    }
+
+    private static HostBuilder<StateMachine> hostWithoutGroups() {
+        return PaxosHost.<StateMachine>builder(group -> Entry::command)
+                .cluster("manual")
+                .node("n1")
+                .hosts("n1", "n2", "n3")
+                .directory(Path.of("unused"))
+                .transport(new InProcessNetwork().transport(new NodeId(1)));
     }
 
     private static ClientGateway unusedGateway() {
@@ -181,6 +202,8 @@ class ConfigurationPageTest {
     private static void build(Object builder) throws IOException {
         if (builder instanceof NodeBuilder node) {
             node.build();
+        } else if (builder instanceof HostBuilder<?> host) {
+            host.start().close();
         } else if (builder instanceof NettyTransportBuilder transport) {
             transport.build().close();
         } else if (builder instanceof NettyClientEndpointBuilder endpoint) {

@@ -1,35 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.manual;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+/** Compiles the Java code of the pages on building and operating a service. */
 class GroupsPageTest {
-    private final MarkdownPage page = MarkdownPage.read("docs/groups.md");
+    /** The field and the parameters are the names that the pages introduce in their text. */
+    private static final String PROGRAM = """
+            import io.paxos.*;
+            import io.paxos.model.*;
+            import io.paxos.testing.*;
+            import io.paxos.transport.netty.*;
+            import io.paxos.transport.netty.admin.*;
+            import io.paxos.transport.netty.client.*;
+            import java.nio.file.Path;
+            import java.time.Duration;
+            import java.util.List;
+            import java.util.concurrent.*;
 
-    @Test
-    void theSnippetsCompile(@TempDir Path project) throws IOException {
-        SnippetCompiler.compile(List.of("""
-                import io.paxos.*;
-                import io.paxos.model.*;
-                import io.paxos.testing.*;
-                import io.paxos.transport.netty.*;
-                import io.paxos.transport.netty.client.*;
-                import java.nio.file.Path;
-                import java.time.Duration;
+            final class Orders implements StateMachine {
+                static ScheduledExecutorService scheduler;
 
-                final class Orders implements StateMachine {
-                    public byte[] apply(Entry entry) { return entry.command(); }
-                    long total() { return 0; }
-                    static AutoCloseable startExpiry(PaxosHost<Orders> host, int group) { return () -> {}; }
+                public byte[] apply(Entry entry) { return entry.command(); }
 
-                    static void run(byte[] command) throws Exception {
-                        %s
-                    }
+                static void run(%s) throws Exception {
+                    %s
                 }
-                """.formatted(String.join("", page.codeBlocks("java")))), project);
+            }
+            """;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            groups     | String id, boolean isFirstStart, byte[] command, byte[] query, HostBuilder<Orders> builder
+            hosts      | PaxosHost<Orders> host
+            backup     | PaxosNode node, Path file, PaxosHost<Orders> host
+            membership | PaxosNode node
+            reads      | ReplicatedLog log, byte[] query
+            """)
+    void theSnippetsCompile(String page, String parameters, @TempDir Path project) throws IOException {
+        List<String> snippets = MarkdownPage.read("docs/" + page + ".md").codeBlocks("java");
+        assertFalse(snippets.isEmpty());
+        SnippetCompiler.compile(List.of(PROGRAM.formatted(parameters, String.join("", snippets))), project);
     }
 }

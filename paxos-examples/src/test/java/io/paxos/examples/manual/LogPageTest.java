@@ -13,37 +13,25 @@ class LogPageTest {
 
     @Test
     void theSnippetsCompile(@TempDir Path project) throws IOException {
-        SnippetCompiler.compile(List.of("""
+        SnippetCompiler.compile(
+                List.of("""
                 import io.paxos.*;
                 import io.paxos.consumer.*;
                 import io.paxos.model.*;
-                import io.paxos.transport.netty.client.PaxosClient;
                 import io.paxos.typed.*;
                 import java.time.Duration;
                 import java.util.*;
-                import java.util.concurrent.Flow;
 
                 final class Reading {
                     record Paid(String account, long amount) {}
+                    %s
 
-                    static Codec<Paid> EVENTS;
-                    Entry entry;
-                    String account;
-                    long amount;
-
-                    interface Rows {
-                        void replacePosition(int group, Optional<String> expected, String next);
-                        void insert(Entry entry);
-                    }
-                    interface Database {
-                        Optional<String> position(int group);
-                        void transaction(java.util.function.Consumer<Rows> body);
-                    }
-                    void run(PaxosNode node, NodeBuilder builder, Codecs<Long, Long, Long, Long> codecs,
-                            Flow.Subscriber<Entry> subscriber, PaxosClient client, Database database) throws Exception {
+                    void run(PaxosHost<?> host, Database database, byte[] query, Entry entry, Codec<Paid> paidCodec)
+                            throws Exception {
                         %s
                     }
                 }
-                """.formatted(String.join("", snippets))), project);
+                """.formatted(snippets.get(0), String.join("", snippets.subList(1, snippets.size())))),
+                project);
     }
 }
