@@ -59,14 +59,15 @@
       <scope>provided</scope>
       <optional>true</optional>
     </dependency>
-
-    <!-- SqliteStateMachine is compiled against java.sql. The application supplies this driver. -->
+    <!-- Only applications that use SqliteStateMachine need SQLite. -->
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
       <version>${sqlite.version}</version>
-      <scope>test</scope>
+      <scope>provided</scope>
+      <optional>true</optional>
     </dependency>
+
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>

@@ -12,8 +12,9 @@ module io.paxos {
     requires static jdk.unsupported;
     // Optional: only the package io.paxos.micrometer uses it.
     requires static micrometer.core;
-    // Optional: only the package io.paxos.sqlite uses it.
+    // Optional: only the package io.paxos.sqlite uses these two.
     requires static java.sql;
+    requires static org.xerial.sqlitejdbc;
     // Optional: only the package io.paxos.rocksdb uses it.
     requires static rocksdbjni;
     // Optional: only the JVMs that StateMachineCheck starts use it.

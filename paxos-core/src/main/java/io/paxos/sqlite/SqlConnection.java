@@ -27,17 +27,33 @@ final class SqlConnection implements AutoCloseable {
     /** The least recently used statement comes first. A running statement is absent. */
     private final Map<String, PreparedStatement> prepared = new LinkedHashMap<>();
 
+    /** Null while the connection has SQLite's own functions. */
+    private @Nullable DeterministicFunctions functions;
+
     SqlConnection(Path directory) throws SQLException {
+        this(directory.resolve(FILE).toUri().toString());
+    }
+
+    private SqlConnection(String location) throws SQLException {
         try {
-            Class.forName("org.sqlite.JDBC"); // DriverManager misses a driver that another class loader holds.
+            // DriverManager misses a driver that another class loader holds. A module cannot read the class path.
+            SqlConnection.class.getModule().addReads(Class.forName("org.sqlite.JDBC").getModule());
         } catch (ClassNotFoundException missing) {
             throw new SQLException("SQLite is missing; add org.xerial:sqlite-jdbc to the application", missing);
         }
         Properties settings = new Properties();
         settings.setProperty("transaction_mode", "IMMEDIATE"); // A transaction takes the write lock at once.
         settings.setProperty("jdbc.get_generated_keys", "false");
-        connection = DriverManager.getConnection(
-                "jdbc:sqlite:" + directory.resolve(FILE).toUri(), settings);
+        connection = DriverManager.getConnection("jdbc:sqlite:" + location, settings);
+    }
+
+    static SqlConnection inMemory() throws SQLException {
+        return new SqlConnection(":memory:");
+    }
+
+    /** Installs the {@link DeterministicFunctions}. Call it before the first statement. */
+    void requireDeterminism() throws SQLException {
+        functions = new DeterministicFunctions(connection);
     }
 
     void begin() throws SQLException {
@@ -75,6 +91,9 @@ final class SqlConnection implements AutoCloseable {
             statement.clearParameters();
         } catch (SQLException | RuntimeException | Error failed) {
             closeAfter(failed, statement); // The driver cannot reuse a failed statement.
+            if (functions != null) {
+                functions.rethrowFailure();
+            }
             throw failed;
         }
         prepared.put(text, statement);
@@ -159,6 +178,10 @@ final class SqlConnection implements AutoCloseable {
     /** Closes all statements. SQLite rolls back the open transaction. */
     @Override
     public void close() throws SQLException {
-        connection.close();
+        try (connection) {
+            if (functions != null) {
+                functions.close();
+            }
+        }
     }
 }

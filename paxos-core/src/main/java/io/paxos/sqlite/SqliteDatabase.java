@@ -54,6 +54,7 @@ final class SqliteDatabase {
         SqlConnection writer = new SqlConnection(directory);
         SqlConnection reader = null;
         try {
+            writer.requireDeterminism();
             writer.run("PRAGMA auto_vacuum = FULL"); // Deleted rows free their space. Only a new database changes.
             writer.run("PRAGMA journal_mode = WAL");
             writer.run("PRAGMA journal_size_limit = " + WAL_RETAINED_BYTES);
