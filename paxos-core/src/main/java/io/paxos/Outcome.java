@@ -79,7 +79,8 @@ public sealed interface Outcome {
     /**
      * The command may have been sent, and no result has arrived. The command may have taken effect, or may still do so.
      *
-     * @param token the argument for {@link PaxosNode#ask}. Empty if the node failed before it could provide one
+     * @param token the argument for {@link PaxosNode#ask}. Empty if the node failed before it could provide one, or if
+     *     {@linkplain io.paxos.model.Entry#emit oversized events} have left the command incomplete
      * @param detail a human-readable explanation
      */
     record Unknown(Optional<CommandToken> token, String detail) implements Outcome {}
@@ -90,7 +91,7 @@ public sealed interface Outcome {
         NO_LEADER,
         /** Too many commands are in flight. */
         OVERLOADED,
-        /** The command exceeds the maximum size. */
+        /** The command exceeds the maximum size. Or its events do, and the state machine has undone it. */
         TOO_LARGE,
         /** The node or client was closed. */
         CLOSED,

@@ -3,6 +3,7 @@ package io.paxos;
 
 import io.paxos.Outcome.Reason;
 import io.paxos.apply.ReadFailure;
+import io.paxos.model.SessionId;
 import io.paxos.session.client.CommandOutcome;
 import java.util.List;
 import java.util.Optional;
@@ -45,8 +46,8 @@ final class OutcomeMapper {
                     throw new IllegalStateException("a node's session cannot refuse a submission with " + refused);
             };
         }
-        if (outcome instanceof CommandOutcome.ResultGone) {
-            return new ResultGoneException();
+        if (outcome instanceof CommandOutcome.ResultGone gone) {
+            return gone.earlyEnd() == null ? new ResultGoneException() : exceptionOf(gone.earlyEnd());
         }
         if (outcome instanceof CommandOutcome.Unknown unknown) {
             String message = "the command was sent as " + unknown.session() + ", boot " + unknown.boot() + ", sequence "
@@ -73,7 +74,9 @@ final class OutcomeMapper {
             return new Outcome.Done(applied.result().clone(), applied.position());
         }
         if (outcome instanceof CommandOutcome.ResultGone gone) {
-            return new Outcome.DoneResultGone(Optional.ofNullable(gone.position()));
+            return gone.earlyEnd() == null
+                    ? new Outcome.DoneResultGone(Optional.ofNullable(gone.position()))
+                    : outcomeOf(gone.earlyEnd());
         }
         if (outcome instanceof CommandOutcome.Refused refused) {
             return new Outcome.Refused(Reason.valueOf(refused.reason().name()), detailOf(refused));
@@ -88,6 +91,18 @@ final class OutcomeMapper {
             return new Outcome.Unknown(Optional.empty(), detail);
         }
         return new Outcome.Refused(Reason.FAILED, detail);
+    }
+
+    private static Outcome outcomeOf(CommandOutcome.EarlyEnd end) {
+        return end.isUndone()
+                ? new Outcome.Refused(Reason.TOO_LARGE, end.detail())
+                : new Outcome.Unknown(Optional.empty(), end.detail());
+    }
+
+    private static PaxosException exceptionOf(CommandOutcome.EarlyEnd end) {
+        return end.isUndone()
+                ? new CommandTooLargeException(end.detail())
+                : new UnknownOutcomeException(end.detail(), SessionId.NONE, 0, UnknownOutcomeException.SEQUENCE_UNKNOWN);
     }
 
     private String detailOf(CommandOutcome.Refused refused) {

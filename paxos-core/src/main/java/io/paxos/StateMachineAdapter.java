@@ -3,7 +3,10 @@ package io.paxos;
 
 import io.paxos.apply.Application;
 import io.paxos.apply.CapturedState;
+import io.paxos.apply.EventOverflowException;
 import io.paxos.model.Entry;
+import io.paxos.model.emitted.EmittedEvents;
+import io.paxos.model.emitted.EventOverflow;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -21,6 +24,7 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
 
     private final StateMachine machine;
     private long digestFailures;
+    private long eventOverflows;
 
     /** @param directory the node's directory */
     static StateMachineAdapter of(StateMachine machine, Path directory) {
@@ -35,7 +39,32 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
 
     @Override
     public byte[] apply(Entry entry) {
-        return machine.apply(entry);
+        try {
+            return machine.apply(entry);
+        } catch (RuntimeException thrown) {
+            EmittedEvents.LimitException limit = EmittedEvents.LimitException.causing(thrown);
+            if (limit == null) {
+                throw thrown;
+            }
+            throw endWithoutResult(entry, limit);
+        }
+    }
+
+    /** Clients can cause oversized events. So passing the exception on would let one command stop the whole cluster. */
+    private EventOverflowException endWithoutResult(Entry entry, EmittedEvents.LimitException limit) {
+        EventOverflow overflow = limit.isUndoneBy(machine) ? EventOverflow.UNDONE : EventOverflow.INCOMPLETE;
+        if (overflow == EventOverflow.UNDONE) {
+            entry.events().clear();
+        }
+        if (Long.bitCount(++eventOverflows) == 1) {
+            LOG.warn(
+                    "the command at position {} has no result ({} so far): {}",
+                    entry.position(),
+                    eventOverflows,
+                    overflow.describe(),
+                    limit);
+        }
+        return new EventOverflowException(overflow);
     }
 
     @Override

@@ -299,13 +299,25 @@ public final class LogApplier {
         byte[] result = NO_RESULT;
         if (command.kind() == Command.Kind.COMMAND) {
             executedCommands++;
-            result = isReplaying ? StoredSlot.resultOf(command) : callStateMachine(position, command);
+            try {
+                result = isReplaying ? StoredSlot.resultOf(command) : callStateMachine(position, command);
+            } catch (EventOverflowException ended) {
+                return endWithoutResult(position, ended.overflow().encode());
+            }
         }
         if (result == null) {
-            return tables.sessions.appliedWithoutResult(position);
+            return tables.sessions.appliedWithoutResult(position, StoredSlot.causeOf(command));
         }
         chain.addResult(result);
         return tables.sessions.applied(position, result);
+    }
+
+    private SessionResult endWithoutResult(Position position, byte[] cause) {
+        chain.addResult(cause);
+        if (stored != null) {
+            stored.addCause(position.index(), cause);
+        }
+        return tables.sessions.appliedWithoutResult(position, cause);
     }
 
     /**
@@ -335,21 +347,28 @@ public final class LogApplier {
         try {
             result = application.apply(
                     new Entry(position, agreedTimeMillis, command.session(), command.payload(), emitted));
+        } catch (EventOverflowException ended) {
+            endCommand(position, emitted);
+            throw ended;
         } catch (Throwable thrown) {
             throw new ApplyFailedException(position, thrown);
         }
         if (result == null) {
             throw new IllegalStateException("position " + position + ": the state machine returned null");
         }
+        endCommand(position, emitted);
+        if (stored != null) {
+            stored.addResult(position.index(), result);
+        }
+        return result;
+    }
+
+    private void endCommand(Position position, EmittedEvents emitted) {
         appliedCommands++;
         emitted.seal();
         if (!emitted.isEmpty()) {
             recordEvents(new EventRecord(position, emitted));
         }
-        if (stored != null) {
-            stored.addResult(position.index(), result);
-        }
-        return result;
     }
 
     private void recordEvents(EventRecord record) {

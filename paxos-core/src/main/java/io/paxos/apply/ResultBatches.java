@@ -119,6 +119,12 @@ final class ResultBatches {
         }
     }
 
+    /** Records why a command in the current slot has no result. */
+    void addCause(int index, byte[] cause) {
+        uncountedBytes += COMMAND_WEIGHT_BYTES;
+        payloads.put(index, StoredSlot.payloadOfCause(cause));
+    }
+
     /** Commits the events with the state, because the state machine never gets their command again. */
     void addEvents(EventRecord record) {
         slotEvents.add(record);

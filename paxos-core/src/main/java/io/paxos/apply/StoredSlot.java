@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *   slot u64 | valueChecksum u32 | length u32 | batch
  * </pre>
  *
- * <p>The payload of a {@code COMMAND} is the byte 1 and the result. It is empty if the command was skipped, or its
- * result omitted. Other commands are unchanged.
+ * <p>The payload of a {@code COMMAND} is the byte 1 and the result. It is the byte 2 and the cause if the command has
+ * no result. It is empty if the command was skipped, or its result omitted. Other commands are unchanged.
  *
  * <p>If a slot has events, another record precedes it. That has the negated slot, which older releases skip, the
  * checksum 0, and {@link EventRecord}s instead of a batch.
@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 record StoredSlot(long slot, int valueChecksum, Value results) {
     private static final int HEADER_BYTES = Long.BYTES + 2 * Integer.BYTES;
     private static final byte[] NO_PAYLOAD = new byte[0];
+    private static final byte RESULT = 1;
+    private static final byte CAUSE = 2;
 
     /** @param payloads the output of {@link #payloadOf}, by the index of the command */
     static StoredSlot of(Proposal chosen, Batch batch, Map<Integer, byte[]> payloads) {
@@ -74,13 +76,23 @@ record StoredSlot(long slot, int valueChecksum, Value results) {
     }
 
     static byte[] payloadOf(byte[] result) {
-        return ByteBuffer.allocate(1 + result.length).put((byte) 1).put(result).array();
+        return ByteBuffer.allocate(1 + result.length).put(RESULT).put(result).array();
     }
 
-    /** Returns the result in a command of a stored slot, or null if it was omitted. */
+    static byte[] payloadOfCause(byte[] cause) {
+        return ByteBuffer.allocate(1 + cause.length).put(CAUSE).put(cause).array();
+    }
+
+    /** Returns the result in a command of a stored slot, or null if it has none. */
     static byte @Nullable [] resultOf(Command stored) {
         byte[] payload = stored.payload();
-        return payload.length == 0 ? null : Arrays.copyOfRange(payload, 1, payload.length);
+        return payload.length == 0 || payload[0] == CAUSE ? null : Arrays.copyOfRange(payload, 1, payload.length);
+    }
+
+    /** Returns why {@link #resultOf} is null. The cause is empty if the result was omitted. */
+    static byte[] causeOf(Command stored) {
+        byte[] payload = stored.payload();
+        return payload.length == 0 ? payload : Arrays.copyOfRange(payload, 1, payload.length);
     }
 
     int encodedLength() {

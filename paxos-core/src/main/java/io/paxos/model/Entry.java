@@ -37,8 +37,13 @@ public record Entry(Position position, long agreedTimeMillis, SessionId session,
      * deterministic as results. The method copies the array. To pass another entry to an inner state machine, give it
      * the same {@link #events}.
      *
-     * @throws IllegalArgumentException beyond {@link #EVENT_BYTES_MAX}, on every replica alike. Catch it if a command
-     *     can cause that, because an exception from {@code apply} stops the node
+     * <p>If {@code apply} does not catch the refusal of an oversized event, the command ends there, and the node
+     * continues. {@code ValueMachine} and {@code RocksStateMachine} undo the command, and its submitter gets a
+     * {@code CommandTooLargeException}. {@code SqliteStateMachine} treats it as an error of the data. Any other machine
+     * keeps the command's earlier changes and events, and the submitter gets an {@code UnknownOutcomeException} that
+     * names the cause. So emit large events before you change the state.
+     *
+     * @throws IllegalArgumentException beyond {@link #EVENT_BYTES_MAX}, on every replica alike
      * @throws IllegalStateException after {@code apply} has returned
      * @throws UnsupportedOperationException if the entry comes from a reader
      */

@@ -3,6 +3,7 @@ package io.paxos.rocksdb;
 
 import io.paxos.DiskStateMachine;
 import io.paxos.model.Entry;
+import io.paxos.model.emitted.EmittedEvents;
 import io.paxos.model.range.AllowedRange;
 import io.paxos.rocksdb.engine.RocksMemory;
 import io.paxos.rocksdb.engine.RocksStore;
@@ -112,13 +113,29 @@ public abstract class RocksStateMachine<C, R, Q, A> extends TypedStateMachine<C,
 
     @Override
     protected final R execute(C command, Entry entry) {
+        R result;
         try {
-            R result = running.run(entry.events(), () -> transact(command, entry));
-            if (running.isRefused()) {
+            result = running.run(entry.events(), () -> transact(command, entry));
+        } catch (RuntimeException | Error failed) {
+            EmittedEvents.LimitException oversized = EmittedEvents.LimitException.causing(failed);
+            if (oversized == null) {
+                rows.fail(failed);
+            } else {
+                endCommand(true);
+                oversized.markUndoneBy(this);
+            }
+            throw failed;
+        }
+        endCommand(running.isRefused());
+        return result;
+    }
+
+    private void endCommand(boolean undoes) {
+        try {
+            if (undoes) {
                 rows.undoCommand();
             }
             rows.endCommand();
-            return result;
         } catch (RuntimeException | Error failed) {
             rows.fail(failed);
             throw failed;

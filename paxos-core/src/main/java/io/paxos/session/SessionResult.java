@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param sequence the command's sequence number
  * @param status the kind of outcome
  * @param position where the command took effect or was refused; may be null only for {@link Status#RESULT_GONE}
- * @param result the state machine's result; empty unless the status is {@link Status#APPLIED}. Do not modify it,
- *     because retries receive the same array
+ * @param result the state machine's result; empty unless the status is {@link Status#APPLIED}, or states a cause. Do
+ *     not modify it, because retries receive the same array
  */
 @SuppressWarnings("ArrayRecordComponent") // shared, never written, not compared
 public record SessionResult(
@@ -22,7 +22,10 @@ public record SessionResult(
     public enum Status {
         /** The command took effect exactly once. Also confirms a command that opens, renews or closes the session. */
         APPLIED(1),
-        /** The command took effect exactly once, but its result was too large to cache or has been evicted. */
+        /**
+         * The command took effect exactly once, but its result was too large to cache or has been evicted. If oversized
+         * events have ended it, the bytes state that cause: 1 if the command is undone, and 2 if it is incomplete.
+         */
         RESULT_GONE(2),
         /**
          * This copy of the command has no effect, because its session is expired, closed or was never opened. If the

@@ -179,7 +179,12 @@ public final class SessionTable {
 
     /** Like {@link #applied}, for a command whose result is no longer known. */
     public SessionResult appliedWithoutResult(Position position) {
-        SessionResult gone = new SessionResult(currentSession.last, Status.RESULT_GONE, position, NO_RESULT);
+        return appliedWithoutResult(position, NO_RESULT);
+    }
+
+    /** Like {@link #appliedWithoutResult(Position)}, with the cause that {@link Status#RESULT_GONE} describes. */
+    public SessionResult appliedWithoutResult(Position position, byte[] cause) {
+        SessionResult gone = new SessionResult(currentSession.last, Status.RESULT_GONE, position, cause);
         cacheAndEvict(gone);
         return gone;
     }

@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Errors of the data</b> are equal on all nodes. A statement throws them as {@link SqliteDataException}. Unless
  * the command catches it, the command is undone, and {@link #onDataError} supplies its result. Events beyond
- * {@link Entry#EVENT_BYTES_MAX} end a command in the same way.
+ * {@link Entry#EVENT_BYTES_MAX} end a command in the same way. So does a value that would make a date function read
+ * the node's clock or time zone, such as {@code now} or {@code localtime}.
  *
  * <p><b>Errors of the storage</b> are all others, such as a full disk or a lack of memory. A statement throws them as
  * {@link IllegalStateException}. They stop this node, even if the command catches them. A query fails alone.
@@ -216,7 +217,14 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
             open.control("RELEASE paxos_command");
             return result;
         } catch (RuntimeException | Error failed) {
-            open.fail(failed);
+            EmittedEvents.LimitException oversized = EmittedEvents.LimitException.causing(failed);
+            if (oversized == null) {
+                open.fail(failed);
+            } else { // onDataError has emitted the event, so the command has no result.
+                open.control("ROLLBACK TO paxos_command");
+                open.control("RELEASE paxos_command");
+                oversized.markUndoneBy(this);
+            }
             throw failed;
         }
     }
@@ -226,7 +234,11 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
             return transact(command, entry);
         } catch (SqliteDataException error) {
             return refuseAfterUndo(command, error);
-        } catch (EmittedEvents.LimitException oversized) {
+        } catch (RuntimeException thrown) {
+            EmittedEvents.LimitException oversized = EmittedEvents.LimitException.causing(thrown);
+            if (oversized == null) {
+                throw thrown;
+            }
             return refuseAfterUndo(command, new SqliteDataException(String.valueOf(oversized.getMessage())));
         }
     }

@@ -5,6 +5,7 @@ import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
+import io.paxos.model.emitted.EmittedEvents;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.Arrays;
@@ -137,9 +138,17 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
 
     @Override
     protected R execute(C command, Entry entry) {
-        Transition<S, R> transition = definition.step.apply(state, command, entry);
-        state = transition.state();
-        return transition.result();
+        try {
+            Transition<S, R> transition = definition.step.apply(state, command, entry);
+            state = transition.state();
+            return transition.result();
+        } catch (RuntimeException thrown) {
+            EmittedEvents.LimitException oversized = EmittedEvents.LimitException.causing(thrown);
+            if (oversized != null) {
+                oversized.markUndoneBy(this);
+            }
+            throw thrown;
+        }
     }
 
     @Override

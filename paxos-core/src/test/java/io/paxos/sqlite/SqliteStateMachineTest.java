@@ -214,6 +214,26 @@ class SqliteStateMachineTest {
     }
 
     @Test
+    void oversizedEventsAreUndoneAlsoIfTheyAreWrappedOrComeFromTheHandlerOfErrors() throws Exception {
+        Function<SqlScripts, String> wrapping = machine -> {
+            machine.update("DELETE FROM item");
+            try {
+                machine.last.emit(new byte[Entry.EVENT_BYTES_MAX]);
+                return "done";
+            } catch (IllegalArgumentException oversized) {
+                throw new IllegalStateException(oversized);
+            }
+        };
+        assertEquals("refused", items.run(wrapping));
+
+        items.onDataError = wrapping;
+        assertThrows(IllegalStateException.class, () -> items.run(wrapping));
+
+        items.commit(Map.of());
+        assertEquals("1", query(COUNT));
+    }
+
+    @Test
     void commandMayCatchAnErrorOfTheDataAndContinue() {
         assertEquals("1 row", items.run(machine -> {
             var error = assertThrows(SqliteDataException.class, () -> machine.update("INSERT INTO item(id) VALUES(1)"));

@@ -20,8 +20,39 @@ public final class EmittedEvents extends AbstractList<byte[]> {
     public static final class LimitException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
+        /** Bounds the search, because causes can form a cycle. */
+        private static final int CAUSES_MAX = 16;
+
+        private transient @Nullable Object undoneBy;
+
         LimitException(String message) {
             super(message);
+        }
+
+        /**
+         * Returns the refusal that is or has caused the exception, or null. A suppressed exception is a second failure,
+         * which may differ between replicas, so the result is null then too.
+         */
+        public static @Nullable LimitException causing(Throwable thrown) {
+            Throwable cause = thrown;
+            for (int i = 0; i < CAUSES_MAX && cause instanceof Exception && cause.getSuppressed().length == 0; i++) {
+                if (cause instanceof LimitException limit) {
+                    return limit;
+                }
+                cause = cause.getCause();
+            }
+            return null;
+        }
+
+        /** Records that this state machine has kept no change of the command. */
+        public void markUndoneBy(Object machine) {
+            undoneBy = machine;
+        }
+
+        /** Returns false also if only an inner state machine has undone its changes. */
+        @SuppressWarnings("ReferenceEquality") // Two state machines may be equal.
+        public boolean isUndoneBy(Object machine) {
+            return undoneBy == machine;
         }
     }
 
@@ -46,7 +77,7 @@ public final class EmittedEvents extends AbstractList<byte[]> {
         requireUnsealed();
         long total = (long) bytes + OVERHEAD_BYTES + Objects.requireNonNull(event, "event").length;
         if (total > BYTES_MAX) {
-            throw new LimitException("event: " + event.length + " bytes would take the events of this command" + " to "
+            throw new LimitException("event: " + event.length + " bytes would take the events of this command to "
                     + total + " bytes, above the limit of " + BYTES_MAX + "; emit a key instead of the data");
         }
         if (events == null) {

@@ -3,6 +3,7 @@ package io.paxos.session.client;
 
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import io.paxos.model.emitted.EventOverflow;
 import io.paxos.session.SessionResult;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +13,15 @@ public sealed interface CommandOutcome {
     /** Returns the outcome of a command that took effect. */
     static CommandOutcome of(SessionResult result) {
         Position position = result.position();
-        return result.status() == SessionResult.Status.APPLIED && position != null
-                ? new Applied(result.result(), position)
-                : new ResultGone(position);
+        if (result.status() == SessionResult.Status.APPLIED) {
+            return position == null ? new ResultGone(null) : new Applied(result.result(), position);
+        }
+        EventOverflow overflow = EventOverflow.decode(result.result());
+        if (overflow == null) {
+            return new ResultGone(position);
+        }
+        String detail = "the command at position " + position + " has no result: " + overflow.describe();
+        return new ResultGone(position, new EarlyEnd(overflow == EventOverflow.UNDONE, detail));
     }
 
     /**
@@ -30,8 +37,20 @@ public sealed interface CommandOutcome {
      * The command took effect, and its result is no longer stored.
      *
      * @param position its position in the log, or null if that is unknown too
+     * @param earlyEnd null unless the command has never had a result
      */
-    record ResultGone(@Nullable Position position) implements CommandOutcome {}
+    record ResultGone(@Nullable Position position, @Nullable EarlyEnd earlyEnd) implements CommandOutcome {
+        public ResultGone(@Nullable Position position) {
+            this(position, null);
+        }
+    }
+
+    /**
+     * Oversized events have ended a command during {@code apply}.
+     *
+     * @param isUndone false if a part of its changes may stay
+     */
+    record EarlyEnd(boolean isUndone, String detail) {}
 
     /**
      * The command had no effect, and never will.

@@ -16,7 +16,13 @@ final class RemoteOutcomes {
             return new Outcome.Done(applied.result(), applied.position());
         }
         if (outcome instanceof CommandOutcome.ResultGone gone) {
-            return new Outcome.DoneResultGone(Optional.ofNullable(gone.position()));
+            CommandOutcome.EarlyEnd end = gone.earlyEnd();
+            if (end == null) {
+                return new Outcome.DoneResultGone(Optional.ofNullable(gone.position()));
+            }
+            return end.isUndone()
+                    ? new Outcome.Refused(Outcome.Reason.TOO_LARGE, end.detail())
+                    : new Outcome.Unknown(Optional.empty(), end.detail());
         }
         if (outcome instanceof CommandOutcome.Refused refused) {
             return new Outcome.Refused(Outcome.Reason.valueOf(refused.reason().name()), refused.detail());

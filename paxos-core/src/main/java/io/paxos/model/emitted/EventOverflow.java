@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.model.emitted;
+
+import org.jspecify.annotations.Nullable;
+
+/** The end of a command whose {@code apply} has not caught an {@link EmittedEvents.LimitException}. */
+public enum EventOverflow {
+    /** The state machine has undone the command. */
+    UNDONE(1, "the command is undone"),
+
+    /** The command's earlier changes and events stay, on every replica alike. */
+    INCOMPLETE(2, "apply has ended at that event, and the command's earlier changes and events stay");
+
+    private final byte code;
+    private final String effect;
+
+    EventOverflow(int code, String effect) {
+        this.code = (byte) code;
+        this.effect = effect;
+    }
+
+    /** Returns the bytes that replace the command's result, in snapshots, in stores and on the wire. */
+    public byte[] encode() {
+        return new byte[] {code};
+    }
+
+    /** Returns null unless the bytes are those of {@link #encode}. */
+    public static @Nullable EventOverflow decode(byte[] bytes) {
+        for (EventOverflow overflow : values()) {
+            if (bytes.length == 1 && bytes[0] == overflow.code) {
+                return overflow;
+            }
+        }
+        return null;
+    }
+
+    /** Explains the cause and the effect. */
+    public String describe() {
+        return "its events exceed " + EmittedEvents.BYTES_MAX + " bytes, so " + effect;
+    }
+}

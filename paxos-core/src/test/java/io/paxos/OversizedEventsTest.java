@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.rocksdb.RocksStateMachine;
+import io.paxos.rocksdb.RocksTable;
+import io.paxos.testing.TestCluster;
+import io.paxos.testing.TestHostCluster;
+import io.paxos.typed.Codec;
+import io.paxos.typed.Codecs;
+import io.paxos.typed.Transition;
+import io.paxos.typed.ValueMachine;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Each machine counts a command, and then emits it. The commands "large" and "wrapped" also emit too much. */
+@Timeout(120)
+class OversizedEventsTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Codecs<String, String, String, String> CODECS =
+            Codecs.of(Codec.STRING, Codec.STRING).withQueries(Codec.STRING, Codec.STRING);
+
+    private static String emit(Entry entry, long count) {
+        String command = new String(entry.command(), UTF_8);
+        entry.emit(entry.command());
+        try {
+            if (command.equals("large") || command.equals("wrapped")) {
+                entry.emit(new byte[Entry.EVENT_BYTES_MAX]);
+            }
+        } catch (IllegalArgumentException oversized) {
+            throw command.equals("wrapped") ? new IllegalStateException(oversized) : oversized;
+        }
+        return String.valueOf(count);
+    }
+
+    private static StateMachine newPlainMachine() {
+        long[] count = {0};
+        return entry -> emit(entry, ++count[0]).getBytes(UTF_8);
+    }
+
+    private static StateMachine newValueMachine() {
+        return ValueMachine.of(
+                CODECS, 0L, Codec.LONG, (count, command, entry) -> new Transition<>(count + 1, emit(entry, count + 1)));
+    }
+
+    private static final class RocksCounter extends RocksStateMachine<String, String, String, String> {
+        private final RocksTable<String, Long> counts = table("counts", Codec.STRING, Codec.LONG);
+
+        RocksCounter() {
+            super(CODECS);
+        }
+
+        @Override
+        protected String transact(String command, Entry entry) {
+            long count = counts.get("all").orElse(0L) + 1;
+            counts.put("all", count);
+            return emit(entry, count);
+        }
+    }
+
+    private static <M extends StateMachine> TestCluster<M> start(int voters, Supplier<M> machines) {
+        return TestCluster.<M>builder(machines)
+                .voters(voters)
+                .configure(node -> node.logRetainedBytes(1 << 30))
+                .start();
+    }
+
+    private static String submit(ReplicatedLog log, String command) {
+        return new String(log.submitAndWait(command.getBytes(UTF_8), TIMEOUT), UTF_8);
+    }
+
+    @Test
+    void aMachineThatCannotUndoKeepsItsEarlierChangesOnEveryReplica() {
+        try (var cluster = start(3, OversizedEventsTest::newPlainMachine)) {
+            for (String command : List.of("large", "wrapped")) {
+                var failure = assertThrows(UnknownOutcomeException.class, () -> submit(cluster.node(1), command));
+                assertTrue(failure.getMessage().contains("its events exceed 4194304 bytes"), failure.getMessage());
+                assertTrue(failure.getMessage().contains("earlier changes and events stay"), failure.getMessage());
+            }
+
+            assertEquals("3", submit(cluster.node(1), "a"));
+            assertEquals("4", submit(cluster.node(2), "b"));
+            assertEquals("5", submit(cluster.restart(cluster.node(3)), "c"));
+            assertEquals(
+                    List.of("large", "wrapped", "a", "b", "c"),
+                    Echo.eventsFrom(Position.FIRST, cluster.node(3).reader()));
+        }
+    }
+
+    @Test
+    void aMachineThatCanUndoRefusesTheCommand() {
+        for (var machines : List.<Supplier<StateMachine>>of(OversizedEventsTest::newValueMachine, RocksCounter::new)) {
+            try (var cluster = start(1, machines)) {
+                for (String command : List.of("large", "wrapped")) {
+                    var refusal = assertThrows(CommandTooLargeException.class, () -> submit(cluster.node(1), command));
+                    assertTrue(refusal.getMessage().contains("its events exceed 4194304 bytes"), refusal.getMessage());
+                }
+
+                assertEquals("1", submit(cluster.node(1), "a"));
+                assertEquals("2", submit(cluster.restart(cluster.node(1)), "b"));
+                assertEquals(
+                        List.of("a", "b"),
+                        Echo.eventsFrom(Position.FIRST, cluster.node(1).reader()));
+            }
+        }
+    }
+
+    @Test
+    void aWrapperMayHaveChangedMoreThanItsInnerMachineHasUndone() throws InterruptedException {
+        try (var cluster = TestHostCluster.<StateMachine>of(1, 1, group -> newValueMachine()::apply)) {
+            Outcome outcome = cluster.host(1).log(1).executeAndWait("large".getBytes(UTF_8), TIMEOUT);
+
+            String detail = assertInstanceOf(Outcome.Unknown.class, outcome).detail();
+            assertTrue(detail.contains("earlier changes and events stay"), detail);
+            assertEquals("1", submit(cluster.host(1).log(1), "a"));
+        }
+    }
+}
