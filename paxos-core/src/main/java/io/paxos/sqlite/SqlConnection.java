@@ -37,7 +37,9 @@ final class SqlConnection implements AutoCloseable {
     private SqlConnection(String location) throws SQLException {
         try {
             // DriverManager misses a driver that another class loader holds. A module cannot read the class path.
-            SqlConnection.class.getModule().addReads(Class.forName("org.sqlite.JDBC").getModule());
+            SqlConnection.class
+                    .getModule()
+                    .addReads(Class.forName("org.sqlite.JDBC").getModule());
         } catch (ClassNotFoundException missing) {
             throw new SQLException("SQLite is missing; add org.xerial:sqlite-jdbc to the application", missing);
         }
@@ -164,15 +166,6 @@ final class SqlConnection implements AutoCloseable {
             }
         }
         return count;
-    }
-
-    /** Call this after a change of the schema, because the driver remembers the columns of a statement. */
-    void forgetStatements() throws SQLException {
-        List<PreparedStatement> statements = List.copyOf(prepared.values());
-        prepared.clear();
-        for (PreparedStatement statement : statements) {
-            statement.close();
-        }
     }
 
     /** Closes all statements. SQLite rolls back the open transaction. */

@@ -44,11 +44,6 @@ final class SqliteDatabase {
 
     private volatile @Nullable Throwable failure;
 
-    /** The version of the schema for which the reader has prepared its statements. Guarded by the reader. */
-    private int readerVersion;
-
-    private volatile int committedVersion;
-
     static SqliteDatabase open(Path directory, Schema schema, boolean verifiesRows) throws SQLException, IOException {
         UnusableMark.requireNone(directory);
         SqlConnection writer = new SqlConnection(directory);
@@ -106,10 +101,6 @@ final class SqliteDatabase {
         synchronized (reader) {
             requireUsable();
             try {
-                if (readerVersion != committedVersion) {
-                    readerVersion = committedVersion;
-                    reader.forgetStatements();
-                }
                 return reader.visit(statement, visitor, arguments);
             } catch (SQLException failed) {
                 throw DATA_ERRORS.contains(failed.getErrorCode())
@@ -133,7 +124,6 @@ final class SqliteDatabase {
         try {
             forApplication(() -> {
                 state.migrate(target);
-                writer.forgetStatements();
                 return target;
             });
         } catch (SqliteDataException failed) {
@@ -231,7 +221,6 @@ final class SqliteDatabase {
         if (dataVersionOf(writer) != dataVersion) {
             throw UnusableMark.write(directory, "another process has written to it");
         }
-        committedVersion = state.version();
     }
 
     private static long dataVersionOf(SqlConnection writer) throws SQLException {

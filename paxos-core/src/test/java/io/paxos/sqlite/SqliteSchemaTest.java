@@ -114,6 +114,31 @@ class SqliteSchemaTest {
     }
 
     @Test
+    void preparedStatementsOfCommandsAndQueriesFollowDroppedRenamedAndAddedColumns() throws Exception {
+        String select = "SELECT * FROM item WHERE id = ?";
+        reopen(
+                FIRST,
+                "ALTER TABLE item DROP COLUMN old",
+                "ALTER TABLE item RENAME name TO title; ALTER TABLE item ADD price DEFAULT 7");
+        run(1, TEA);
+        List<String> columns = List.of("name", "name", "title");
+        for (int release = 1; release <= 3; release++) {
+            String column = columns.get(release - 1);
+            assertEquals("tea", machine.run(release, running -> running.rows(select, 1)
+                    .get(0)
+                    .text(column)));
+            machine.commit(Map.of());
+            assertEquals("tea", machine.rows(select, 1).get(0).text(column));
+
+            // The last use of each statement before a migration has no row.
+            assertEquals("[]", machine.run(release, running -> running.rows(select, 2)
+                    .toString()));
+            assertEquals(List.of(), machine.rows(select, 2));
+        }
+        assertEquals(7, machine.rows(select, 1).get(0).number("price"));
+    }
+
+    @Test
     void machineWithAMigrationSurvivesCrashes() {
         StateMachineCheck.of(SqliteSchemaTest::newCounter, Codec.LONG, random -> random.nextInt(40) == 0 ? 2L : 1L)
                 .strict()
