@@ -59,7 +59,11 @@ final class CommandValidator {
 
     private InvalidCommandException refusalAsOlder(int required) {
         MembersView members = runtime.status().cluster().members();
-        return refusalFor(required, members == null ? "all members" : members.releases().membersBelow(required).toString());
+        return refusalFor(
+                required,
+                members == null
+                        ? "all members"
+                        : members.releases().membersBelow(required).toString());
     }
 
     private static InvalidCommandException refusalFor(int required, String older) {

@@ -4,11 +4,11 @@ package io.paxos;
 import io.paxos.instance.UsedMachines;
 import io.paxos.relay.CheckExecutor;
 import io.paxos.relay.RelayMachine;
+import io.paxos.runtime.SharedThreads;
 import java.lang.ref.Reference;
 import java.lang.ref.SoftReference;
 import java.lang.ref.WeakReference;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupMachines<M extends StateMachine> implements RelayMachine {
     private final HostConfiguration<M> configuration;
     private final int group;
-    private final Supplier<CheckExecutor> executors;
+    private final SharedThreads threads;
     private final CheckExecutor checks;
 
     /** Each start gets its own, so that a restart ends a hanging validation. */
@@ -30,12 +30,18 @@ final class GroupMachines<M extends StateMachine> implements RelayMachine {
     /** Never keeps the state of an ended replica in memory. Guarded by this object. */
     private Reference<@Nullable M> latest = new WeakReference<>(null);
 
-    GroupMachines(HostConfiguration<M> configuration, int group, Supplier<CheckExecutor> executors) {
+    GroupMachines(HostConfiguration<M> configuration, int group, SharedThreads threads) {
         this.configuration = configuration;
         this.group = group;
-        this.executors = executors;
-        this.checks = executors.get();
+        this.threads = threads;
+        this.checks = newChecks();
         this.replicaChecks = checks;
+    }
+
+    /** A session sends its commands again after a timeout, so its checks can hold twice its limit. */
+    private CheckExecutor newChecks() {
+        return threads.newCheckExecutor(
+                group, 2L * configuration.relaySettings().bytesMax());
     }
 
     /** @throws NodeStartException if the factory fails, or returns a used instance */
@@ -45,7 +51,7 @@ final class GroupMachines<M extends StateMachine> implements RelayMachine {
             String user = "group " + group + " in " + configuration.directory;
             UsedMachines.claim(machine, user, machine instanceof DiskStateMachine);
             latest = new WeakReference<>(machine);
-            replicaChecks = executors.get();
+            replicaChecks = newChecks();
             return machine;
         } catch (Throwable thrown) {
             throw new NodeStartException("its state machine cannot be created: " + thrown, thrown);

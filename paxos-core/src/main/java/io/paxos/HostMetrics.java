@@ -74,7 +74,10 @@ public final class HostMetrics implements ServerMetrics {
                         "paxos.hostlog.paused",
                         "1 if the host log cannot be written, so that each group forces alone",
                         runtime.core.journals().log()::isPaused),
-                gauge("paxos.relay.commands", "Commands in flight through this host's logs of groups", runtime.relay::openCommands),
+                gauge(
+                        "paxos.relay.commands",
+                        "Commands in flight through this host's logs of groups",
+                        runtime.relay::openCommands),
                 gauge("paxos.relay.reads", "Open reads through this host's logs of groups", runtime.relay::openCalls),
                 gauge("paxos.groups.failed", "Replicas that have failed on this host", () -> host.failedGroups()
                         .size()),

@@ -218,7 +218,8 @@ final class HostRelay implements RelayThread.Work {
         allCalls.release(request.length);
     }
 
-    private <T> void complete(CompletableFuture<T> answer, ReplicaCall<T> call, Destination to, RelayCall.Result result) {
+    private <T> void complete(
+            CompletableFuture<T> answer, ReplicaCall<T> call, Destination to, RelayCall.Result result) {
         if (result instanceof RelayCall.Answered answered) {
             try {
                 answer.complete(call.decode(answered));

@@ -300,10 +300,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
 
     @Override
     public GroupMachines<M> relayMachineOf(int group) {
-        // A session sends its commands again after a timeout, so its checks can hold twice its limit.
-        long bytesMax = 2L * configuration.relaySettings().bytesMax();
-        return machines.computeIfAbsent(
-                group, key -> new GroupMachines<>(configuration, key, () -> threads.newCheckExecutor(key, bytesMax)));
+        return machines.computeIfAbsent(group, key -> new GroupMachines<>(configuration, key, threads));
     }
 
     @Override
@@ -320,7 +317,8 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
 
     @Override
     public RelayTarget relayTargetOf(NodeHandle<M> replica) {
-        return new NodeRelayTarget(replica.group().node(), relayMachineOf(replica.group().number()).replicaChecks());
+        return new NodeRelayTarget(
+                replica.group().node(), relayMachineOf(replica.group().number()).replicaChecks());
     }
 
     @Override

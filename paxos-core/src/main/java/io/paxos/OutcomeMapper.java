@@ -102,7 +102,8 @@ final class OutcomeMapper {
     private static PaxosException exceptionOf(CommandOutcome.EarlyEnd end) {
         return end.isUndone()
                 ? new CommandTooLargeException(end.detail())
-                : new UnknownOutcomeException(end.detail(), SessionId.NONE, 0, UnknownOutcomeException.SEQUENCE_UNKNOWN);
+                : new UnknownOutcomeException(
+                        end.detail(), SessionId.NONE, 0, UnknownOutcomeException.SEQUENCE_UNKNOWN);
     }
 
     private String detailOf(CommandOutcome.Refused refused) {

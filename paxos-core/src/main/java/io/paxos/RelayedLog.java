@@ -174,7 +174,8 @@ final class RelayedLog implements ReplicatedLog {
 
     @Override
     public Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        return new RelayedWatch(this, relay.watchCapacity, query.clone(), Objects.requireNonNull(listener, "listener")).start();
+        return new RelayedWatch(this, relay.watchCapacity, query.clone(), Objects.requireNonNull(listener, "listener"))
+                .start();
     }
 
     /** Returns a new reader after a restore, because the earlier one stays with its log. */

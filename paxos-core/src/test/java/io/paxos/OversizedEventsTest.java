@@ -53,6 +53,11 @@ class OversizedEventsTest {
                 CODECS, 0L, Codec.LONG, (count, command, entry) -> new Transition<>(count + 1, emit(entry, count + 1)));
     }
 
+    private static StateMachine newWrapper() {
+        StateMachine inner = newValueMachine();
+        return entry -> inner.apply(entry).clone();
+    }
+
     private static final class RocksCounter extends RocksStateMachine<String, String, String, String> {
         private final RocksTable<String, Long> counts = table("counts", Codec.STRING, Codec.LONG);
 
@@ -117,7 +122,7 @@ class OversizedEventsTest {
 
     @Test
     void aWrapperMayHaveChangedMoreThanItsInnerMachineHasUndone() throws InterruptedException {
-        try (var cluster = TestHostCluster.<StateMachine>of(1, 1, group -> newValueMachine()::apply)) {
+        try (var cluster = TestHostCluster.<StateMachine>of(1, 1, group -> newWrapper())) {
             Outcome outcome = cluster.host(1).log(1).executeAndWait("large".getBytes(UTF_8), TIMEOUT);
 
             String detail = assertInstanceOf(Outcome.Unknown.class, outcome).detail();

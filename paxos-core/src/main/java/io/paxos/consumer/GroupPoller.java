@@ -91,7 +91,9 @@ final class GroupPoller {
         List.copyOf(consumers.keySet()).stream()
                 .filter(group -> !listed.contains(group))
                 .forEach(this::remove);
-        numbers.stream().filter(group -> !consumers.containsKey(group) && selection.test(group)).forEach(this::add);
+        numbers.stream()
+                .filter(group -> !consumers.containsKey(group) && selection.test(group))
+                .forEach(this::add);
         problem = null;
         served.forEach(request -> request.action.run());
         failures = 0;

@@ -45,7 +45,6 @@ public final class LogConsumer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogConsumer.class);
     private static final int STORE_CALLS_MAX = 8;
     private static final long CLOSE_SECONDS_MAX = 10;
-    private static final IntPredicate ALL_GROUPS = group -> true;
 
     private final String name;
     private final Object source;
@@ -62,7 +61,8 @@ public final class LogConsumer implements AutoCloseable {
     /** The failure of all further futures. Null until the threads have ended. */
     private volatile @Nullable Throwable refusal;
 
-    private LogConsumer(String name, Object source, @Nullable ReplicatedGroups groups, IntPredicate selection, PageStore store) {
+    private LogConsumer(
+            String name, Object source, @Nullable ReplicatedGroups groups, IntPredicate selection, PageStore store) {
         this.name = new HoldName(name).text();
         this.source = source;
         this.threads = new ConsumerThreads("paxos-consumer-" + name, groups == null ? 1 : STORE_CALLS_MAX, this::fail);
@@ -79,12 +79,13 @@ public final class LogConsumer implements AutoCloseable {
      * @throws IllegalStateException if a consumer with this name already runs on the given object
      */
     public static LogConsumer ofLog(String name, ReplicatedLog log, PageStore store) {
-        return new LogConsumer(name, log.reader(), null, ALL_GROUPS, store).startLog(log::reader, !(log instanceof PaxosNode));
+        return new LogConsumer(name, log.reader(), null, group -> true, store)
+                .startLog(log::reader, !(log instanceof PaxosNode));
     }
 
     /** Like {@link #ofLog(String, ReplicatedLog, PageStore)}, for the log of a reader. */
     public static LogConsumer ofLog(String name, LogReader reader, PageStore store) {
-        return new LogConsumer(name, Objects.requireNonNull(reader, "reader"), null, ALL_GROUPS, store)
+        return new LogConsumer(name, Objects.requireNonNull(reader, "reader"), null, group -> true, store)
                 .startLog(() -> reader, true);
     }
 
@@ -101,7 +102,7 @@ public final class LogConsumer implements AutoCloseable {
      * loses no entries silently. For a login with some groups, pass a selection.
      */
     public static LogConsumer ofGroups(String name, ReplicatedGroups groups, PageStore store) {
-        return ofGroups(name, groups, ALL_GROUPS, store);
+        return ofGroups(name, groups, group -> true, store);
     }
 
     /**
@@ -113,7 +114,8 @@ public final class LogConsumer implements AutoCloseable {
      */
     public static LogConsumer ofGroups(String name, ReplicatedGroups groups, IntPredicate selection, PageStore store) {
         Objects.requireNonNull(selection, "selection");
-        LogConsumer consumer = new LogConsumer(name, Objects.requireNonNull(groups, "groups"), groups, selection, store);
+        LogConsumer consumer =
+                new LogConsumer(name, Objects.requireNonNull(groups, "groups"), groups, selection, store);
         consumer.threads.execute(Objects.requireNonNull(consumer.poller)::list);
         return consumer;
     }
@@ -180,7 +182,9 @@ public final class LogConsumer implements AutoCloseable {
                 future.complete(null);
             } else {
                 future.completeExceptionally(new IllegalArgumentException("consumer " + name + " has no group " + group
-                        + (poller == null ? "; one log is group 0" : "; it was deleted, never created, or is not selected")));
+                        + (poller == null
+                                ? "; one log is group 0"
+                                : "; it was deleted, never created, or is not selected")));
             }
         }));
     }

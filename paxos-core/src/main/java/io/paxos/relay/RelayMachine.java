@@ -5,7 +5,7 @@ package io.paxos.relay;
 public interface RelayMachine {
     CheckExecutor checks();
 
-    /** @throws RuntimeException if this host cannot create the state machine */
+    /** Returns the release. Throws a {@link RuntimeException} if this host cannot create the state machine. */
     int release();
 
     /** Returns the lowest release that can apply the command. If that is unknown, returns {@link #release}. */

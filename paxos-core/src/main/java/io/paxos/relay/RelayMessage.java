@@ -26,7 +26,7 @@ sealed interface RelayMessage {
     /** Subscribes to the session's results, and ends the link's earlier subscription. */
     record Attach(long id, SessionId session) implements RelayMessage {}
 
-    /** @param requiredReleases one for each command if the caller has a later release than the replica; else none */
+    /** Has a required release for each command if the caller has a later release than the replica, and else none. */
     record Submit(long id, List<Command> commands, List<Integer> requiredReleases) implements RelayMessage {
         public Submit {
             if (!requiredReleases.isEmpty() && requiredReleases.size() != commands.size()) {

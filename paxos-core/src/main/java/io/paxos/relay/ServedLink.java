@@ -126,7 +126,8 @@ final class ServedLink {
             if (fence.isBlocked(sequence)) {
                 return false;
             }
-            String problem = command.kind() == Command.Kind.COMMAND ? problemOf(command.payload(), requiredRelease) : null;
+            String problem =
+                    command.kind() == Command.Kind.COMMAND ? problemOf(command.payload(), requiredRelease) : null;
             if (problem == null) {
                 fence.onForwarded(sequence);
             } else {

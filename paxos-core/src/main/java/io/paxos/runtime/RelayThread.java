@@ -158,7 +158,9 @@ public final class RelayThread {
             Thread.interrupted(); // An inline callback may have set the flag, which would end every wait.
             long untilMillis = dueMillis;
             LockSupport.parkNanos(
-                    untilMillis == Long.MAX_VALUE ? untilMillis : TimeUnit.MILLISECONDS.toNanos(untilMillis - nowMillis()));
+                    untilMillis == Long.MAX_VALUE
+                            ? untilMillis
+                            : TimeUnit.MILLISECONDS.toNanos(untilMillis - nowMillis()));
         }
         isWaiting = false;
     }

@@ -89,7 +89,9 @@ final class SimulatedRelayTarget implements RelayTarget {
 
     @Override
     public @Nullable String validate(byte[] command, int requiredRelease) {
-        return requiredRelease > release() || clients.rejects(replica.node().id(), command) ? "a simulated rejection" : null;
+        return requiredRelease > release() || clients.rejects(replica.node().id(), command)
+                ? "a simulated rejection"
+                : null;
     }
 
     @Override

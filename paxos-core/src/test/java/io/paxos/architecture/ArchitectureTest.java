@@ -101,7 +101,15 @@ class ArchitectureTest {
 
     @Test
     void eachOptionalDependencyIsUsedByOneLayer() {
-        Map.of("io.micrometer..", "micrometer", "java.sql..", "sqlite", "org.sqlite..", "sqlite", "org.rocksdb..", "rocksdb.engine")
+        Map.of(
+                        "io.micrometer..",
+                        "micrometer",
+                        "java.sql..",
+                        "sqlite",
+                        "org.sqlite..",
+                        "sqlite",
+                        "org.rocksdb..",
+                        "rocksdb.engine")
                 .forEach((dependency, layer) -> noClasses()
                         .that()
                         .resideOutsideOfPackage("io.paxos." + layer)

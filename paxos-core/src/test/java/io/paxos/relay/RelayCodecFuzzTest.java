@@ -45,7 +45,8 @@ final class RelayCodecFuzzTest {
         return List.of(
                 new Join(1, 2, FOUNDING),
                 new Attach(1, SESSION),
-                new Submit(1, List.of(new Command(Command.Kind.COMMAND, SESSION, 1, 7, 6, new byte[] {8})), List.of(23)),
+                new Submit(
+                        1, List.of(new Command(Command.Kind.COMMAND, SESSION, 1, 7, 6, new byte[] {8})), List.of(23)),
                 new Call(1, 2, FOUNDING, 9, new byte[] {10}),
                 new Leave(1),
                 new Joined(1, 11, 24),

@@ -10,6 +10,7 @@ import io.paxos.pass.Pass;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,7 +49,7 @@ class RelayThreadTest implements RelayThread.Work {
         CompletableFuture<Thread> started = new CompletableFuture<>();
         relay.execute(() -> started.complete(Thread.currentThread()));
         while (started.join().getState() != Thread.State.TIMED_WAITING) {
-            Thread.yield();
+            LockSupport.parkNanos(1_000_000);
         }
     }
 

@@ -17,6 +17,8 @@ import io.paxos.model.Command;
 import io.paxos.model.Proposal;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
+import io.paxos.model.emitted.EventOverflow;
+import io.paxos.session.SessionResult;
 import io.paxos.session.SessionTable;
 import io.paxos.snapshot.SnapshotSource;
 import java.io.IOException;
@@ -138,6 +140,23 @@ class StoreReplayTest {
                 SessionTable.Fate.TOOK_EFFECT,
                 rig.applier.statusOf(StoreRig.CLIENT, 1, 2).fate());
         assertEquals(List.of(-1L, 2L), List.of(rig.resultOf(2), rig.resultOf(3)));
+    }
+
+    @Test
+    void causeOfAMissingResultSurvivesAReplayAndAFlush() throws IOException {
+        StoreRig rig = StoreRig.withSlots(1, 1, 1);
+        rig.sum.overflow = EventOverflow.UNDONE;
+        rig.applyUpTo(2);
+
+        for (int start = 0; start < 2; start++) {
+            rig.start(0, 2);
+            rig.applyUpTo(2);
+
+            SessionResult result = rig.applier.statusOf(StoreRig.CLIENT, 1, 2).result();
+            assertEquals(SessionResult.Status.RESULT_GONE, result.status());
+            assertEquals(EventOverflow.UNDONE, EventOverflow.decode(result.result()));
+            rig.flush();
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.DiskApplication;
 import io.paxos.apply.DiskState;
+import io.paxos.apply.EventOverflowException;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.RestorePoint;
 import io.paxos.apply.SnapshotFiles;
@@ -28,6 +29,7 @@ import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
+import io.paxos.model.emitted.EventOverflow;
 import io.paxos.session.SessionResult;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.WriteThrottle;
@@ -233,6 +235,7 @@ final class StoreRig {
         long value;
         int applyCalls;
         int resultBytes = Long.BYTES;
+        EventOverflow overflow;
         private StorageFile file;
         private long fileBytes;
 
@@ -273,6 +276,9 @@ final class StoreRig {
 
         @Override
         public byte[] apply(Entry entry) {
+            if (overflow != null) {
+                throw new EventOverflowException(overflow);
+            }
             applyCalls++;
             return ByteBuffer.allocate(resultBytes).putLong(++value).array();
         }
