@@ -53,7 +53,7 @@ final class RelayedClients {
         }
         SimulatedHostProcess process =
                 hosts.hosts().get(random.nextInt(hosts.hosts().size())).process();
-        if (process == null || !(hosts.hasFaults() || knowsVoters(process))) {
+        if (process == null || !(hosts.hasFaults() || (knowsVoters(process) && !hasOldHost()))) {
             return false;
         }
         process.relayThread().submit(group, payload, timeoutMillis, completion);
@@ -67,6 +67,11 @@ final class RelayedClients {
     private boolean knowsVoters(SimulatedHostProcess process) {
         GroupRecord known = process.appliedPlacement().groups().get(group);
         return known != null && known.voters().equals(cluster.history().voterNodes());
+    }
+
+    /** A host with an older version neither relays nor answers a relay. It may keep running after the faults. */
+    private boolean hasOldHost() {
+        return hosts.processes().stream().anyMatch(process -> process.transport().isOld());
     }
 
     private void call(SimulatedHostProcess process, long timeoutMillis) {
