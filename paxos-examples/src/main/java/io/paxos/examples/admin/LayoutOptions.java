@@ -56,9 +56,7 @@ final class LayoutOptions {
         MemberListing listing = ports().list();
         Map<String, String> summary = listing.summary();
         PrintWriter out = spec.commandLine().getOut();
-        out.println(summary.get("groups") + " groups, " + summary.get("moving") + " moving, as seen by "
-                + summary.get("seen_by")
-                + (listing.isConfirmed() ? "" : " (may be out of date: no quorum has confirmed it)"));
+        out.println(summary.get("groups") + " groups, " + summary.get("moving") + " moving, " + listing.source());
         listing.printTable(out);
         out.flush();
     }

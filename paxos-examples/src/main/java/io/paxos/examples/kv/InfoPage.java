@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.login.UserRight;
 import io.paxos.transport.netty.admin.report.InfoWriter;
+import io.paxos.transport.netty.admin.report.LibraryVersion;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -65,6 +66,7 @@ final class InfoPage {
         page.field("redis_version", REDIS_VERSION);
         page.field("redis_mode", settings.groups() == null ? "standalone" : "cluster");
         page.field("paxos_kv_version", settings.version());
+        page.field("library_version", LibraryVersion.TEXT);
         page.field("cluster", settings.clusterName());
         page.field("node", settings.id());
         page.field("process_id", ProcessHandle.current().pid());

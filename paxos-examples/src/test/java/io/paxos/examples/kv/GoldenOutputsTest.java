@@ -8,6 +8,7 @@ import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.admin.HttpAnswer;
 import io.paxos.transport.netty.admin.report.InfoParser;
+import io.paxos.transport.netty.admin.report.LibraryVersion;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -149,7 +150,7 @@ class GoldenOutputsTest {
     }
 
     private String normalize(String line) {
-        String text = line.replace(home.toString(), "~").replace('\\', '/');
+        String text = line.replace(home.toString(), "~").replace('\\', '/').replace(LibraryVersion.TEXT, "<version>");
         for (Map.Entry<String, String> address : addresses.entrySet()) {
             text = text.replace(address.getValue(), address.getKey());
         }

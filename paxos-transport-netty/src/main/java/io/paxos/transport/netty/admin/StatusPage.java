@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.transport.netty.admin.ActivityHistory.SeenLeader;
 import io.paxos.transport.netty.admin.report.InfoFields;
+import io.paxos.transport.netty.admin.report.LibraryVersion;
 import io.paxos.transport.netty.admin.report.Voters;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,7 +61,7 @@ final class StatusPage {
                 <nav><a href=metrics>metrics</a> <a href=status>JSON</a>
                 <a href=live>live</a> <a href=ready>ready</a></nav></header>
                 <main>%5$s</main>
-                <footer>%6$srunning for %7$s · as of %8$s · reloads every 5 seconds</footer></html>
+                <footer>%6$srunning for %7$s · as of %8$s · reloads every 5 seconds · library %9$s</footer></html>
                 """.formatted(
                         text("node"),
                         text("cluster"),
@@ -69,7 +70,8 @@ final class StatusPage {
                         sections,
                         settings.application().isEmpty() ? "" : escape(settings.application()) + " · ",
                         formatDuration(info.number("uptime_in_seconds").orElse(0)),
-                        TIME.format(now));
+                        TIME.format(now),
+                        LibraryVersion.TEXT);
     }
 
     private String sections(Instant now) {

@@ -14,6 +14,7 @@ import io.paxos.StateMachine;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.transport.netty.Ports;
+import io.paxos.transport.netty.admin.report.LibraryVersion;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -221,6 +222,8 @@ class AdminServerTest {
 
         await("/", 200, "<b>Ready, with warnings</b> <span>&lt;b&gt;&quot;é\\ ready:no");
         await("/", 200, "<footer>&lt;i&gt;shop&lt;/i&gt; · running");
+        await("/", 200, "library " + LibraryVersion.TEXT + "</footer>");
+        await("/info", 200, "library_version:" + LibraryVersion.TEXT);
         await("/status", 200, "\"ready\":true,\"reasons\":\"<b>\\\"\\u00e9\\\\\\nready:no\"");
         await("/info", 200, "\r\nx_ready:no\r\n");
     }

@@ -8,6 +8,7 @@ import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.admin.report.LayoutReport;
+import io.paxos.transport.netty.admin.report.LibraryVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,6 +77,7 @@ record LayoutListings(LayoutReport report, boolean confirmed) {
         summary.put("moving", Long.toString(report.count(GroupLayout.State.MOVING)));
         summary.put("seen_by", report.self().toString());
         summary.put("confirmed", yesOrNo(confirmed));
+        summary.put("library", LibraryVersion.TEXT);
         return summary;
     }
 

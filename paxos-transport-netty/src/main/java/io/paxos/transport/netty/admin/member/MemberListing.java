@@ -8,6 +8,7 @@ import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.transport.netty.admin.report.InfoParser;
+import io.paxos.transport.netty.admin.report.LibraryVersion;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -51,6 +52,7 @@ public record MemberListing(Map<String, String> summary, List<Map<String, String
         summary.put("leader", status.leader().map(NodeId::toString).orElse("none"));
         summary.put("seen_by", status.node().toString());
         summary.put("confirmed", yesOrNo(confirmed));
+        summary.put("library", LibraryVersion.TEXT);
         if (status.isRetentionLocal()) {
             summary.put("retention", "local");
         }
@@ -147,11 +149,17 @@ public record MemberListing(Map<String, String> summary, List<Map<String, String
         return members.stream().map(member -> member.getOrDefault(name, ABSENT)).toList();
     }
 
+    /** Names the server that has answered, for the end of the first line. Versions before 0.4.0 report no version. */
+    public String source() {
+        return "as seen by " + summary.get("seen_by")
+                + (summary.containsKey("library") ? " with library " + summary.get("library") : "")
+                + (isConfirmed() ? "" : " (may be out of date: no quorum has confirmed it)");
+    }
+
     /** Prints the summary and a table of the members. */
     public void print(PrintWriter out) {
         out.println("version " + version() + ("yes".equals(summary.get("complete")) ? "" : " (not complete)")
-                + ", quorums " + summary.get("quorums") + ", leader " + summary.get("leader") + ", as seen by "
-                + summary.get("seen_by") + (isConfirmed() ? "" : " (may be out of date: no quorum has confirmed it)"));
+                + ", quorums " + summary.get("quorums") + ", leader " + summary.get("leader") + ", " + source());
         printTable(out);
         for (Map<String, String> member : members) {
             if (LOST.equals(member.get("vote"))) {

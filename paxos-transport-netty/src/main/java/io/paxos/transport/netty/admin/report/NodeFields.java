@@ -57,6 +57,7 @@ public final class NodeFields {
         InfoWriter page = new InfoWriter();
         NodeStatus status = node.status();
         NodeConfiguration configuration = node.configuration();
+        page.field("library_version", LibraryVersion.TEXT);
         page.field("cluster", node.cluster());
         page.field("node", status.node());
         page.field(

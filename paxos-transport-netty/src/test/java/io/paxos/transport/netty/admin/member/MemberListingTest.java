@@ -11,6 +11,13 @@ import org.junit.jupiter.api.Test;
 class MemberListingTest {
 
     @Test
+    void aServerOfAnEarlierVersionIsNamedWithoutItsLibrary() {
+        List<String> reply = List.of("version=1 seen_by=n1 confirmed=yes", "node=n1 vote=yes");
+
+        assertEquals("as seen by n1", MemberListing.parse(reply).orElseThrow().source());
+    }
+
+    @Test
     void aLostVoteIsExplainedBelowTheTable() {
         List<String> reply = List.of("version=1 complete=yes", "node=n1 vote=yes", "node=n2 vote=lost");
         StringWriter out = new StringWriter();
