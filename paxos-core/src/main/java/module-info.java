@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The replicated log. The packages that are exported to all modules are the API. All others can change in any release.
+ * The replicated log. Begin with {@link io.paxos.PaxosNode} for one log, or with {@link io.paxos.PaxosHost} for groups.
+ *
+ * <p>The packages that are exported to all modules are the API, except for the types that are marked
+ * {@link io.paxos.model.Internal}. Everything else can change in any version.
  */
 @SuppressWarnings("module") // the target of the qualified exports is compiled later
 module io.paxos {

@@ -23,6 +23,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Configures and starts a {@link PaxosHost}. Not thread-safe. {@link #start} checks all settings.
  *
+ * <p><b>A first program needs six setters:</b> {@link #cluster(String) cluster}, {@link #node(String) node},
+ * {@link #hosts(String...) hosts}, {@link #groups}, {@link #directory} and {@link #transport}. The state machines come
+ * from {@link PaxosHost#builder}. The first start of a new cluster also needs {@link #formatIfEmpty}.
+ *
+ * <p>All other settings have defaults:
+ *
+ * <ul>
+ *   <li>Other ways to start: {@link #join}, {@link #rejoin}, {@link #restoring}
+ *   <li>The placement: {@link #replicas}, {@link #zone}, {@link #stateBytesMax}, {@link #leaderWait}
+ *   <li>Each group: {@link #eachReplica(Consumer)}, {@link #whileLeading(BiFunction)}
+ *   <li>Shared resources: {@link #sharedForce}, {@link #backlogBytesMax}, {@link #incomingReplicasMax},
+ *       {@link #snapshotWritersMax}
+ *   <li>Metrics: {@link #meteredGroupsMax}
+ * </ul>
+ *
  * <p>The <em>founding</em> settings count only at the cluster's first start, and must then be equal on all hosts.
  */
 public final class HostBuilder<M extends StateMachine> {

@@ -22,8 +22,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * Configures and starts a node. Not thread-safe.
  *
- * <p>The cluster, node, voters, directory, transport and state machine are required. All other settings have defaults.
- * {@link #build()} checks the values. Its exception names the setting, the value and the allowed range.
+ * <p><b>A first program needs six setters:</b> {@link #cluster(String) cluster}, {@link #node(String) node},
+ * {@link #voters(String...) voters}, {@link #directory}, {@link #transport} and {@link #stateMachine}. Then call
+ * {@link #start}. The first start of a new cluster also needs {@link #formatIfEmpty}.
+ *
+ * <p>All other settings have defaults:
+ *
+ * <ul>
+ *   <li>Members: {@link #join}, {@link #rejoin}, {@link #learners}, {@link #quorums}, {@link #alpha}
+ *   <li>The leader: {@link #preferredLeaders}, {@link #preferredLeaderWait}
+ *   <li>Timing: {@link #heartbeat}, {@link #electionTimeout}, {@link #retransmit}, {@link #submitTimeout}
+ *   <li>Clients and reads: {@link #clientAddress}, {@link #leasedReads}
+ *   <li>Callbacks: {@link #listener}, {@link #completionExecutor}, {@link #completeInline}
+ *   <li>The disk: {@link #directWrites}, {@link #diskResignAfter}, {@link #diskWellAfter}, {@link #diskStopAfter}
+ *   <li>Snapshots: {@link #snapshotEveryBytes}, {@link #snapshotEverySlots}, {@link #snapshotRetainedBytesMax},
+ *       {@link #snapshotWritePercentMax}, {@link #snapshotFetchBytesPerSecond}
+ *   <li>The log that readers need: {@link #logRetainedBytes}, {@link #logRetainedAge}, {@link #logRetainedBytesMax}
+ *   <li>Batches and messages: {@link #batchBytesMax}, {@link #batchCommandsMax}, {@link #inFlightSlotsMax},
+ *       {@link #pageBytesMax}, {@link #pageSlotsMax}, {@link #openVotesMax}
+ *   <li>Limits of queues: {@link #submittedCommandsMax}, {@link #submittedBytesMax}, {@link #readsMax},
+ *       {@link #leaderPendingBytesMax}, {@link #inboxBytesMax}, {@link #applyBacklogBytesMax},
+ *       {@link #journalBacklogBytesMax}
+ * </ul>
+ *
+ * <p>{@link #build()} checks the values. Its exception names the setting, the value and the allowed range.
  */
 public final class NodeBuilder {
 

@@ -4,6 +4,7 @@ package io.paxos.journal;
 import io.paxos.hostlog.HostLog;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
+import io.paxos.model.Internal;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.List;
  * <p>Any thread may call {@link #readChosen}, {@link #damage}, {@link #unknown} and {@link #space}, even during an
  * append. Only one thread at a time may call the other methods.
  */
+@Internal
 public interface Journal extends AutoCloseable {
 
     /** Time without an append after which the writer calls {@link #markIdle}. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import io.paxos.model.Internal;
 import io.paxos.model.range.AllowedRange;
 
 /**
@@ -12,6 +13,7 @@ import io.paxos.model.range.AllowedRange;
  *     segments. If false, a lack of space or files makes the write fail
  * @param bufferBytes the initial size of the write buffer, a power of two from 16 KiB. It grows with the batches
  */
+@Internal
 public record JournalOptions(int segmentBytesMax, boolean obtainsAhead, int bufferBytes) {
 
     /** Segments of 64 MiB, reserved in advance. */

@@ -4,6 +4,7 @@ package io.paxos.journal;
 import io.paxos.model.ClusterId;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
+import io.paxos.model.Internal;
 import io.paxos.storage.Storage;
 import java.io.Closeable;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.Set;
  * <p>A marker file is durable before any other file is created, and is deleted after all others are durable. No node
  * opens or formats a directory with the marker. A crash therefore never leaves a part of the data that looks complete.
  */
+@Internal
 public final class RestoreDirectory implements Closeable {
     private static final String MARKER = "restore-incomplete";
 

@@ -7,6 +7,7 @@ import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
+import io.paxos.model.Internal;
 import io.paxos.model.MemberId;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The cluster's bootstrap has two steps. A node first <em>adopts</em> (stores) the {@link Founding}, and
  * <em>activates</em> it once all voters have adopted it. To <em>force</em> is to fsync.
  */
+@Internal
 public final class SegmentedJournal implements Journal {
 
     private final JournalDirectory directory;

@@ -5,6 +5,7 @@ import io.paxos.hostlog.HostLog;
 import io.paxos.hostlog.ReplicaEntry;
 import io.paxos.hostlog.SegmentPiece;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import io.paxos.storage.Storage;
 import io.paxos.storage.StorageFile;
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
  * Opens and settles the journals that share a {@link HostLog}. To <em>settle</em> a directory is to move its records
  * out of that log. Internal: applications must not depend on this class. Thread-safe.
  */
+@Internal
 public final class SharingJournals {
     private final HostLog log;
     private final WriteBuffers buffers = new WriteBuffers();

@@ -3,6 +3,7 @@ package io.paxos.journal;
 
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableState;
+import io.paxos.model.Internal;
 import io.paxos.model.Proposal;
 import io.paxos.storage.FileStatus;
 import io.paxos.storage.ReadOnlyStorage;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the log of a stopped node for a restore, without changing any file. It also accepts damage that would prevent a
  * start, and then offers the records before the damage. Internal: applications must not depend on this class.
  */
+@Internal
 public final class SurvivingLog {
     private static final int PAGE_BYTES_MAX = 4 << 20;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import io.paxos.model.Internal;
 import io.paxos.model.SlotRange;
 import java.io.IOException;
 
@@ -8,6 +9,7 @@ import java.io.IOException;
  * The chosen values of some slots are damaged or unreadable. The journal remains usable. The node repairs the slots by
  * fetching the values and appending them as chosen. Internal: applications must not depend on this class.
  */
+@Internal
 public final class UnknownSlotsException extends IOException {
 
     private static final long serialVersionUID = 1L;

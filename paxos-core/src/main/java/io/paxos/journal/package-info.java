@@ -3,8 +3,8 @@
  * The durable acceptor log, and its inspection.
  *
  * <p><b>The API of this package is {@link io.paxos.journal.JournalInspection}</b>, with
- * {@link io.paxos.journal.JournalDamage} and {@link io.paxos.journal.JournalException}. All other types are internal,
- * and may change in any release.
+ * {@link io.paxos.journal.JournalDamage} and {@link io.paxos.journal.JournalException}. The types that are marked
+ * {@link io.paxos.model.Internal} may change in any version.
  *
  * <p>In: {@link io.paxos.model.DurableRecord}s, in the order in which the core produced them. Out: the recovered state,
  * and pages of chosen values. A crash must never lose a record that was reported as forced. A damaged record must never

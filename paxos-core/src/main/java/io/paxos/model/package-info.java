@@ -11,7 +11,7 @@
  *   <li>{@link io.paxos.model.QuorumSystem}: the sets of voters that can decide
  * </ul>
  *
- * <p>The other types are public because transports, client servers and diagnostics use them. Later releases keep
+ * <p>The other types are public because transports, client servers and diagnostics use them. Later versions keep
  * them too.
  *
  * <p>Constructors reject impossible values. This package depends on no other package of the library. It uses no clock,

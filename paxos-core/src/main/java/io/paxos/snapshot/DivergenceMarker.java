@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.Storage;
 import io.paxos.storage.StorageFile;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
  * <p>The wrong state outlives the process that found the difference, and later results need not reveal it again.
  * Without the marker, a restarted node would answer reads from that state, and pass it on to members and backups.
  */
+@Internal
 public final class DivergenceMarker {
     private static final Logger LOG = LoggerFactory.getLogger(DivergenceMarker.class);
 

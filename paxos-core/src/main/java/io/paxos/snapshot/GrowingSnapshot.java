@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import io.paxos.model.SnapshotId;
 import java.io.Closeable;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.util.function.LongConsumer;
  * stored and verified. The file stays readable when it gets its final name. Internal: applications must not depend on
  * this class.
  */
+@Internal
 public final class GrowingSnapshot implements Closeable {
 
     private final SnapshotFile file;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import io.paxos.model.SnapshotId;
 import io.paxos.storage.Storage;
 import java.io.Closeable;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link SnapshotStore#receive} creates instances. They buffer one chunk and are not thread-safe.
  */
+@Internal
 public final class IncomingSnapshot implements Closeable {
 
     private final PartialSnapshots parts;

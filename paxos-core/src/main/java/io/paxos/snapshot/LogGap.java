@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import io.paxos.model.Value;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lastDependentSlot the log up to this slot must be left out, unless the store includes the missing slots
  */
+@Internal
 public record LogGap(long lastDependentSlot) {
 
     /** Returns the gap, or null if the value is a batch. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import io.paxos.model.SnapshotId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param damaged the unusable snapshots. If there are some and {@code id} is null, <b>the state is lost, not empty</b>,
  *     and must come from a peer
  */
+@Internal
 public record NewestSnapshot(@Nullable SnapshotId id, List<DamagedSnapshot> damaged) {
 
     public NewestSnapshot {

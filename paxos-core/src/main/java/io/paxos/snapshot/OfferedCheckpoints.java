@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import io.paxos.model.SnapshotId;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.IoFailures;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
  * <p>A checkpoint is not durable, and startup deletes it. Any thread may call {@link #bytes}. The other methods allow
  * one thread at a time.
  */
+@Internal
 public final class OfferedCheckpoints {
 
     private static final Logger LOG = LoggerFactory.getLogger(OfferedCheckpoints.class);

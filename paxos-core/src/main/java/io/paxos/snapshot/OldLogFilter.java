@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import io.paxos.model.Proposal;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -10,6 +11,7 @@ import org.slf4j.LoggerFactory;
  * Passes on the slots of a restored log that continue the state. It skips those that depend on a missing slot.
  * Internal: applications must not depend on this class.
  */
+@Internal
 public final class OldLogFilter implements Consumer<Proposal> {
     private static final Logger LOG = LoggerFactory.getLogger(OldLogFilter.class);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import io.paxos.model.SnapshotId;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.Storage;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The snapshot thread owns {@code incoming}, and the applying thread owns {@code received}. The driver begins no
  * transfer during an installation.
  */
+@Internal
 public final class ReceivedStores {
 
     /** The directory of a store that waits for its installation. */

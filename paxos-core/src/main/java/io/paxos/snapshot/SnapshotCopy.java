@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.storage.DirectoryTree;
@@ -14,6 +15,7 @@ import java.util.function.LongConsumer;
  * Writes the content of a {@link SnapshotSource} under a new header, and therefore with new checksums. It buffers one
  * chunk, and is not thread-safe. Internal: applications must not depend on this class.
  */
+@Internal
 public final class SnapshotCopy {
     private final ChunkWriter chunks;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A snapshot cannot be written, received or read. The message names the file, any offset, and the reason. Internal:
  * applications must not depend on this class.
  */
+@Internal
 public final class SnapshotException extends IOException {
 
     private static final long serialVersionUID = 1L;

@@ -3,6 +3,7 @@ package io.paxos.snapshot;
 
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Internal;
 import io.paxos.model.Membership;
 import io.paxos.model.Slots;
 import io.paxos.model.range.AllowedRange;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param storeFounding if the state is a {@link StoreArchive}, the cluster to which its store must belong; otherwise
  *     {@link FoundingId#NONE}. The store can hold slots after {@code stateSlot}
  */
+@Internal
 public record SnapshotMeta(
         FoundingId founding,
         Membership membership,

@@ -2,6 +2,7 @@
 package io.paxos.snapshot;
 
 import io.paxos.model.Ballot;
+import io.paxos.model.Internal;
 import io.paxos.model.Proposal;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
@@ -21,6 +22,7 @@ import java.util.function.LongConsumer;
  * <p>{@link SnapshotStore#read} creates instances. They buffer the session table and one chunk, and are not
  * thread-safe.
  */
+@Internal
 public final class SnapshotReader implements Closeable {
 
     private final ChunkSource file;

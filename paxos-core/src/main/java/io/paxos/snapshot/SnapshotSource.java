@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import io.paxos.storage.Storage;
 import java.io.Closeable;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A snapshot or a backup file, open for verifying or copying. It stays readable if a node deletes it. Not thread-safe.
  * Internal: applications must not depend on this class.
  */
+@Internal
 public final class SnapshotSource implements Closeable {
     private final SnapshotFile file;
     private final SnapshotMeta meta;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.range.AllowedRange;
 import io.paxos.storage.IoFailures;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>Only one thread at a time may call {@link #create}, {@link #receive} and {@link #newest}. One write and one
  * transfer may run concurrently. Any thread may call the other methods.
  */
+@Internal
 public final class SnapshotStore {
 
     /** Maximum size of an encoded session table. */

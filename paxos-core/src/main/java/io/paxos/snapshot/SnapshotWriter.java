@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import io.paxos.model.SnapshotId;
 import java.io.Closeable;
 import java.io.DataOutputStream;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link SnapshotStore#create} creates instances. They buffer one chunk and are not thread-safe.
  */
+@Internal
 public final class SnapshotWriter implements Closeable {
 
     private final SnapshotStore store;

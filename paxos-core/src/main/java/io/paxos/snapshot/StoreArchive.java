@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
 import io.paxos.storage.DirectoryTree;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -17,6 +18,7 @@ import java.nio.ByteBuffer;
  *
  * <p>The name of a directory ends with {@code /}, and precedes the names of its content.
  */
+@Internal
 public final class StoreArchive {
     /** The subdirectory of a node's directory that holds its stores. */
     public static final String STORE_DIRECTORY = "store";

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Internal;
+
 /**
  * Throttles the writing of a snapshot, which competes with the log for disk and processor. Internal: applications must
  * not depend on this interface.
  */
 @FunctionalInterface
+@Internal
 public interface WriteThrottle {
 
     /** Never pauses. */

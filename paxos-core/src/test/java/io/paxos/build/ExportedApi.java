@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.paxos.model.Internal;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -65,6 +66,26 @@ public final class ExportedApi {
         assertTrue(problems.isEmpty(), () -> "these changes break a released API:\n" + String.join("\n", problems));
     }
 
+    /** Returns the public types of an exported package that are neither marked as internal nor deprecated. */
+    static Set<Class<?>> unmarkedTypesOf(String exported) throws IOException, ClassNotFoundException {
+        return typesOf(exported).stream()
+                .filter(type -> isVisible(type.getModifiers()))
+                .filter(type ->
+                        !type.isAnnotationPresent(Internal.class) && !type.isAnnotationPresent(Deprecated.class))
+                .collect(Collectors.toSet());
+    }
+
+    private static List<Class<?>> typesOf(String exported) throws IOException, ClassNotFoundException {
+        List<Class<?>> types = new ArrayList<>();
+        try (var files = Files.newDirectoryStream(SOURCES.resolve(exported.replace('.', '/')), "[A-Z]*.java")) {
+            for (Path file : files) {
+                String name = exported + "." + file.getFileName().toString().replace(".java", "");
+                types.add(Class.forName(name, false, ExportedApi.class.getClassLoader()));
+            }
+        }
+        return types;
+    }
+
     static List<String> incompatibilities(Collection<String> released, Set<String> current) {
         Set<String> releasedTypes = released.stream().map(ExportedApi::typeOf).collect(Collectors.toSet());
         Stream<String> removed =
@@ -89,12 +110,7 @@ public final class ExportedApi {
         Set<String> lines = new TreeSet<>();
         selected.forEach(type -> lines.addAll(signatures(type)));
         for (String exported : packages) {
-            try (var files = Files.newDirectoryStream(SOURCES.resolve(exported.replace('.', '/')), "[A-Z]*.java")) {
-                for (Path file : files) {
-                    String name = exported + "." + file.getFileName().toString().replace(".java", "");
-                    lines.addAll(signatures(Class.forName(name, false, ExportedApi.class.getClassLoader())));
-                }
-            }
+            typesOf(exported).forEach(type -> lines.addAll(signatures(type)));
         }
         return lines;
     }

@@ -52,6 +52,14 @@ class ExportedApiTest {
     }
 
     @Test
+    void everyExportedTypeOutsideTheApiIsMarked() throws Exception {
+        assertEquals(
+                Set.of(JournalInspection.class, JournalDamage.class, JournalException.class),
+                ExportedApi.unmarkedTypesOf("io.paxos.journal"));
+        assertEquals(Set.of(SnapshotInspection.class), ExportedApi.unmarkedTypesOf("io.paxos.snapshot"));
+    }
+
+    @Test
     void defaultMethodsAndNewTypesAreCompatible() {
         assertEquals(List.of(), problemsOf(WithAdditions.class));
     }
