@@ -361,6 +361,48 @@
           <artifactId>maven-site-plugin</artifactId>
           <version>3.22.0</version>
         </plugin>
+        <!-- Only the profiles "docs" and "release" run these two plugins. -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.3.1</version>
+          <executions>
+            <execution>
+              <id>sources</id>
+              <goals>
+                <goal>jar-no-fork</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.11.2</version>
+          <configuration>
+            <doclint>all,-missing</doclint>
+            <quiet>true</quiet>
+            <notimestamp>true</notimestamp>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <!-- The goal aggregate-no-fork builds one site for both library modules, with src/main/javadoc. -->
+            <skippedModules>paxos-examples</skippedModules>
+            <doctitle>${project.name} ${project.version}</doctitle>
+            <additionalJOptions>
+              <option>-J-XX:TieredStopAtLevel=1</option>
+              <!-- Without these options, the locale of the machine decides how the tool reads and writes text. -->
+              <option>-J-Dfile.encoding=UTF-8</option>
+              <option>-J-Duser.language=en</option>
+            </additionalJOptions>
+          </configuration>
+          <executions>
+            <execution>
+              <id>javadoc</id>
+              <goals>
+                <goal>jar</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
 
@@ -768,6 +810,23 @@
       </properties>
     </profile>
 
+    <!-- Adds jars with the sources and the Javadoc, which an IDE shows. -->
+    <profile>
+      <id>docs</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- Adds sources, Javadoc, an SBOM and self-contained POMs. It does not sign anything. -->
     <profile>
       <id>release</id>
@@ -776,40 +835,10 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
-            <executions>
-              <execution>
-                <id>sources</id>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.2</version>
-            <configuration>
-              <doclint>all,-missing</doclint>
-              <quiet>true</quiet>
-              <notimestamp>true</notimestamp>
-              <detectOfflineLinks>false</detectOfflineLinks>
-              <additionalJOptions>
-                <option>-J-XX:TieredStopAtLevel=1</option>
-                <!-- Without these options, the locale of the machine decides how the tool reads and writes text. -->
-                <option>-J-Dfile.encoding=UTF-8</option>
-                <option>-J-Duser.language=en</option>
-              </additionalJOptions>
-            </configuration>
-            <executions>
-              <execution>
-                <id>javadoc</id>
-                <goals>
-                  <goal>jar</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
           <plugin>
             <groupId>org.cyclonedx</groupId>
