@@ -2,6 +2,7 @@
 package io.paxos.examples.wallet;
 
 import io.paxos.typed.Codec;
+import io.paxos.typed.Codecs;
 
 /** Money that enters an account, or leaves it if the amount is negative. It is both a command and an event. */
 record Movement(String account, long cents) {
@@ -13,9 +14,15 @@ record Movement(String account, long cents) {
             movement -> Codec.STRING.encode(movement.cents + " " + movement.account),
             bytes -> parse(Codec.STRING.decode(bytes)));
 
+    static final Codec<Boolean> BOOKED = Codec.of(yes -> new byte[] {(byte) (yes ? 1 : 0)}, bytes -> bytes[0] == 1);
+
+    /** A result states whether the command was booked. A query names an account, and its answer is the balance. */
+    static final Codecs<Movement, Boolean, String, Long> CODECS =
+            Codecs.of(CODEC, BOOKED).withQueries(Codec.STRING, Codec.LONG);
+
     private static Movement parse(String text) {
-        if (!text.matches("-?[0-9]{1,12} (\\*|[a-z0-9-]{1,64})")) {
-            throw new IllegalArgumentException("expected up to 12 digits and an account, such as \"-250 alice\"");
+        if (!text.matches("-?[0-9]{1,12} [!-~]{1,64}")) {
+            throw new IllegalArgumentException("expected up to 12 digits and an account, such as -250 alice");
         }
         int space = text.indexOf(' ');
         return new Movement(text.substring(space + 1), Long.parseLong(text.substring(0, space)));

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The movements of all tenants in one ordinary database. It needs none of the rules, because it gets only events. */
+/** The movements of all groups in one ordinary database. It needs none of the rules, because it gets only events. */
 final class Statements implements PageStore, AutoCloseable {
 
     private final Connection database;
@@ -22,13 +22,13 @@ final class Statements implements PageStore, AutoCloseable {
     Statements(Path file) throws SQLException {
         database = DriverManager.getConnection("jdbc:sqlite:" + file);
         run("PRAGMA journal_mode = WAL");
-        run("CREATE TABLE IF NOT EXISTS movement(tenant INTEGER, account TEXT, cents INTEGER)");
-        run("CREATE TABLE IF NOT EXISTS progress(tenant INTEGER PRIMARY KEY, position TEXT)");
+        run("CREATE TABLE IF NOT EXISTS movement(log INTEGER, account TEXT, cents INTEGER)");
+        run("CREATE TABLE IF NOT EXISTS progress(log INTEGER PRIMARY KEY, position TEXT)");
     }
 
     @Override
     public synchronized Optional<ConsumerPosition> position(int group) throws SQLException {
-        return run("SELECT position FROM progress WHERE tenant = ?", group).stream()
+        return run("SELECT position FROM progress WHERE log = ?", group).stream()
                 .findFirst()
                 .map(ConsumerPosition::parse);
     }
@@ -56,11 +56,15 @@ final class Statements implements PageStore, AutoCloseable {
     }
 
     /** Returns the amounts of an account, oldest first. */
-    synchronized List<Long> of(int tenant, String account) throws SQLException {
-        return run("SELECT cents FROM movement WHERE tenant = ? AND account = ? ORDER BY rowid", tenant, account)
-                .stream()
+    synchronized List<Long> of(int group, String account) throws SQLException {
+        return run("SELECT cents FROM movement WHERE log = ? AND account = ? ORDER BY rowid", group, account).stream()
                 .map(Long::valueOf)
                 .toList();
+    }
+
+    /** Returns one line for each movement, sorted by account. */
+    synchronized List<String> lines() throws SQLException {
+        return run("SELECT account || ' ' || cents FROM movement ORDER BY account, rowid");
     }
 
     /** Returns the first column of the statement's rows. */

@@ -5,22 +5,16 @@ import io.paxos.model.Entry;
 import io.paxos.sqlite.SqliteDataException;
 import io.paxos.sqlite.SqliteRow;
 import io.paxos.sqlite.SqliteStateMachine;
-import io.paxos.typed.Codec;
-import io.paxos.typed.Codecs;
 import java.util.List;
 
-/** The accounts of one tenant. A result states whether the command was booked, and a query returns a balance. */
+/** The accounts of one tenant. */
 final class Wallets extends SqliteStateMachine<Movement, Boolean, String, Long> {
-
-    static final Codecs<Movement, Boolean, String, Long> CODECS = Codecs.of(
-                    Movement.CODEC, Codec.<Boolean>of(booked -> new byte[booked ? 1 : 0], bytes -> bytes.length > 0))
-            .withQueries(Codec.STRING, Codec.LONG);
 
     /** One command charges at most this many accounts, so that its events stay within their limit. */
     private static final int FEES_PER_COMMAND_MAX = 1_000;
 
     Wallets() {
-        super(CODECS, """
+        super(Movement.CODECS, """
                 CREATE TABLE account(name TEXT PRIMARY KEY, cents INTEGER CHECK(cents >= 0)) STRICT;
                 CREATE TABLE fee(day INTEGER, name TEXT, PRIMARY KEY(day, name)) STRICT
                 """);

@@ -42,10 +42,11 @@ class ManualLinksTest {
     }
 
     @Test
-    void readmeLinksEveryPage() throws IOException {
+    void theIndexLinksEveryPage() throws IOException {
+        Path index = MarkdownPage.REPOSITORY.resolve("docs/README.md");
         List<Path> unlinked = MarkdownPage.filesBelow(MarkdownPage.REPOSITORY.resolve("docs"), ".md");
-        MarkdownPage.read(README).links().forEach(link -> unlinked.remove(README.resolveSibling(link)));
-        assertEquals(List.of(), unlinked);
+        MarkdownPage.read(index).links().forEach(link -> unlinked.remove(index.resolveSibling(link)));
+        assertEquals(List.of(index), unlinked);
     }
 
     @Test

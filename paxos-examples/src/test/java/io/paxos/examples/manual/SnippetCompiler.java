@@ -35,12 +35,17 @@ final class SnippetCompiler {
         compile(sources, CLASS_PATH, directory);
     }
 
-    /** Compiles the sources into the directory. Each file gets the name of its first public or final class. */
+    /** Returns the name of the first public or final class, or of a record that is not indented. */
+    static String nameOf(String source) {
+        return MarkdownPage.findAll("(?m)(?:public class|final class|^record) (\\w+)", source)
+                .get(0);
+    }
+
+    /** Compiles the sources into the directory. */
     static void compile(List<String> sources, String classPath, Path directory) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath, "-d", directory.toString()));
         for (String source : sources) {
-            String name = MarkdownPage.findAll("(?:public|final) class (\\w+)", source)
-                    .get(0);
+            String name = nameOf(source);
             arguments.add(
                     Files.writeString(directory.resolve(name + ".java"), source).toString());
         }

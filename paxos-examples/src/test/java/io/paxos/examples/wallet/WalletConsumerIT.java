@@ -87,7 +87,7 @@ class WalletConsumerIT {
         for (int i = 0; i < count; i++) {
             lastAmount++;
             for (int group = 1; group <= GROUPS; group++) {
-                var log = Wallets.CODECS.on(host.log(group));
+                var log = Movement.CODECS.on(host.log(group));
                 deposits.add(log.submit(new Movement("alice", lastAmount), TIMEOUT));
                 deposits.add(
                         log.submit(new Movement("alice", -999_999), TIMEOUT).thenApply(booked -> !booked));

@@ -32,11 +32,11 @@ class WalletServiceTest {
     Path directory;
 
     private static boolean book(ReplicatedLog log, String account, long cents) {
-        return Wallets.CODECS.on(log).submitAndWait(new Movement(account, cents), TIMEOUT);
+        return Movement.CODECS.on(log).submitAndWait(new Movement(account, cents), TIMEOUT);
     }
 
     private static long balance(ReplicatedLog log, String account) {
-        return Wallets.CODECS
+        return Movement.CODECS
                 .on(log)
                 .query(ReadLevel.LINEARIZABLE, account, TIMEOUT)
                 .join()
@@ -72,6 +72,7 @@ class WalletServiceTest {
 
             assertEquals(List.of(500L, -1L, -99L, -1L), statements.of(1, "alice"));
             assertEquals(List.of(7L, -1L), statements.of(2, "alice").subList(0, 2));
+            assertTrue(statements.lines().contains("alice -99"));
         }
     }
 

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.HostBuilder;
+import io.paxos.NodeBuilder;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Compares the README, the tutorial and the Javadoc's entry points with the code. See also {@link TutorialIT}. */
+class LearningPagesTest {
+    private final MarkdownPage readme = MarkdownPage.read("README.md");
+    private final MarkdownPage tutorial = MarkdownPage.read("docs/tutorial.md");
+
+    private static String fileText(String pathInRepository) {
+        return MarkdownPage.contentOf(MarkdownPage.REPOSITORY.resolve(pathInRepository));
+    }
+
+    @Test
+    void readmeSnippetsCompile(@TempDir Path project) throws IOException {
+        SnippetCompiler.compile(List.of("""
+                import io.paxos.*;
+                import io.paxos.transport.netty.NettyTransport;
+                import io.paxos.typed.*;
+                import java.nio.file.Path;
+                import java.time.Duration;
+
+                final class Readme { void run() { %s } }
+                """.formatted(String.join("", readme.codeBlocks("java")))), project);
+    }
+
+    @Test
+    void theCounterOfTheReadmeHasAtMost15Lines() {
+        assertTrue(String.join("", readme.codeBlocks("java")).lines().count() <= 15);
+    }
+
+    @Test
+    void dependenciesHaveTheVersionsOfTheBuild() {
+        String pom = fileText("pom.xml");
+        String library = MarkdownPage.findAll("<version>(.*?)<", pom).get(0);
+        String slf4j = MarkdownPage.findAll("<slf4j.version>(.*?)<", pom).get(0);
+        String sqlite = MarkdownPage.findAll("<sqlite.version>(.*?)<", pom).get(0);
+        String versions = "(?s)<dependency>.*?<version>(.*?)<";
+        assertEquals(List.of(library), MarkdownPage.findAll(versions, readme.text()));
+        assertEquals(List.of(library, slf4j, sqlite), MarkdownPage.findAll(versions, tutorial.text()));
+        assertEquals(List.of(library), MarkdownPage.findAll(versions, fileText("docs/api.md")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Movement", "Wallets", "Statements"})
+    void theTutorialShowsOnlyLinesOfTheWalletExample(String type) {
+        List<String> example =
+                codeLines(fileText("paxos-examples/src/main/java/io/paxos/examples/wallet/" + type + ".java"));
+        String shown = tutorial.codeBlocks("java").stream()
+                .filter(source -> SnippetCompiler.nameOf(source).equals(type))
+                .findFirst()
+                .orElseThrow();
+        for (String line : codeLines(shown)) {
+            int index = example.indexOf(line);
+            assertNotEquals(-1, index, () -> type + ".java lacks this line, or has it in another order: " + line);
+            example = example.subList(index + 1, example.size());
+        }
+    }
+
+    private static List<String> codeLines(String source) {
+        return source.lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("import "))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {NodeBuilder.class, HostBuilder.class})
+    void theCommentOfABuilderNamesEverySetter(Class<?> builder) {
+        String source = fileText("paxos-core/src/main/java/io/paxos/" + builder.getSimpleName() + ".java");
+        String comment = source.substring(0, source.indexOf("public final class"));
+        List<String> named = MarkdownPage.findAll("\\{@link #(\\w+)", comment);
+
+        assertEquals(
+                List.of(),
+                Stream.of(builder.getMethods())
+                        .filter(method -> method.getReturnType() == builder)
+                        .map(Method::getName)
+                        .filter(name -> !named.contains(name))
+                        .toList());
+    }
+
+    @Test
+    void theJavadocOverviewListsEveryExportedPackageAndOnlyExistingTypes() throws ClassNotFoundException {
+        String overview = fileText("src/main/javadoc/overview.html");
+        String modules = fileText("paxos-core/src/main/java/module-info.java")
+                + fileText("paxos-transport-netty/src/main/java/module-info.java");
+        Set<String> exported = new TreeSet<>(MarkdownPage.findAll("exports ([\\w.]+);", modules));
+
+        assertEquals(exported, new TreeSet<>(MarkdownPage.findAll("\\{@link ([a-z.]+)}", overview)));
+        for (String type : MarkdownPage.findAll("\\{@link ([a-z.]+[A-Z]\\w+)", overview)) {
+            Class<?> found = Class.forName(type, false, getClass().getClassLoader());
+            assertTrue(exported.contains(found.getPackageName()), type);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.transport.netty.Ports;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows {@code docs/tutorial.md} from top to bottom with real processes. Only Maven and the ports are replaced. */
+class TutorialIT {
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w+)\\n(.*?)^```$");
+    private static final Pattern COMMAND = Pattern.compile("(?ms)^\\$ (.*?)\\n(.*?)(?=^\\$ |\\z)");
+    private static final String CLASS_PATH =
+            SnippetCompiler.CLASS_PATH + File.pathSeparator + SnippetCompiler.classPath(".*/sqlite-jdbc[^/]*\\.jar");
+
+    @TempDir
+    Path project;
+
+    private final List<String> sources = new ArrayList<>();
+
+    @Test
+    @SuppressWarnings("try") // The ports only have to stay reserved.
+    void everyStepPrintsWhatThePageShows() throws IOException {
+        String page = MarkdownPage.read("docs/tutorial.md")
+                .text()
+                .replaceAll("\\b720(\\d)\\b", "170$1")
+                .replaceAll("\\b730(\\d)\\b", "171$1")
+                .replaceAll("\\b800(\\d)\\b", "172$1");
+        String options = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.sqlite.tmpdir=" + project;
+        try (Ports.Range ports = Ports.reserve(1700, 30);
+                ShellSession shell = new ShellSession(project, Map.of("JDK_JAVA_OPTIONS", options))) {
+            for (MatchResult block : BLOCK.matcher(page).results().toList()) {
+                String text = block.group(2);
+                switch (block.group(1)) {
+                    case "sh" -> prepare(shell, text);
+                    case "java" -> sources.add(text);
+                    case "diff" -> edit(text);
+                    case "console" -> replay(shell, text);
+                    default -> assertEquals("xml", block.group(1));
+                }
+            }
+        }
+    }
+
+    private void prepare(ShellSession shell, String script) throws IOException {
+        shell.run(script.replace("mvn -q dependency:copy-dependencies\n", "")
+                .replace("target/dependency/*", CLASS_PATH)
+                .replace("~/paxos/paxos-examples/target/paxos-kv.jar", "'" + System.getProperty("kv.jar") + "'"));
+    }
+
+    /** Applies a change of one line, which must occur in exactly one class. */
+    private void edit(String diff) {
+        List<String> lines = diff.lines().map(line -> line.substring(1)).toList();
+        assertEquals(
+                1,
+                sources.stream().filter(source -> source.contains(lines.get(0))).count(),
+                diff);
+        sources.replaceAll(source -> source.replace(lines.get(0), lines.get(1)));
+    }
+
+    private void replay(ShellSession shell, String session) throws IOException {
+        for (MatchResult command : COMMAND.matcher(session).results().toList()) {
+            String line = command.group(1);
+            if (line.equals("mvn -q compile")) {
+                SnippetCompiler.compile(
+                        sources, CLASS_PATH, Files.createDirectories(project.resolve("target/classes")));
+            } else {
+                String output = shell.run(line);
+                assertTrue(output.matches(patternOf(command.group(2))), () -> line + "\n" + output + shell.logs());
+            }
+        }
+    }
+
+    /** Three dots stand for any text. On a line of their own, they also stand for no line. */
+    private static String patternOf(String shown) {
+        return Stream.of(shown.replaceAll("(?m)^\\.{3}\\n", "...").split("\\.{3}", -1))
+                .map(Pattern::quote)
+                .collect(Collectors.joining("(?s:.*)"));
+    }
+}
