@@ -215,7 +215,7 @@ public class FileStorage implements Storage {
     }
 
     /**
-     * {@inheritDoc}
+     * Returns whether any process holds the lock, without changing a file.
      *
      * <p>Briefly takes a shared lock, which also works on a read-only mount. A node that starts at that moment is
      * refused.
