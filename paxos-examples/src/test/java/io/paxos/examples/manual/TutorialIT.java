@@ -16,6 +16,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,13 +31,23 @@ class TutorialIT {
     Path project;
 
     private final List<String> sources = new ArrayList<>();
+    private final String tutorial = MarkdownPage.read("docs/tutorial.md").text();
 
     @Test
-    @SuppressWarnings("try") // The ports only have to stay reserved.
+    void theStepsThatBuildTheServicePrintWhatThePageShows() throws IOException {
+        follow(tutorial.substring(0, tutorial.indexOf("## Step 5")));
+    }
+
+    /** The last step has no Java code, and moves too many replicas for the gate. */
+    @Test
+    @Tag("thorough")
     void everyStepPrintsWhatThePageShows() throws IOException {
-        String page = MarkdownPage.read("docs/tutorial.md")
-                .text()
-                .replaceAll("\\b720(\\d)\\b", "170$1")
+        follow(tutorial);
+    }
+
+    @SuppressWarnings("try") // The ports only have to stay reserved.
+    private void follow(String steps) throws IOException {
+        String page = steps.replaceAll("\\b720(\\d)\\b", "170$1")
                 .replaceAll("\\b730(\\d)\\b", "171$1")
                 .replaceAll("\\b800(\\d)\\b", "172$1");
         String options = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.sqlite.tmpdir=" + project;
