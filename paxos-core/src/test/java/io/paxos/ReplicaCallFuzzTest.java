@@ -52,17 +52,18 @@ final class ReplicaCallFuzzTest {
     @FuzzTest(maxDuration = "3m")
     void neitherEndThrowsAnUnknownException(byte[] bytes) {
         CompletableFuture<Boolean> replied = new CompletableFuture<>();
-        Runnable cancel = new NodeRelayTarget(cluster.node(1)).call(bytes, 100, new RelayTarget.Reply() {
-            @Override
-            public void answer(byte[] answer) {
-                replied.complete(true);
-            }
+        Runnable cancel = new NodeRelayTarget(cluster.node(1), (size, check) -> false)
+                .call(bytes, 100, new RelayTarget.Reply() {
+                    @Override
+                    public void answer(byte[] answer) {
+                        replied.complete(true);
+                    }
 
-            @Override
-            public void unavailable(String reason) {
-                replied.complete(true);
-            }
-        });
+                    @Override
+                    public void unavailable(String reason) {
+                        replied.complete(true);
+                    }
+                });
         cancel.run();
         assertTrue(replied.orTimeout(10, TimeUnit.SECONDS).join());
 

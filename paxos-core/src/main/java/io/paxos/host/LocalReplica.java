@@ -271,7 +271,7 @@ final class LocalReplica {
         GroupRecord known = placement.groups().get(group);
         ReplicaDirectory current = directory;
         boolean isListed = current == null || (known != null && current.isListedIn(known, self));
-        if (isListed || isRemoving || !isPlacementRecent || !isUnlisted) {
+        if (isListed || isRemoving || pending != null || !isPlacementRecent || !isUnlisted) {
             listedMillis = nowMillis;
         }
         isUnlisted = !isListed;

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import static io.paxos.placement.Placements.accepted;
 import static io.paxos.placement.Placements.founded;
+import static io.paxos.placement.Placements.membership;
 import static io.paxos.placement.Placements.n;
 import static io.paxos.placement.Placements.nodes;
 import static io.paxos.placement.Placements.plan;
 import static io.paxos.placement.Placements.planned;
+import static io.paxos.placement.Placements.reports;
+import static io.paxos.placement.Placements.settled;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -129,6 +133,21 @@ class LocalReplicaTest {
     }
 
     @Test
+    void aReplicaThatMovesAwayDuringASlowStepIsNotReportedAsUnlisted() {
+        runSteps(1);
+        placement = founded(placement);
+        advance(0);
+        assertEquals(1, background.size());
+
+        placement = plan(placement, planner -> planner.pinGroup(1, nodes(2)));
+        placement = accepted(placement, reports(settled(placement, 1, membership(3, nodes(2), List.of()))));
+        advance(0);
+        advance(10_000);
+
+        assertEquals(List.of(), problems);
+    }
+
+    @Test
     void aRestartedReplicaKeepsItsTurnLongerWhileMostHostsOfItsGroupRun() {
         runSteps(1);
         placement = founded(placement);
@@ -224,6 +243,11 @@ class LocalReplicaTest {
         @Override
         public void onProblem(int group, String problem) {
             problems.add(problem);
+        }
+
+        @Override
+        public void onUnlisted(String directory, String explanation) {
+            problems.add(directory + " " + explanation);
         }
 
         @Override

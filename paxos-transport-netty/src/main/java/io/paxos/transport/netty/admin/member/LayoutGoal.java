@@ -27,7 +27,7 @@ sealed interface LayoutGoal {
 
         @Override
         public MemberReply progress(LayoutProgress layout) {
-            return layout.ofServing(node, "--join");
+            return layout.ofServing(node, "join");
         }
 
         @Override
@@ -62,7 +62,7 @@ sealed interface LayoutGoal {
 
         @Override
         public MemberReply progress(LayoutProgress layout) {
-            return layout.ofServing(node, "--rejoin");
+            return layout.ofServing(node, "rejoin");
         }
 
         @Override

@@ -62,8 +62,8 @@ record LayoutProgress(
             return cancelled();
         }
         if (report.unreachable().contains(node)) {
-            return MemberReply.pending(
-                    node + " is unreachable; check its address, and start it with --groups and " + option);
+            return MemberReply.pending(node + " is unreachable; check its address, and start it with --groups and --"
+                    + option + ", or with HostBuilder." + option + "(true)");
         }
         List<GroupLayout> own = groupsWhere(group -> group.target().contains(node));
         List<GroupLayout> lost =

@@ -59,9 +59,10 @@ class LayoutProgressTest {
     void aNewHostIsDoneOnlyWithAllItsVotes() {
         HostLayout.State serving = HostLayout.State.SERVING;
         assertEquals(
-                "PENDING n4 is unreachable; check its address, and start it with --groups and --join",
+                "PENDING n4 is unreachable; check its address, and start it with --groups and --join,"
+                        + " or with HostBuilder.join(true)",
                 layout(serving, nodes(1, 2, 3), nodes(1, 2, 4), 4)
-                        .ofServing(N4, "--join")
+                        .ofServing(N4, "join")
                         .text());
         assertEquals(
                 "PENDING group 7 is moving",
