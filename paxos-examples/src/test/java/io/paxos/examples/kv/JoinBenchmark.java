@@ -1,94 +1,164 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * Measures how three server processes add a fourth voter while they serve half of their peak load. The arguments are a
- * new directory, the size of the state in MiB, and optionally the seconds of each reference load (default: 20).
+ * Measures a restart and a join of a server process, as multiples of a plain forced write of the state. Three servers
+ * with the default settings take 200 writes per second meanwhile. Each time includes the start of the JVM.
+ *
+ * <p>The arguments are a new directory, the size of the state in MiB, and the number of rounds. With another
+ * {@code paxos-kv.jar} as the fourth argument, each round also measures a join of that server.
  */
 final class JoinBenchmark {
-
     private static final int JOINING = KvCluster.NODES;
+    private static final int WRITES_PER_SECOND = 200;
 
-    private JoinBenchmark() {}
+    private final Path home;
+    private final KvCluster cluster;
+    private final int mebibytes;
+    private final byte[] mebibyte = new byte[1 << 20];
+
+    private JoinBenchmark(Path home, KvCluster cluster, int mebibytes) {
+        this.home = home;
+        this.cluster = cluster;
+        this.mebibytes = mebibytes;
+        new SplittableRandom(1).nextBytes(mebibyte);
+    }
 
     public static void main(String[] arguments) throws Exception {
         Path home = Files.createDirectory(Path.of(arguments[0]));
         int mebibytes = Integer.parseInt(arguments[1]);
-        long millis = TimeUnit.SECONDS.toMillis(arguments.length > 2 ? Long.parseLong(arguments[2]) : 20);
-        int keys = mebibytes * 1_024;
-        try (KvCluster cluster = new KvCluster(home, jvmOptions(Math.max(256, 3 * mebibytes)))) {
-            cluster.start(JOINING, cluster.joinOptions(JOINING));
-            cluster.restartStopped(List.of());
-            long failed = KvLoad.fill(cluster.port(cluster.awaitLeader()), keys);
-            System.out.println("state: " + keys + " values of 1 KiB; " + failed + " writes failed");
-            long begun = System.nanoTime();
-            KvLoad peak = runLoad(cluster, 0, keys, millis);
-            long perSecond = Math.round(peak.latencies().length / secondsSince(begun));
-            System.out.println("peak, " + perSecond + " writes/s: " + peak);
-            long half = Math.max(1, perSecond / 2);
-            System.out.println("half of it, without a change: " + runLoad(cluster, half, keys, millis));
-            join(cluster, half, keys);
-        }
-    }
-
-    private static KvLoad runLoad(KvCluster cluster, long perSecond, int keys, long millis)
-            throws InterruptedException {
-        KvLoad load = KvLoad.random(cluster.port(cluster.awaitLeader()), perSecond, keys);
-        Thread.sleep(millis);
-        load.stop();
-        return load;
-    }
-
-    private static void join(KvCluster cluster, long perSecond, int keys) throws InterruptedException {
-        int leader = cluster.awaitLeader();
-        cluster.member(leader, "list"); // loads the command's classes before the measurement
-        String ballot = cluster.info(leader, "leader_ballot");
-        long begun = System.nanoTime();
-        KvLoad load = KvLoad.random(cluster.port(leader), perSecond, keys);
-        CommandRun run = cluster.member(leader, "add n4 " + cluster.memberAddress(JOINING));
-        double seconds = secondsSince(begun);
-        load.stop();
-        double loadSeconds = secondsSince(begun);
-        System.out.print(run.err() + run.out());
-        System.out.printf(
-                Locale.ROOT, "during the change, %.0f writes/s: %s%n", load.latencies().length / loadSeconds, load);
-        if (run.exitCode() != 0) {
-            throw new IllegalStateException("the change failed");
-        }
-        System.out.printf(
-                Locale.ROOT,
-                "n4 votes after %.1f s, %.1f MiB of state per second; ballot %s before, %s after%n",
-                seconds,
-                keys / 1_024.0 / seconds,
-                ballot,
-                cluster.info(leader, "leader_ballot"));
-        try (KvClient client = new KvClient()) {
-            String expected = client.callUntilAnswered(cluster.port(leader), "DBSIZE");
-            String actual = client.callUntilAnswered(cluster.port(JOINING), "DBSIZE");
-            if (!actual.equals(expected)) {
-                throw new IllegalStateException("DBSIZE is " + actual + " on n4, but " + expected + " on the leader");
+        try (KvCluster cluster = new KvCluster(home, List.of("-Xmx" + Math.max(512, 3 * mebibytes) + "m"))) {
+            var benchmark = new JoinBenchmark(home, cluster, mebibytes);
+            benchmark.fill();
+            for (int round = 0; round < Integer.parseInt(arguments[2]); round++) {
+                double copySeconds = benchmark.timeForcedWrite();
+                double tcpSeconds = benchmark.timeTcpCopy();
+                System.out.printf(Locale.ROOT, "forced write %.2f s; TCP copy %.2f s%n", copySeconds, tcpSeconds);
+                benchmark.join("join", CurrentServer.program(), copySeconds);
+                if (arguments.length > 3) {
+                    benchmark.join("join of the other jar", List.of("-jar", arguments[3]), copySeconds);
+                }
+                benchmark.restart(copySeconds);
             }
         }
     }
 
-    /** Returns the options that {@code docs/operations.md} recommends. */
-    private static List<String> jvmOptions(int heapMebibytes) {
-        return List.of(
-                "-XX:+UseG1GC",
-                "-Xms" + heapMebibytes + "m",
-                "-Xmx" + heapMebibytes + "m",
-                "-XX:+AlwaysPreTouch",
-                "-XX:MaxNewSize=32m",
-                "-XX:ParallelGCThreads=1",
-                "-XX:G1HeapRegionSize=4m",
-                "-XX:InitiatingHeapOccupancyPercent=65",
-                "-XX:-G1UseAdaptiveIHOP");
+    private int keys() {
+        return mebibytes * 1_024;
+    }
+
+    /** Ends with a snapshot on each server, so that a restart and a join replay little log. */
+    private void fill() throws InterruptedException {
+        cluster.restartStopped(List.of());
+        long failed = KvLoad.fill(cluster.port(cluster.awaitLeader()), keys());
+        System.out.println("state: " + keys() + " values of 1 KiB; " + failed + " writes failed");
+        try (KvClient client = new KvClient()) {
+            for (int node = 0; node < KvCluster.NODES; node++) {
+                int server = node;
+                KvCluster.await("the last snapshot", () -> !isTakingSnapshot(server));
+                client.call(cluster.port(node), "BGSAVE");
+                KvCluster.pause(500);
+                KvCluster.await("a new snapshot", () -> !isTakingSnapshot(server));
+            }
+        }
+    }
+
+    private boolean isTakingSnapshot(int node) {
+        return !List.of("0", "no").contains(cluster.info(node, "snapshot_in_progress"));
+    }
+
+    private double timeForcedWrite() throws IOException {
+        Path copy = home.resolve("copy");
+        long startNanos = System.nanoTime();
+        try (FileChannel file = FileChannel.open(copy, CREATE_NEW, WRITE)) {
+            for (int i = 0; i < mebibytes; i++) {
+                for (ByteBuffer block = ByteBuffer.wrap(mebibyte); block.hasRemaining(); ) {
+                    file.write(block);
+                }
+            }
+            file.force(true);
+        }
+        double seconds = secondsSince(startNanos);
+        Files.delete(copy);
+        return seconds;
+    }
+
+    private double timeTcpCopy() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Socket sender = new Socket(server.getInetAddress(), server.getLocalPort());
+                Socket receiver = server.accept()) {
+            long startNanos = System.nanoTime();
+            CompletableFuture<?> sent = CompletableFuture.runAsync(() -> send(sender), task -> new Thread(task).start());
+            receiver.getInputStream().transferTo(OutputStream.nullOutputStream());
+            sent.join();
+            return secondsSince(startNanos);
+        }
+    }
+
+    private void send(Socket socket) {
+        try (OutputStream out = socket.getOutputStream()) {
+            for (int i = 0; i < mebibytes; i++) {
+                out.write(mebibyte);
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private void join(String name, List<String> program, double copySeconds) throws IOException, InterruptedException {
+        int leader = cluster.awaitLeader();
+        cluster.member(leader, "list"); // loads the command's classes before the measurement
+        measure(name, copySeconds, () -> {
+            cluster.start(JOINING, program, cluster.joinOptions(JOINING));
+            cluster.member(leader, "add n4 " + cluster.memberAddress(JOINING) + " --wait 600")
+                    .assertSucceeded();
+        });
+        try (KvClient client = new KvClient()) {
+            String size = client.callUntilAnswered(cluster.port(JOINING), "DBSIZE");
+            if (!size.equals(":" + keys())) {
+                throw new IllegalStateException("DBSIZE is " + size + " on n4, but the state has " + keys() + " keys");
+            }
+        }
+        cluster.member(cluster.awaitLeader(), "remove n4").assertSucceeded();
+        cluster.kill(JOINING);
+        cluster.wipe(JOINING);
+    }
+
+    private void restart(double copySeconds) throws InterruptedException {
+        int follower = (cluster.awaitLeader() + 1) % KvCluster.NODES;
+        cluster.kill(follower);
+        measure("restart", copySeconds, () -> {
+            cluster.start(follower);
+            cluster.awaitReady(follower);
+        });
+    }
+
+    private void measure(String name, double copySeconds, Runnable action) throws InterruptedException {
+        KvLoad load = KvLoad.random(cluster.port(cluster.awaitLeader()), WRITES_PER_SECOND, keys());
+        long startNanos = System.nanoTime();
+        action.run();
+        double seconds = secondsSince(startNanos);
+        load.stop();
+        System.out.printf(
+                Locale.ROOT, "%s %.1f s = %.1f x the forced write; %s%n", name, seconds, seconds / copySeconds, load);
     }
 
     private static double secondsSince(long nanos) {
