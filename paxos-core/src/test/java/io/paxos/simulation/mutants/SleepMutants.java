@@ -17,8 +17,8 @@ final class SleepMutants {
                 Mutant.of("sleep-with-open-slot", "V8", "a leader sleeps while a slot is open")
                         .in(
                                 "protocol/SlotWindow",
-                                "return inFlight.isEmpty() && membershipCommand",
-                                "return membershipCommand")
+                                "return inFlight.isEmpty() && onlyAwaitsVotes",
+                                "return onlyAwaitsVotes")
                         .caughtBy(
                                 SLEEP_TEST + "aSleepingLeaderIsSilentAndThenProposesInItsBallotAtTheRightTime",
                                 "all accepts must be lost while the beats arrive"),
