@@ -480,7 +480,11 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** Limits the log bytes that the node retains for a member that fetches a snapshot. Default: 1 GiB. */
+    /**
+     * Limits the log bytes that the node retains for a member that fetches a snapshot. Beyond the limit, that member
+     * logs a warning and begins again with a newer snapshot. So allow for all writes during one transfer. Default: 1
+     * GiB.
+     */
     public NodeBuilder snapshotRetainedBytesMax(long bytes) {
         this.snapshotRetainedBytesMax = bytes;
         return this;
@@ -527,7 +531,10 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** Limits the rate at which the node fetches a snapshot. Default: 0 (no limit). */
+    /**
+     * Limits the average rate at which this node fetches a snapshot, in pieces of at least 128 KiB. Set it to leave
+     * part of a slow link to the commands. Default: 0 (no limit).
+     */
     public NodeBuilder snapshotFetchBytesPerSecond(long bytes) {
         this.snapshotFetchBytesPerSecond = bytes;
         return this;

@@ -197,6 +197,9 @@ public interface StateMachine {
      * durable. It drops the action if the transfer fails, so the new state must hold no resource except memory. The
      * heap needs space for both states. The node never calls this method on a {@link DiskStateMachine}.
      *
+     * <p>If this method throws, the node calls {@link #restore} after the transfer. If it blocks, the installation
+     * waits for it. If the returned action throws, the node stops, as after an exception from {@link #apply}.
+     *
      * @param in the output of {@link Snapshot#writeTo}; read all of it
      * @return a fast action that replaces the whole state with the new one; or empty, the default
      */

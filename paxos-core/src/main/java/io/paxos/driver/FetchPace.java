@@ -13,6 +13,10 @@ final class FetchPace {
     /** The time that one piece may occupy the link. */
     private static final int PIECE_MILLIS = 10;
 
+    /** The time that pieces may wait for a slow link. Votes cannot overtake those in the buffers of the network. */
+    private static final int QUEUE_MILLIS_MAX = 500;
+
+    private static final int QUEUED_BYTES_MIN = 64 << 10;
     private static final int MEASUREMENT_MILLIS_MIN = 50;
 
     /** While the window limits the rate, it grows by this factor with each measurement. */
@@ -83,7 +87,8 @@ final class FetchPace {
 
     /** Returns how many bytes may be requested but not yet received. */
     long windowBytes() {
-        long bytesMin = (long) options.piecesMax() * options.pieceBytes();
+        double queuedBytes = Math.max(QUEUED_BYTES_MIN, bytesPerMillisecond * QUEUE_MILLIS_MAX);
+        long bytesMin = Math.min((long) options.piecesMax() * options.pieceBytes(), (long) queuedBytes);
         double linkBytes = hasLostPieces ? 0 : ROUND_TRIPS_IN_WINDOW * bytesPerMillisecond * (double) roundTripMillis;
         return (long) Math.min((double) options.windowBytesMax(), (double) bytesMin + linkBytes);
     }

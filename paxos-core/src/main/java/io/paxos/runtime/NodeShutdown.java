@@ -136,7 +136,9 @@ final class NodeShutdown {
             closeFiles();
         } else {
             journalLeftOpen = true;
-            attempt(() -> LOG.warn("{}: a disk operation did not end; the directory stays locked until it does", node));
+            attempt(() -> LOG.warn(
+                    "{}: a disk operation did not end, or snapshot code hangs; the directory stays locked meanwhile",
+                    node));
         }
         SharedLimits lines = applyEnded ? components.environment().limits() : SharedLimits.NONE;
         attempt(() -> new RoutineLog(LOG, lines)

@@ -57,6 +57,9 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     /** The threads of preparations that may still run. Only the snapshot thread uses this list. */
     private final List<Thread> restoreThreads = new ArrayList<>();
 
+    /** The last transfer, unless it has succeeded or failed. Only the snapshot thread uses this field. */
+    private SnapshotId unfinished = SnapshotId.NONE;
+
     // The write in progress. Only the snapshot thread uses these fields.
     private long writeStartNanos;
     private FlightEvents.@Nullable SnapshotEvent writeEvent;
@@ -209,6 +212,14 @@ final class SnapshotWorker implements SnapshotTasks.Host {
 
     @Override
     public void onReceiving(SnapshotId id, long offset) {
+        if (!unfinished.isNone() && !unfinished.equals(id)) {
+            LOG.warn(
+                    "{}: gives up the transfer of snapshot {} for a newer one. If this repeats, raise"
+                            + " snapshotRetainedBytesMax on the other members, or snapshotFetchBytesPerSecond here",
+                    node,
+                    unfinished);
+        }
+        unfinished = id;
         LOG.info("{}: receives snapshot {}, starting at byte {}", node, id, offset);
     }
 
@@ -266,12 +277,14 @@ final class SnapshotWorker implements SnapshotTasks.Host {
 
     @Override
     public void onReceived(SnapshotId id) {
+        unfinished = SnapshotId.NONE;
         LOG.info("{}: has received and verified snapshot {}, and installs it", node, id);
         instruments.onSnapshotStored();
     }
 
     @Override
     public void onReceiveFailed(SnapshotId id, IOException failure) {
+        unfinished = SnapshotId.NONE;
         LOG.warn("{}: snapshot {} could not be received; fetching it again: {}", node, id, failure.toString());
     }
 

@@ -101,6 +101,18 @@ class FetchPaceTest {
         assertTrue(link.bytesInFlight() <= WINDOW_BYTES_MIN * 1.1, link.bytesInFlight() + " bytes");
     }
 
+    /** With 4 MiB in the buffers of such a link, no vote arrived in time, and the survivors elected no leader. */
+    @Test
+    void verySlowLinkNeverHoldsMoreThanTwoPieces() {
+        Link link = new Link(1, 1);
+        link.bytesPerMillisecond = 60;
+        for (int second = 0; second < 60; second++) {
+            link.runMillis(1_000);
+            assertTrue(link.answers.size() <= 2, link.answers.size() + " pieces after " + second + " s");
+        }
+        assertEquals(1, link.runMillis(200_000), 0.02);
+    }
+
     @Test
     void fastShortLinkGetsLargePiecesButNoLongQueue() {
         Link link = new Link(100, 1);

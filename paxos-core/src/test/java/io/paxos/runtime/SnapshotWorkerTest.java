@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import org.slf4j.LoggerFactory;
+import java.util.List;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.Logger;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,21 +31,50 @@ class SnapshotWorkerTest {
     @TempDir
     Path directory;
 
+    @Test
+    void onlyATransferThatReplacesAnUnfinishedOneIsAWarning() {
+        StopSignal stop = new StopSignal();
+        SnapshotWorker worker = newWorker(stop);
+        Logger logger = (Logger) LoggerFactory.getLogger(SnapshotWorker.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            worker.onReceiving(new SnapshotId(10, 5_000, 1), 0);
+            worker.onReceiving(new SnapshotId(10, 5_000, 1), 100);
+            worker.onReceiving(new SnapshotId(20, 5_000, 1), 0);
+            worker.onReceived(new SnapshotId(20, 5_000, 1));
+            worker.onReceiving(new SnapshotId(30, 5_000, 1), 0);
+        } finally {
+            logger.detachAppender(log);
+        }
+
+        assertEquals(
+                List.of(new SnapshotId(10, 5_000, 1)),
+                log.list.stream()
+                        .filter(line -> line.getMessage().contains("gives up the transfer"))
+                        .filter(line -> line.getArgumentArray()[0].equals("n7"))
+                        .map(line -> line.getArgumentArray()[1])
+                        .toList());
+    }
+
+    private SnapshotWorker newWorker(StopSignal stop) {
+        return new SnapshotWorker(
+                "n7",
+                new CallbackExecutor("n7", null, 100, new NodeListenerOfNothing(), stop, ThreadSource.OWN),
+                stop,
+                new DutyCycleThrottle(100, stop),
+                new NodeInstruments("n7", new NodeClock(), 20),
+                SharedLimits.NONE);
+    }
+
     /** A sends half of a snapshot and fails. The worker must close that file before it receives a snapshot from B. */
     @Test
     void abandonedTransferDoesNotBlockTheNext() throws IOException, InterruptedException {
         StopSignal stop = new StopSignal();
         CoreInbox inbox = new CoreInbox(NodeEnvironment.alone(new NodeId(1)), 1_000, false, stop, message -> {});
-        CallbackExecutor callbacks =
-                new CallbackExecutor("n1", null, 100, new NodeListenerOfNothing(), stop, ThreadSource.OWN);
         SnapshotStore store = SnapshotStore.open(new FileStorage(directory));
-        SnapshotWorker snapshotWorker = new SnapshotWorker(
-                "n1",
-                callbacks,
-                stop,
-                new DutyCycleThrottle(100, stop),
-                new NodeInstruments("n1", new NodeClock(), 20),
-                SharedLimits.NONE);
+        SnapshotWorker snapshotWorker = newWorker(stop);
         SnapshotId first = new SnapshotId(10, 5_000, 1);
         SnapshotId second = new SnapshotId(20, 6_000, 2);
         snapshotWorker.put(new SnapshotTask.Receive(first));
