@@ -8,14 +8,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Compares the messages in {@code docs/troubleshooting.md} with the string literals of the main code. */
 class TroubleshootingPageTest {
     private static final String LITERAL = "\"((?:[^\"\\\\\\n]++|\\\\.)*+)\"";
 
-    /** Captures the arguments of a warning or error: direct, with a variable level, or rate-limited. */
-    private static final String WARNING = "(?s)(?:(?:LOG|logger\\(\\))\\.(?:warn|error|atLevel)\\("
+    /**
+     * Captures the arguments of a warning or error: direct, with a variable level, or rate-limited. The placeholder
+     * takes the names of all variables of the type {@code Logger}. Text that is built before the call stays unchecked.
+     */
+    private static final String WARNING = "(?s)(?:\\b(?:%s|logger\\(\\)|class\\))\\s*\\.(?:warn|error|atLevel)\\("
             + "|warn\\(\\s*(?:RateLimitedLog\\.)?Kind\\.)(.*?\\);)\\s";
 
     @Test
@@ -32,7 +36,9 @@ class TroubleshootingPageTest {
     @Test
     void everyLoggedWarningAndErrorIsListed() throws IOException {
         List<String> listed = messagesOf(MarkdownPage.read("docs/troubleshooting.md"));
-        List<String> formats = MarkdownPage.findAll(WARNING, mainSource()).stream()
+        String source = mainSource();
+        String loggers = String.join("|", new TreeSet<>(MarkdownPage.findAll("\\bLogger (\\w+)", source)));
+        List<String> formats = MarkdownPage.findAll(WARNING.formatted(loggers), source).stream()
                 .map(call -> String.join("{}", MarkdownPage.findAll(LITERAL, call)))
                 .toList();
         assertFalse(formats.isEmpty());
