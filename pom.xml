@@ -827,7 +827,19 @@
       </build>
     </profile>
 
-    <!-- Adds sources, Javadoc, an SBOM and self-contained POMs. It does not sign anything. -->
+    <!--
+      Adds sources, Javadoc, a CycloneDX SBOM (target/bom.json) and self-contained POMs. It does not sign anything.
+
+      The group id is io.paxos, so the project's owner must own the domain paxos.io. To publish a version:
+      1. In this file, set the version, project.build.outputTimestamp and repository.url, and name the maintainers under
+         "developers". Without the URL, this profile refuses to deploy. Set the same version in LibraryVersion.TEXT.
+      2. Compare the notices in paxos-examples/src/main/resources/META-INF with those of the bundled library versions.
+      3. Run "mvn clean verify -Pthorough,release". The build is reproducible with the same JDK, and umask 022 or 002.
+      4. Sign and upload the parent POM and the two library modules. Publish paxos-kv.jar too.
+      5. Update the baselines: run both ExportedApiTests with -Dapi.record=COMMIT, and add the commit to the class
+         Release and to docs/upgrading.md. Each version and each new format needs sample data; see
+         paxos-examples/src/test/resources/compatibility/README.md.
+    -->
     <profile>
       <id>release</id>
       <build>

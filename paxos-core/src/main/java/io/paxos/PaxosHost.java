@@ -113,6 +113,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      *
      * <p>The result needs no closing. For an unknown group, commands are refused as invalid, and reads fail with
      * {@link ReadRefusedException}. Timeouts, limits and the executor are those of {@link HostBuilder#eachReplica}.
+     * A host allows 65,536 open reads through these logs.
      *
      * @throws IllegalArgumentException unless the number is from 1 to 1,000,000
      */

@@ -195,7 +195,8 @@ public interface StateMachine {
      *
      * <p>The node runs the returned action instead of {@link #restore}, when the whole snapshot is verified and
      * durable. It drops the action if the transfer fails, so the new state must hold no resource except memory. The
-     * heap needs space for both states. The node never calls this method on a {@link DiskStateMachine}.
+     * heap needs space for both states. The node never calls this method on a {@link DiskStateMachine}. A host calls it
+     * for at most two replicas at once.
      *
      * <p>If this method throws, the node calls {@link #restore} after the transfer. If it blocks, the installation
      * waits for it. If the returned action throws, the node stops, as after an exception from {@link #apply}.

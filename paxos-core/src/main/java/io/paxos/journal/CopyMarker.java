@@ -14,6 +14,9 @@ import org.slf4j.LoggerFactory;
  * <p>The boot number counts the starts on a directory. Members recognize a copy because its number is not above the
  * last one that they saw. Without the marker, automatic restarts would raise the copy's number until the members accept
  * it. The node would then vote although it has lost promises.
+ *
+ * <p>A running copy can also stop the original. Deleting the original's marker is safe only if the copy has never
+ * promised or voted. The original then stops again at each start, until its boot number exceeds that of the copy.
  */
 final class CopyMarker {
 

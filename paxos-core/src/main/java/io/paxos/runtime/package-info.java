@@ -37,6 +37,9 @@
  * <p>A shared thread of a host is a <em>lane</em>. It runs all its ready groups in one <em>pass</em>, and only then
  * wakes other threads and flushes each connection. A slow state machine moves to a worker. If a call hangs, another
  * thread takes over its lane.
+ *
+ * <p>To save a thread switch, a thread that delivers an input may run an idle core or relay itself ({@code CoreLock},
+ * {@code RelayThread}). The relay never calls the application.
  */
 @NullMarked
 package io.paxos.runtime;

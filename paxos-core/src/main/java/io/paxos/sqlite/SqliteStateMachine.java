@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
  * <p><b>Migrations.</b> Each {@link #release} has one script, and a new database runs only the first. A later script
  * runs on every node just before the first command whose {@link #releaseFor} needs it. That command cannot enter the
  * log while a member has an older release. The migration stays if the command is refused. If a script meets an error of
- * the data, the migration is undone, and the command gets that error.
+ * the data, the migration is undone, and the command gets that error. Foreign keys stay enabled, so a script cannot
+ * drop a table to which another table refers with an {@code ON DELETE} action.
  *
  * <p><b>Other processes</b> may read the database. The open transaction holds the write lock, except for a moment at
  * each commit. A write in that moment stops the node, and marks the store as unusable. So does a row that differs from

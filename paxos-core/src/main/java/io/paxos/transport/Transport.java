@@ -78,6 +78,9 @@ public interface Transport extends AutoCloseable {
      * router. The value is the longest time that a round trip may take now. The node waits that long for the peer,
      * before it starts an election or sends its data again. Safety never depends on the answer.
      *
+     * <p>The Netty transport reports at most its {@code deadPeerTimeout}. The longer wait delays a failover after a
+     * power loss or a partition.
+     *
      * <p>With the default, a round trip must stay below the election timeout. The node calls this method twice per
      * heartbeat interval. It must not block.
      */

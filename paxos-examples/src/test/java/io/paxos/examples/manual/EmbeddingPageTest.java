@@ -12,13 +12,17 @@ class EmbeddingPageTest {
 
     @Test
     void snippetsCompile(@TempDir Path project) throws IOException {
-        String snippets = String.join("", MarkdownPage.read("docs/embedding.md").codeBlocks("java"));
+        MarkdownPage page = MarkdownPage.read("docs/embedding.md");
+        String methods = page.section("Snapshots").codeBlocks("java").get(0);
+        String statements = String.join("", page.codeBlocks("java")).replace(methods, "");
 
         SnippetCompiler.compile(List.of("""
                 import io.paxos.*;
                 import io.paxos.testing.TestCluster;
                 import io.paxos.transport.netty.admin.AdminServer;
                 import io.paxos.typed.*;
+                import java.io.*;
+                import java.util.*;
                 import java.util.concurrent.*;
                 import java.util.function.Supplier;
 
@@ -28,6 +32,10 @@ class EmbeddingPageTest {
                         byte[] writeValueAsBytes(Object value) throws Exception;
                         <T> T readValue(byte[] bytes, Class<T> type) throws Exception;
                     }
+                    abstract static class MemoryWallets implements StateMachine {
+                        final Map<String, Long> balances = new TreeMap<>();
+                        %s
+                    }
                     void publish(long token) {}
                     void run(PaxosNode node, Json json, ScheduledExecutorService scheduler, Supplier<StateMachine> \
                 machines)
@@ -35,6 +43,6 @@ class EmbeddingPageTest {
                         %s
                     }
                 }
-                """.formatted(snippets)), project);
+                """.formatted(methods, statements)), project);
     }
 }

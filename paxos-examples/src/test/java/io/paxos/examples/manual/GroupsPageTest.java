@@ -41,6 +41,7 @@ class GroupsPageTest {
             groups     | String id, boolean isFirstStart, byte[] command, byte[] query, HostBuilder<Orders> builder
             hosts      | PaxosHost<Orders> host
             backup     | PaxosNode node, Path file, PaxosHost<Orders> host
+            guarantees | ReplicatedLog log, byte[] command
             membership | PaxosNode node
             reads      | ReplicatedLog log, byte[] query
             """)

@@ -85,6 +85,9 @@ public final class NettyTransportBuilder {
      * Adds the peers of a list such as {@code "n1=10.0.0.1:7101,n2=kv-2.example.com:7101,n3=[fd00::3]:7101"}. If the
      * list contains this node, {@link #bind} is optional.
      *
+     * <p>If DNS names can get new IP addresses, lower the Java security properties {@code networkaddress.cache.ttl} and
+     * {@code networkaddress.cache.negative.ttl}.
+     *
      * @throws IllegalArgumentException if an entry is malformed, or a node or an address appears twice
      */
     public NettyTransportBuilder peers(String list) {

@@ -15,6 +15,11 @@ import java.util.Objects;
  * Selects Netty's socket implementation for a transport, an endpoint or a client. Without this setting, they use
  * {@link #preferred()}, or the implementation that matches the application's event loops.
  *
+ * <p>To use epoll, add {@code io.netty:netty-transport-native-epoll} in your Netty version, with the classifier
+ * {@code linux-x86_64} or {@code linux-aarch_64}. Java 24 and later then need
+ * {@code --enable-native-access=ALL-UNNAMED}. On the module path, also pass
+ * {@code --add-modules io.netty.transport.epoll.linux.x86_64,io.netty.transport.classes.epoll}.
+ *
  * <p>If the application passes an {@code eventLoopGroup}, the sockets are NIO or epoll, like that group. Other kinds of
  * groups need this setting. Otherwise epoll on the class path is used, except in these cases:
  * <ul>
