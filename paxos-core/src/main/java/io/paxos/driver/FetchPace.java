@@ -16,7 +16,7 @@ final class FetchPace {
     /** The time that pieces may wait for a slow link. Votes cannot overtake those in the buffers of the network. */
     private static final int QUEUE_MILLIS_MAX = 500;
 
-    private static final int QUEUED_BYTES_MIN = 64 << 10;
+    private static final int QUEUED_BYTES_MIN = 32 << 10;
     private static final int MEASUREMENT_MILLIS_MIN = 50;
 
     /** While the window limits the rate, it grows by this factor with each measurement. */

@@ -71,7 +71,8 @@ final class RelayedClients {
 
     /** A host with an older version neither relays nor answers a relay. It may keep running after the faults. */
     private boolean hasOldHost() {
-        return hosts.processes().stream().anyMatch(process -> process.transport().isOld());
+        return hosts.processes().stream()
+                .anyMatch(process -> process.transport().isOld());
     }
 
     private void call(SimulatedHostProcess process, long timeoutMillis) {

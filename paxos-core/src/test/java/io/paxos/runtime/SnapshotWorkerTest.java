@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import org.slf4j.LoggerFactory;
-import java.util.List;
-import ch.qos.logback.core.read.ListAppender;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.Logger;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
 import io.paxos.model.Ballot;
@@ -23,8 +21,10 @@ import io.paxos.snapshot.SnapshotStore;
 import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class SnapshotWorkerTest {
 

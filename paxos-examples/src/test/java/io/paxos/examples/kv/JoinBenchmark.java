@@ -106,7 +106,8 @@ final class JoinBenchmark {
                 Socket sender = new Socket(server.getInetAddress(), server.getLocalPort());
                 Socket receiver = server.accept()) {
             long startNanos = System.nanoTime();
-            CompletableFuture<?> sent = CompletableFuture.runAsync(() -> send(sender), task -> new Thread(task).start());
+            CompletableFuture<?> sent =
+                    CompletableFuture.runAsync(() -> send(sender), task -> new Thread(task).start());
             receiver.getInputStream().transferTo(OutputStream.nullOutputStream());
             sent.join();
             return secondsSince(startNanos);
