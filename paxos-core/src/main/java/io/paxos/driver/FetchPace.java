@@ -85,7 +85,7 @@ final class FetchPace {
         return (int) Math.max(options.pieceBytes(), Math.min(sourcePieceBytesMax, wantedBytes));
     }
 
-    /** Returns how many bytes may be requested but not yet received. */
+    /** Returns how many bytes may be requested but not yet stored. */
     long windowBytes() {
         double queuedBytes = Math.max(QUEUED_BYTES_MIN, bytesPerMillisecond * QUEUE_MILLIS_MAX);
         long bytesMin = Math.min((long) options.piecesMax() * options.pieceBytes(), (long) queuedBytes);

@@ -122,20 +122,17 @@ final class PieceWindow {
         }
     }
 
-    /**
-     * Requests pieces before {@code endOffset}, as far as the limits of the link, the memory and the rate allow. Pieces
-     * that wait for the disk count only against the memory. Otherwise the link would be idle during each force.
-     */
+    /** Requests pieces before {@code endOffset}, as far as the limits of memory and rate allow. */
     void requestMore(long storedBytes, long endOffset, long nowMillis) {
         budget.refill(nowMillis);
         if (requests.isEmpty()) {
             lastProgressMillis = nowMillis; // no request is outstanding, so the source is not overdue
         }
         int pieceBytes = pace.pieceBytes();
+        long piecesBeingStored = (bytesBeingStored(storedBytes) + pieceBytes - 1) / pieceBytes;
         while (nextRequestOffset < endOffset
-                && requests.size() + arrivedPieces.size() < options.piecesMax()
-                && nextRequestOffset - nextWriteOffset < pace.windowBytes()
-                && nextRequestOffset + pieceBytes - storedBytes <= options.windowBytesMax()
+                && requests.size() + arrivedPieces.size() + piecesBeingStored < options.piecesMax()
+                && nextRequestOffset - storedBytes < pace.windowBytes()
                 && budget.hasBytes()) {
             int length = (int) Math.min(pieceBytes, endOffset - nextRequestOffset);
             request(nextRequestOffset, length, nowMillis);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *    └────────────── installed, no longer needed, or could not be stored ─────────── INSTALLING ◀──────┘
  * </pre>
  *
- * <p>The receiver requests a bounded number of pieces, and more as they arrive and are stored. So memory use is
+ * <p>The receiver requests a bounded number of pieces, and one more whenever a piece is stored. So memory use is
  * independent of the snapshot's size, a slow disk throttles the transfer, and the sender needs no state. Every piece
  * carries its {@link SnapshotId}, so pieces of different snapshots are never mixed.
  *
@@ -311,7 +311,6 @@ final class SnapshotFetch {
                 askNextSource(nowMillis); // the source cannot serve this snapshot
             } else {
                 window.accept(piece, nowMillis);
-                requestMore(nowMillis);
             }
         }
     }

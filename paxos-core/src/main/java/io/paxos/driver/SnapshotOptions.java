@@ -11,8 +11,9 @@ import io.paxos.model.range.AllowedRange;
  * @param everySlots slots between snapshots, or 0 to disable this trigger; varies in the same way
  * @param retainedBytesMax maximum log size retained for a member that is fetching a snapshot
  * @param pieceBytes size of one transferred piece on a slow link
- * @param piecesMax maximum number of pieces in flight. {@code piecesMax * pieceBytesMax} bounds a transfer's memory.
- *     It should exceed the amount that the receiver writes between two fsyncs, or the sender is idle during each
+ * @param piecesMax maximum number of pieces requested but not yet stored, which bounds a transfer's memory.
+ *     {@code piecesMax * pieceBytes} should be at least the amount that the receiver writes between two fsyncs.
+ *     Otherwise the sender is idle during each fsync
  * @param bytesPerSecond maximum fetch rate; 0 for unlimited
  * @param copyKeptMillis how long a node with a store keeps a snapshot, and the log after it, after its last use
  * @param pieceBytesMax size to which the pieces grow on a fast or long link

@@ -31,9 +31,6 @@ class FetchPaceTest {
         private double busyUntilMillis;
         private long nonce;
         private long storedBytes;
-        /** A force keeps later bytes from counting as stored. */
-        private long forcedBytesMax = Long.MAX_VALUE;
-
         private long requestedEnd;
         private int lastRequestBytes;
 
@@ -66,7 +63,7 @@ class FetchPaceTest {
                 while (!answers.isEmpty() && answers.getFirst().arrivalMillis() <= (double) nowMillis) {
                     deliver(answers.removeFirst());
                 }
-                window.requestMore(Math.min(storedBytes, forcedBytesMax), ID.bytes(), nowMillis);
+                window.requestMore(storedBytes, ID.bytes(), nowMillis);
                 assertTrue(bytesInFlight() <= OPTIONS.windowBytesMax(), bytesInFlight() + " bytes in flight");
             }
             return (double) (storedBytes - bytesBefore) / (bytesPerMillisecond * (double) millis);
@@ -119,19 +116,6 @@ class FetchPaceTest {
         link.runMillis(500);
         assertEquals(OPTIONS.pieceBytesMax(), link.lastRequestBytes);
         assertTrue(link.bytesInFlight() <= WINDOW_BYTES_MIN * 1.25, link.bytesInFlight() + " bytes");
-    }
-
-    @Test
-    void piecesKeepArrivingDuringAForceUntilTheyFillTheMemory() {
-        Link link = new Link(100, 1);
-        link.runMillis(500);
-        long forcedBytes = link.storedBytes;
-        link.forcedBytesMax = forcedBytes;
-        link.runMillis(500);
-
-        long waitingBytes = link.storedBytes - forcedBytes;
-        assertTrue(waitingBytes > OPTIONS.windowBytesMax() - OPTIONS.pieceBytesMax(), waitingBytes + " bytes");
-        assertTrue(waitingBytes <= OPTIONS.windowBytesMax(), waitingBytes + " bytes");
     }
 
     @Test
