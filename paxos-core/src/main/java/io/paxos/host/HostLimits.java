@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * lines and the volume.
  *
  * <p>Above the limit of queued bytes, a replica with more than an equal share receives no commands and no values. Only
- * replicas with queued bytes get a share. The timer measures, so the bytes of one tick can exceed the limit. It stops
- * measuring a replica without such bytes, until that is asked to accept an input.
+ * replicas with queued bytes get a share. The timer measures, so the bytes of one tick can exceed the limit. With
+ * thousands of such replicas, those of several ticks can. The timer stops measuring a replica without queued bytes,
+ * until that is asked to accept an input.
  */
 final class HostLimits {
     /** The routine log lines that all replicas may write in a burst. */
