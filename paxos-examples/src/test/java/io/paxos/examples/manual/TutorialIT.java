@@ -38,7 +38,7 @@ class TutorialIT {
         follow(tutorial.substring(0, tutorial.indexOf("## Step 5")));
     }
 
-    /** The last step has no Java code, and moves too many replicas for the gate. */
+    /** The last step moves too many replicas for the gate. */
     @Test
     @Tag("thorough")
     void everyStepPrintsWhatThePageShows() throws IOException {
