@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.paxos.driver.DriverStatus;
-import io.paxos.driver.MembershipEdits;
 import io.paxos.journal.JournalInspection;
 import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;
@@ -90,26 +89,6 @@ class HostReportsTest {
         collected.addReplica(replica);
     }
 
-    private record FixedStatusNode(DriverStatus status) implements HostedNode {
-        @Override
-        public HostedNode.Failure failure() {
-            return null;
-        }
-
-        @Override
-        public CompletableFuture<?> changeMembership(MembershipEdits request, long timeoutMillis) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void transferLeadership(NodeId target) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void close() {}
-    }
-
     /** Starts the node on the calling thread. */
     private record StartingPorts(HostedNode node) implements HostPorts {
         @Override
@@ -144,7 +123,7 @@ class HostReportsTest {
 
         @Override
         public boolean isReachable(NodeId host) {
-            throw new UnsupportedOperationException();
+            return true;
         }
     }
 }

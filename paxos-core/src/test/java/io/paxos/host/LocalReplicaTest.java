@@ -14,8 +14,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.paxos.driver.DriverStatus;
-import io.paxos.driver.MembershipEdits;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -152,7 +150,7 @@ class LocalReplicaTest {
         runSteps(1);
         placement = founded(placement);
         runSteps(1);
-        start = UnreadyNode::new;
+        start = () -> new FixedStatusNode(HolderStatuses.unready(new MemberId(n(1), new Incarnation(1))));
 
         areHostsReachable = false;
         assertEquals(List.of(true, false), isStartingAfterRestart(199, 200));
@@ -165,31 +163,6 @@ class LocalReplicaTest {
         replica = new LocalReplica(1, n(1), replica.directory(), work, starts, 100);
         runSteps(1);
         return List.of(replica.isStarting(nowMillis + millis), replica.isStarting(nowMillis + laterMillis));
-    }
-
-    private static final class UnreadyNode implements HostedNode {
-        @Override
-        public DriverStatus status() {
-            return HolderStatuses.unready(new MemberId(n(1), new Incarnation(1)));
-        }
-
-        @Override
-        public Failure failure() {
-            return null;
-        }
-
-        @Override
-        public CompletableFuture<?> changeMembership(MembershipEdits request, long timeoutMillis) {
-            throw new AssertionError("unexpected change");
-        }
-
-        @Override
-        public void transferLeadership(NodeId target) {
-            throw new AssertionError("unexpected transfer");
-        }
-
-        @Override
-        public void close() {}
     }
 
     private final class FailingStorage implements HostStorage {
