@@ -11,8 +11,10 @@ import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -34,8 +36,8 @@ final class RelayedClients {
     private final SplittableRandom random;
     private final boolean hasRejections;
 
-    /** For each session, the sequence number of the last command in the trace. */
-    private final Map<SessionId, Long> lastTracedSequences = new TreeMap<>();
+    /** For each session, the commands in the trace. After a refusal, one can be forwarded later than its successor. */
+    private final Map<SessionId, Set<Long>> tracedSequences = new TreeMap<>();
 
     RelayedClients(HostCluster hosts, SimulatedCluster cluster, int group) {
         this.hosts = hosts;
@@ -117,8 +119,9 @@ final class RelayedClients {
     /** Records that the command may reach the log. */
     void onForwarded(Command command) {
         if (command.kind() == Command.Kind.COMMAND
-                && command.sequence() > lastTracedSequences.getOrDefault(command.session(), 0L)) {
-            lastTracedSequences.put(command.session(), command.sequence());
+                && tracedSequences
+                        .computeIfAbsent(command.session(), session -> new TreeSet<>())
+                        .add(command.sequence())) {
             cluster.recorder()
                     .record(new TraceEvent.SessionCommanded(
                             cluster.nowMicros(),
