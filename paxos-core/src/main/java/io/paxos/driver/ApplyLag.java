@@ -26,6 +26,9 @@ final class ApplyLag {
 
     private final long timeoutMillis;
     private long roundSlot;
+    /** A round without slots lasts until the next iteration, which can be a second later on a crowded host. */
+    private boolean hasRoundWork;
+
     private long roundBeganMillis;
     private long behindUntilMillis = Long.MIN_VALUE;
     private ApplyPace reported = ApplyPace.CURRENT;
@@ -37,10 +40,11 @@ final class ApplyLag {
     /** Returns the event for the core, or null if the rating has not changed. */
     Event.@Nullable ApplyPaceChanged takeChange(long applied, long knownChosen, long nowMillis) {
         if (applied >= roundSlot) {
-            if (reported != ApplyPace.CURRENT && isSlow(nowMillis)) {
+            if (reported != ApplyPace.CURRENT && hasRoundWork && isSlow(nowMillis)) {
                 behindUntilMillis = nowMillis + BEHIND_TIMEOUTS * timeoutMillis;
             }
             roundSlot = knownChosen;
+            hasRoundWork = knownChosen > applied;
             roundBeganMillis = nowMillis;
         }
         ApplyPace pace = rate(nowMillis);

@@ -31,7 +31,7 @@ class HostSimulationTest {
      */
     @ParameterizedTest
     @MethodSource("seeds")
-    @ValueSource(longs = {59, 74, 133, 244, 1112, 2626})
+    @ValueSource(longs = {59, 74, 133, 244, 376, 1112, 2626})
     void hostsKeepAllProperties(long seed) {
         SimulationResult result = HOSTS.run(seed);
         result.assertGood();
