@@ -380,6 +380,8 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.11.2</version>
           <configuration>
+            <!-- Only the root has this file, so only the site of all modules gets an overview. -->
+            <overview>${project.basedir}/docs/javadoc-overview.html</overview>
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>

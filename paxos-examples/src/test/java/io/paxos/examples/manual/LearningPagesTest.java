@@ -99,7 +99,7 @@ class LearningPagesTest {
 
     @Test
     void theJavadocOverviewListsEveryExportedPackageAndOnlyExistingTypes() throws ClassNotFoundException {
-        String overview = fileText("src/main/javadoc/overview.html");
+        String overview = fileText("docs/javadoc-overview.html");
         String modules = fileText("paxos-core/src/main/java/module-info.java")
                 + fileText("paxos-transport-netty/src/main/java/module-info.java");
         Set<String> exported = new TreeSet<>(MarkdownPage.findAll("exports ([\\w.]+);", modules));
