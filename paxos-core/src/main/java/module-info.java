@@ -50,4 +50,6 @@ module io.paxos {
             io.paxos.transport.netty;
     exports io.paxos.session.client to
             io.paxos.transport.netty;
+    exports io.paxos.split to
+            io.paxos.transport.netty;
 }

@@ -135,6 +135,8 @@ public final class ClusterLayout {
                 wait += ", and waits for capacity: " + capacityWaits.get(group.number());
             }
             work.add("group " + group.number() + " moves from " + layout.voters() + " to " + group.target() + wait);
+        } else if (group.isUnborn() || (group.originOfLog() != null && layout.leader().isEmpty())) {
+            work.add(GroupSplits.describeWait(group));
         } else if (layout.state() == GroupLayout.State.FOUNDING) {
             work.add("group " + group.number() + " waits for its first start on " + group.unreportedHosts());
         }
@@ -177,12 +179,12 @@ public final class ClusterLayout {
         return Optional.ofNullable(keys.ownerOf(hashSlot));
     }
 
-    /** Returns how many groups share the hash slots. They are numbered from 1. */
+    /** Returns how many groups shared the hash slots at the founding. They are numbered from 1, and splits add more. */
     public int hashSlotGroups() {
         return hashSlotGroups;
     }
 
-    /** Returns a sentence for each move, founding or replacement in progress. Leaders spread afterwards. */
+    /** Returns a sentence for each move, founding, split or replacement in progress. Leaders spread afterwards. */
     public List<String> pendingWork() {
         List<String> known = pendingWork;
         if (known == null) {

@@ -19,11 +19,11 @@ final class CommandSubmitter {
     private final OutcomeMapper outcomeMapper;
     private final CommandValidator validator;
 
-    CommandSubmitter(NodeConfiguration configuration, NodeRuntime runtime, OutcomeMapper outcomeMapper) {
+    CommandSubmitter(NodeConfiguration configuration, NodeRuntime runtime, OutcomeMapper outcomeMapper, CommandValidator validator) {
         this.configuration = configuration;
         this.runtime = runtime;
         this.outcomeMapper = outcomeMapper;
-        this.validator = new CommandValidator(configuration.stateMachine(), runtime);
+        this.validator = validator;
     }
 
     CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {

@@ -17,9 +17,11 @@ final class CommandValidator {
     private static final int REASON_CHARS_MAX = 200;
 
     private final StateMachine machine;
+    private final MachineKeys keys;
     private final NodeRuntime runtime;
 
-    CommandValidator(StateMachine machine, NodeRuntime runtime) {
+    CommandValidator(StateMachine machine, MachineKeys keys, NodeRuntime runtime) {
+        this.keys = keys;
         this.machine = machine;
         this.runtime = runtime;
     }
@@ -35,6 +37,7 @@ final class CommandValidator {
     InvalidCommandException check(byte[] command, int statedRelease) {
         try {
             machine.validate(command);
+            keys.validate(command);
             return statedRelease > runtime.clients().release() ? refusalAsOlder(statedRelease) : checkReleases(command);
         } catch (Throwable thrown) {
             // Catch Error too, because a malformed command can cause a StackOverflowError or an OutOfMemoryError.

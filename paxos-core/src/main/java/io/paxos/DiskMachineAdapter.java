@@ -63,6 +63,11 @@ final class DiskMachineAdapter extends StateMachineAdapter implements DiskApplic
     }
 
     @Override
+    public void fork(String emptyDirectory) throws IOException {
+        run(() -> ((KeyedDiskStateMachine) machine).fork(tree.resolve(emptyDirectory)));
+    }
+
+    @Override
     public void close() throws IOException {
         run(machine::close);
     }

@@ -62,7 +62,8 @@ final class GroupMachines<M extends StateMachine> implements RelayMachine {
         return Objects.requireNonNull(configuration.stateMachines.apply(group), "the result is null");
     }
 
-    private synchronized M latest() {
+    /** Returns an instance for the methods that any thread may call. */
+    synchronized M latest() {
         M machine = latest.get();
         if (machine == null) {
             machine = create();

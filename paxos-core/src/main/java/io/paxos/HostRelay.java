@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.placement.GroupRecord;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.host.HostedNode;
@@ -79,7 +80,10 @@ final class HostRelay implements RelayThread.Work {
                         numbers.completeExceptionally(
                                 new NoLeaderException("the cluster has not planned its groups yet"));
                     } else {
-                        numbers.complete(List.copyOf(read.value().groups().keySet()));
+                        numbers.complete(read.value().groups().values().stream()
+                                .filter(group -> !group.isUnborn())
+                                .map(GroupRecord::number)
+                                .toList());
                     }
                 });
         return numbers;
@@ -95,9 +99,14 @@ final class HostRelay implements RelayThread.Work {
 
     // ---- commands ----
 
-    /** Submits a command, and passes its outcome to the completion on the executor. The array must not change. */
+    /**
+     * Submits a command, and passes its outcome to the completion on the executor. The array must not change.
+     *
+     * @param hashSlot the command follows this hash slot through splits; -1 if it must stay in the group
+     */
     void submit(
             int group,
+            int hashSlot,
             SubmissionLimiter ofGroup,
             byte[] command,
             long timeoutMillis,
@@ -120,7 +129,9 @@ final class HostRelay implements RelayThread.Work {
                 completion.accept(outcome);
             });
         });
-        Runnable input = () -> host.core.relay().submit(group, pending, advanceTo(nowMillis));
+        Runnable input = hashSlot < 0
+                ? () -> host.core.relay().submit(group, pending, advanceTo(nowMillis))
+                : () -> host.core.relay().submitToOwner(hashSlot, pending, advanceTo(nowMillis));
         if (allCommands.commands() == 1) {
             thread.executeAndRun(input);
         } else {

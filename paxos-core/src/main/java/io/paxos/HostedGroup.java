@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.util.List;
+
 /**
  * One start of a group's replica on this host. After a move or a restart of the replica, its node refuses all calls.
  * So look the group up for each use, with {@link PaxosHost#group}.
@@ -12,4 +14,16 @@ package io.paxos;
  * @param node the replica. Only the host closes it and changes its membership
  * @param stateMachine the state. Read it only inside {@link PaxosNode#read}
  */
-public record HostedGroup<M extends StateMachine>(int number, PaxosNode node, M stateMachine) {}
+public record HostedGroup<M extends StateMachine>(int number, PaxosNode node, M stateMachine) {
+
+    /**
+     * Checks that a split has neither paused these keys, nor given them to another group. Call it first inside each
+     * {@link PaxosNode#read} of a {@link KeyedStateMachine}. Queries and commands are checked without this call.
+     *
+     * @param keys empty if the read concerns all keys of the group
+     * @throws KeyMovedException if the state of a key is outdated or missing here
+     */
+    public void requireKeys(List<byte[]> keys) {
+        node.keys.requireServed(keys);
+    }
+}

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.apply.Fork;
+import io.paxos.split.GroupRange;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
 import io.paxos.host.HostCore;
@@ -63,6 +65,26 @@ record NodeHandle<M extends StateMachine>(HostedGroup<M> group) implements Hoste
     @Override
     public void transferLeadership(NodeId target) {
         var unused = runtime().transferLeadership(target); // The agent sees the result in the status.
+    }
+
+    @Override
+    public @Nullable GroupRange range() {
+        return runtime().ranges().range();
+    }
+
+    @Override
+    public @Nullable Fork takeFork() {
+        return runtime().ranges().takeFork();
+    }
+
+    @Override
+    public void submitRange(GroupRange step) {
+        runtime().clients().submitRange(step);
+    }
+
+    @Override
+    public @Nullable String splitObstacle() {
+        return SplitObstacles.ofReplica(group);
     }
 
     @Override

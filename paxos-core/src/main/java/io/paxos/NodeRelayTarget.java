@@ -69,8 +69,7 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
 
     @Override
     public @Nullable String validate(byte[] command, int requiredRelease) {
-        var validator = new CommandValidator(node.configuration().stateMachine(), node.runtime());
-        InvalidCommandException invalid = validator.check(command, requiredRelease);
+        InvalidCommandException invalid = node.validator.check(command, requiredRelease);
         return invalid == null ? null : invalid.getMessage();
     }
 
@@ -195,6 +194,10 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
         if (thrown instanceof LogTrimmedException trimmed && !isQuery) {
             reply.answer(ReplicaCall.begin(ReplicaCall.Status.TRIMMED)
                     .putPosition(trimmed.first())
+                    .toArray());
+        } else if (thrown instanceof KeyMovedException moved) {
+            reply.answer(ReplicaCall.begin(moved.isTransient() ? ReplicaCall.Status.PAUSED : ReplicaCall.Status.MOVED)
+                    .putText(String.valueOf(moved.getMessage()))
                     .toArray());
         } else if (thrown instanceof PaxosException || thrown instanceof CancellationException) {
             reply.unavailable(String.valueOf(thrown.getMessage()));

@@ -38,6 +38,10 @@ final class OutcomeMapper {
      */
     PaxosException exceptionOf(CommandOutcome outcome, boolean accepted) {
         if (outcome instanceof CommandOutcome.Refused refused) {
+            CommandOutcome.Move move = refused.move();
+            if (move != null) {
+                return new KeyMovedException(refused.detail(), move.range().isChanging());
+            }
             return switch (refused.reason()) {
                 case NO_LEADER -> new NoLeaderException(detailOf(refused));
                 case OVERLOADED -> new OverloadedException(detailOf(refused));

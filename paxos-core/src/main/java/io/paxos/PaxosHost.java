@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.util.OptionalInt;
 import io.paxos.driver.MembersView;
 import io.paxos.model.ClusterId;
 import io.paxos.model.HashSlots;
@@ -54,6 +55,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     private final PlanSubmitter plans;
     private final HostHealth health;
     private final HostRestores restores;
+    private final GroupSplits splits;
     private volatile @Nullable CachedLayout cachedLayout;
     private final Object metricsLock = new Object();
     private @Nullable HostMetrics metrics;
@@ -69,6 +71,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
         this.plans = new PlanSubmitter(runtime.placementNode, runtime.machine, runtime::isReachable);
         this.health = new HostHealth(runtime, this::layout);
         this.restores = new HostRestores(runtime, plans, this::layout);
+        this.splits = new GroupSplits(runtime, plans);
     }
 
     /**
@@ -123,18 +126,47 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     }
 
     /**
-     * Returns the {@link #log} of the group that owns the key.
+     * Returns the {@link #log} of the group that owns the key. Its commands, queries and watches follow the key into
+     * the new group of a split. Its reader stays with one group.
      *
      * @throws NoLeaderException while this host knows no groups yet, which is transient
      * @throws IllegalStateException if the cluster was founded with 0 groups
      */
     @Override
     public ReplicatedLog forKey(byte[] key) {
+        return forHashSlot(HashSlots.of(key));
+    }
+
+    /**
+     * Returns {@link #forKey} of the {@linkplain KeyedStateMachine#keys keys} of a command or query.
+     *
+     * @throws IllegalArgumentException if it has no keys, or they have different hash slots
+     */
+    public ReplicatedLog forCommand(byte[] command) {
+        int hashSlot = MachineKeys.hashSlotOf(MachineKeys.of(runtime.relayMachineOf(1).latest(), command));
+        if (hashSlot < 0) {
+            throw new IllegalArgumentException(
+                    "the command has no keys; implement KeyedStateMachine, or name its group with forKey or log");
+        }
+        return forHashSlot(hashSlot);
+    }
+
+    /** Submits a command of a {@link KeyedStateMachine} to the group of its keys. See {@link #forCommand}. */
+    public CompletableFuture<byte[]> submit(byte[] command) {
+        return forCommand(command).submit(command);
+    }
+
+    /** Queries the group that owns the query's keys. See {@link #forCommand}. */
+    public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
+        return forCommand(query).query(level, query);
+    }
+
+    private ReplicatedLog forHashSlot(int hashSlot) {
         ClusterLayout layout = layout();
         if (layout.hosts().isEmpty()) {
             throw new NoLeaderException("this host does not know the groups yet; call awaitReady, or try again");
         }
-        return log(ownerOf(key, layout));
+        return new HashSlotLog(runtime.relay, hashSlot, ownerOf(hashSlot, layout), this::layout);
     }
 
     @Override
@@ -148,16 +180,16 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     }
 
     /**
-     * Returns the number of the group that owns the key; see {@link HashSlots}. The answer never changes.
+     * Returns the number of the group that owns the key; see {@link HashSlots}. Only a split changes the answer.
      *
      * @throws IllegalStateException before the host is ready, or if the cluster was founded with 0 groups
      */
     public int groupOf(byte[] key) {
-        return ownerOf(key, layout());
+        return ownerOf(HashSlots.of(key), layout());
     }
 
-    private static int ownerOf(byte[] key, ClusterLayout layout) {
-        return layout.groupOfHashSlot(HashSlots.of(key))
+    private static int ownerOf(int hashSlot, ClusterLayout layout) {
+        return layout.groupOfHashSlot(hashSlot)
                 .orElseThrow(
                         () -> new IllegalStateException("no group owns keys yet; call awaitReady, and check groups(n)"))
                 .number();
@@ -306,6 +338,44 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     /** Deletes a group from {@link #createGroup}, with all its data. Its number is never used again. */
     public CompletableFuture<Void> deleteGroup(int group, Duration timeout) {
         return plans.submit(planner -> planner.deleteGroup(group), timeout);
+    }
+
+    /**
+     * Gives the upper half of a group's hash slots to a new group, and waits until that has a leader. The new group
+     * begins on the same hosts, and moves afterwards if others have fewer replicas. Blocks. If the group is being split
+     * already, this call waits for that split.
+     *
+     * <p>The moving keys pause until a majority has copied the state. The other keys continue. The state machine
+     * must be a {@link KeyedStateMachine}, and all hosts and clients need this version of the library.
+     *
+     * @param timeout bounds each wait. The split continues after a timeout or a crash
+     * @return the number of the new group
+     * @throws IllegalArgumentException if the split is impossible. Nothing has changed then
+     * @throws IllegalStateException if the split was cancelled, for example for lack of disk space. Nothing is lost
+     * @throws PaxosException after a timeout
+     */
+    public int splitGroup(int group, Duration timeout) throws InterruptedException {
+        return splits.split(group, OptionalInt.empty(), timeout);
+    }
+
+    /** Like {@link #splitGroup(int, Duration)}, for the hash slots from this one on. Repeating the call is harmless. */
+    public int splitGroup(int group, int firstHashSlotOfChild, Duration timeout) throws InterruptedException {
+        return splits.split(group, OptionalInt.of(firstHashSlotOfChild), timeout);
+    }
+
+    /**
+     * Halves the largest ranges, one after another, until this many groups own hash slots. Blocks, and fails like
+     * {@link #splitGroup(int, Duration)}. A second call continues the first.
+     *
+     * @return the numbers of the new groups
+     */
+    public List<Integer> splitUntil(int groups, Duration timeout) throws InterruptedException {
+        return splits.splitUntil(groups, timeout);
+    }
+
+    /** Cancels the split of a group, which then serves all its keys. The result is false if none is in progress. */
+    public CompletableFuture<Boolean> cancelSplit(int group, Duration timeout) {
+        return plans.change(planner -> planner.cancelSplit(group), timeout);
     }
 
     /**

@@ -57,6 +57,8 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     private final boolean isHosted;
     private final OutcomeMapper outcomeMapper;
     private final CommandSubmitter submitter;
+    final MachineKeys keys;
+    final CommandValidator validator;
     private final LogReader logReader;
     private final NodeClientGateway gateway;
     private final StatusSource statusSource;
@@ -70,14 +72,15 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
         this.runtime = runtime;
         this.statusSource = new StatusSource(runtime, configuration.transport());
         this.outcomeMapper = new OutcomeMapper(this::health);
-        this.submitter = new CommandSubmitter(configuration, runtime, outcomeMapper);
+        this.keys = new MachineKeys(configuration.stateMachine(), configuration.cluster(), runtime.ranges());
+        this.validator = new CommandValidator(configuration.stateMachine(), keys, runtime);
+        this.submitter = new CommandSubmitter(configuration, runtime, outcomeMapper, validator);
         this.logReader = new NodeLogReader(this, runtime, outcomeMapper);
-        StateMachine machine = configuration.stateMachine();
         this.gateway = new NodeClientGateway(
                 configuration,
                 () -> runtime.status().replica().founding(),
                 runtime.clients(),
-                new CommandValidator(machine, runtime),
+                validator,
                 logReader,
                 (level, queries, timeoutMillis, receiver) -> runtime.read(
                         LocalRead.kindOf(level),
@@ -85,7 +88,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
                         level.ageMillisMax(),
                         timeoutMillis,
                         false,
-                        new QueryBatch(machine, queries, receiver, outcomeMapper)));
+                        new QueryBatch(keys, queries, receiver, outcomeMapper)));
     }
 
     /** Returns a builder for a node. */
@@ -310,8 +313,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         byte[] copy = query.clone();
-        StateMachine machine = configuration.stateMachine();
-        return read(level, () -> QueryBatch.runQuery(machine, copy.clone()), timeout);
+        return read(level, () -> keys.query(copy.clone()), timeout);
     }
 
     /**
@@ -330,7 +332,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     @Override
     public Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
         byte[] copy = query.clone();
-        Supplier<byte[]> reader = () -> QueryBatch.runQuery(configuration.stateMachine(), copy.clone());
+        Supplier<byte[]> reader = () -> keys.query(copy.clone());
         return new NodeWatch(runtime, outcomeMapper, reader, Objects.requireNonNull(listener, "listener"))
                 .start(watchCapacity);
     }

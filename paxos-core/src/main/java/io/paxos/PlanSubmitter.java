@@ -38,7 +38,9 @@ record PlanSubmitter(PaxosNode node, PlacementMachine machine, Predicate<NodeId>
                 return CompletableFuture.completedFuture(false);
             }
             if (plan.isLarge() && !read.value().isLarge()) {
-                requireLargePlans(read.value());
+                requireThisRelease(read.value(), "more than " + PlacementSettings.LEVEL_1_GROUPS_MAX + " groups need");
+            } else if (!plan.splits().isEmpty() && !read.value().hasSplits()) {
+                requireThisRelease(read.value(), "the first split needs");
             }
             return node.submit(PlacementCodec.encode(plan), timeout).thenCompose(result -> {
                 if (PlacementMachine.isAccepted(result)) {
@@ -52,21 +54,20 @@ record PlanSubmitter(PaxosNode node, PlacementMachine machine, Predicate<NodeId>
         });
     }
 
-    /** Large plans came in the same release as this frame version. */
-    private boolean readsLargePlans(NodeId host) {
+    /** Large plans and splits came in the same release as this frame version. */
+    private boolean hasThisRelease(NodeId host) {
         return host.equals(node.configuration().node())
                 || (isReachable.test(host)
                         && node.configuration().transport().frameVersion(host) >= FrameCodec.HOST_VERSION);
     }
 
-    /** The first large plan would stop each host of an earlier release. */
-    private void requireLargePlans(Placement placement) {
+    /** The first large plan or split would stop each host of an earlier release. */
+    private void requireThisRelease(Placement placement, String subject) {
         List<NodeId> unsure = placement.hosts().keySet().stream()
-                .filter(host -> !placement.isAbandoned(host) && !readsLargePlans(host))
+                .filter(host -> !placement.isAbandoned(host) && !hasThisRelease(host))
                 .toList();
         if (!unsure.isEmpty()) {
-            throw new IllegalArgumentException("more than " + PlacementSettings.LEVEL_1_GROUPS_MAX
-                    + " groups need this release on all hosts; start or upgrade " + unsure);
+            throw new IllegalArgumentException(subject + " this release on all hosts; start or upgrade " + unsure);
         }
     }
 }

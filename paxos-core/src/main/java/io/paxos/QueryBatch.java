@@ -15,7 +15,7 @@ final class QueryBatch implements ReadTask.Reader {
     private static final String ANSWERS_TOO_LARGE = "earlier answers of the same batch reached " + ANSWER_BYTES_MAX
             + " bytes; this query did not run, so send it again";
 
-    private final StateMachine machine;
+    private final MachineKeys machine;
     private final List<byte[]> queries;
     private final ReadReceiver receiver;
     private final OutcomeMapper outcomeMapper;
@@ -23,21 +23,12 @@ final class QueryBatch implements ReadTask.Reader {
     /** For each query: its answer as {@code byte[]}, its exception, or null if it did not run. */
     private final @Nullable Object[] answers;
 
-    QueryBatch(StateMachine machine, List<byte[]> queries, ReadReceiver receiver, OutcomeMapper outcomeMapper) {
+    QueryBatch(MachineKeys machine, List<byte[]> queries, ReadReceiver receiver, OutcomeMapper outcomeMapper) {
         this.machine = machine;
         this.queries = queries;
         this.receiver = receiver;
         this.outcomeMapper = outcomeMapper;
         this.answers = new Object[queries.size()];
-    }
-
-    /** Runs a query and checks that the answer is not null. */
-    static byte[] runQuery(StateMachine machine, byte[] query) {
-        byte[] answer = machine.query(query);
-        if (answer == null) {
-            throw new IllegalStateException("the state machine's query() returned null");
-        }
-        return answer;
     }
 
     @Override
@@ -50,7 +41,7 @@ final class QueryBatch implements ReadTask.Reader {
             }
             try {
                 // Pass a copy, because the state machine owns its argument and the read may run again.
-                byte[] answer = runQuery(machine, queries.get(i).clone());
+                byte[] answer = machine.query(queries.get(i).clone());
                 bytes += answer.length;
                 answers[i] = answer;
             } catch (Exception thrown) {
@@ -71,6 +62,9 @@ final class QueryBatch implements ReadTask.Reader {
                 receiver.answered(i, result, slot, ageMillis);
             } else if (answers[i] == null) {
                 receiver.refused(i, ReadRefusal.OVERLOADED, ANSWERS_TOO_LARGE);
+            } else if (answers[i] instanceof KeyMovedException moved) {
+                ReadRefusal refusal = moved.isTransient() ? ReadRefusal.KEY_PAUSED : ReadRefusal.KEY_MOVED;
+                receiver.refused(i, refusal, String.valueOf(moved.getMessage()));
             } else {
                 receiver.refused(i, ReadRefusal.THREW, String.valueOf(answers[i]));
             }

@@ -16,5 +16,11 @@ public enum ReadRefusal {
     /** {@link StateMachine#query} threw an exception. */
     THREW,
     /** The query or its answer does not fit into a frame between client and node. A retry fails too. */
-    TOO_LARGE
+    TOO_LARGE,
+
+    /** A split has paused a key of the query. */
+    KEY_PAUSED,
+
+    /** A split has given a key of the query to another group. */
+    KEY_MOVED
 }

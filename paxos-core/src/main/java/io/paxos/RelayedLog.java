@@ -24,6 +24,8 @@ final class RelayedLog implements ReplicatedLog {
     /** Maximum number of open reads per group, so that a stalled group leaves space for the others. */
     private static final int CALLS_MAX = 4_096;
 
+    private static final int NO_HASH_SLOT = -1;
+
     final int group;
     final Duration defaultTimeout;
 
@@ -75,8 +77,17 @@ final class RelayedLog implements ReplicatedLog {
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
+        return submit(NO_HASH_SLOT, command, timeout);
+    }
+
+    /** @param hashSlot see {@link HostRelay#submit} */
+    CompletableFuture<byte[]> submit(int hashSlot, byte[] command, Duration timeout) {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
-        send(command, timeout, outcome -> {
+        send(hashSlot, command, timeout, outcome -> {
+            if (outcome instanceof CommandOutcome.Refused refused && refused.move() != null) {
+                result.completeExceptionally(mapper.exceptionOf(refused, true));
+                return;
+            }
             try {
                 result.complete(outcomeOf(outcome).resultOrThrow());
             } catch (PaxosException failure) {
@@ -86,12 +97,12 @@ final class RelayedLog implements ReplicatedLog {
         return result;
     }
 
-    private void send(byte[] command, Duration timeout, Consumer<CommandOutcome> completion) {
+    private void send(int hashSlot, byte[] command, Duration timeout, Consumer<CommandOutcome> completion) {
         long timeoutMillis = millisOf(timeout);
         if (command.length > bytesMax - Command.OVERHEAD_BYTES) {
             completion.accept(ClientRefusals.tooLarge(command.length, bytesMax - Command.OVERHEAD_BYTES));
         } else {
-            relay.submit(group, commands, command.clone(), timeoutMillis, completion);
+            relay.submit(group, hashSlot, commands, command.clone(), timeoutMillis, completion);
         }
     }
 
@@ -114,8 +125,12 @@ final class RelayedLog implements ReplicatedLog {
 
     @Override
     public byte[] submitAndWait(byte[] command, Duration timeout) {
+        return submitAndWait(this, command, timeout);
+    }
+
+    static byte[] submitAndWait(ReplicatedLog log, byte[] command, Duration timeout) {
         try {
-            return executeAndWait(command, timeout).resultOrThrow();
+            return log.executeAndWait(command, timeout).resultOrThrow();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return new Outcome.Unknown(Optional.empty(), "the caller was interrupted while it waited for the result")
@@ -130,8 +145,12 @@ final class RelayedLog implements ReplicatedLog {
 
     @Override
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
+        return execute(NO_HASH_SLOT, command, timeout);
+    }
+
+    CompletableFuture<Outcome> execute(int hashSlot, byte[] command, Duration timeout) {
         CompletableFuture<Outcome> result = new CompletableFuture<>();
-        send(command, timeout, outcome -> result.complete(outcomeOf(outcome)));
+        send(hashSlot, command, timeout, outcome -> result.complete(outcomeOf(outcome)));
         return result;
     }
 
@@ -174,7 +193,11 @@ final class RelayedLog implements ReplicatedLog {
 
     @Override
     public Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        return new RelayedWatch(this, relay.watchCapacity, query.clone(), Objects.requireNonNull(listener, "listener"))
+        return watch(new RelayedWatch.Target(() -> this, thrown -> false), query, listener);
+    }
+
+    Watch watch(RelayedWatch.Target owner, byte[] query, Consumer<ReadResult<byte[]>> listener) {
+        return new RelayedWatch(owner, relay.watchCapacity, query.clone(), Objects.requireNonNull(listener, "listener"))
                 .start();
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import io.paxos.callback.WatchDelivery;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -19,7 +21,15 @@ final class RelayedWatch implements Watch {
 
     private static final long RETRY_MILLIS = 100;
 
-    private final RelayedLog log;
+    /**
+     * What a watch observes.
+     *
+     * @param log returns the log that has the query's keys now
+     * @param follows whether the watch continues after this refusal, because the keys have moved
+     */
+    record Target(Supplier<RelayedLog> log, Predicate<Throwable> follows) {}
+
+    private final Target target;
     private final Semaphore capacity;
     private final byte[] query;
     private final WatchDelivery<ReadResult<byte[]>> delivery;
@@ -27,8 +37,8 @@ final class RelayedWatch implements Watch {
     private volatile @Nullable CompletableFuture<?> openCall;
     private volatile boolean isConnected;
 
-    RelayedWatch(RelayedLog log, Semaphore capacity, byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        this.log = log;
+    RelayedWatch(Target target, Semaphore capacity, byte[] query, Consumer<ReadResult<byte[]>> listener) {
+        this.target = target;
         this.capacity = capacity;
         this.query = query;
         this.delivery = new WatchDelivery<>(ReadResult::value, listener, this::release);
@@ -52,6 +62,7 @@ final class RelayedWatch implements Watch {
         ReplicaCall<ReadResult<byte[]>> call = known == null
                 ? ReplicaCall.query(ReadLevel.LINEARIZABLE, query)
                 : ReplicaCall.awaitChange(query, known, WAIT_MILLIS);
+        RelayedLog log = target.log.get();
         CompletableFuture<ReadResult<byte[]>> answer = log.call(FoundingId.NONE, NodeId.NONE, call, log.defaultTimeout);
         openCall = answer;
         var unused = answer.whenComplete(this::onAnswer);
@@ -65,10 +76,10 @@ final class RelayedWatch implements Watch {
         if (result != null) {
             byte[] known = result.value().clone(); // The listener owns the original.
             if (delivery.offer(result)) {
-                log.runCallback(delivery::deliver);
+                target.log.get().runCallback(delivery::deliver);
             }
             call(known);
-        } else if (thrown != null && LogReader.canRetry(thrown)) {
+        } else if (thrown != null && (LogReader.canRetry(thrown) || target.follows.test(thrown))) {
             RetryTimer.schedule(RETRY_MILLIS, RetryTimer.POOL, () -> call(null));
         } else {
             delivery.end(thrown instanceof NodeClosedException ? null : thrown);
@@ -87,7 +98,7 @@ final class RelayedWatch implements Watch {
 
     @Override
     public boolean isConnected() {
-        return isConnected && !delivery.isClosed() && log.seemsConnected();
+        return isConnected && !delivery.isClosed() && target.log.get().seemsConnected();
     }
 
     @Override

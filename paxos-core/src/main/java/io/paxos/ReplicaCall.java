@@ -41,7 +41,9 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<RelayFields, T> 
         DONE,
         TRIMMED,
         BAD_POSITION,
-        REFUSED
+        REFUSED,
+        PAUSED,
+        MOVED
     }
 
     /** The replica has trimmed the position. The reader asks the other replicas before it reports that. */
@@ -116,6 +118,7 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<RelayFields, T> 
                             new TrimmedException(
                                     answered.host(), in.getPosition().slot());
                         case BAD_POSITION -> new IllegalArgumentException(in.getText());
+                        case PAUSED, MOVED -> new KeyMovedException(in.getText(), status == Status.PAUSED);
                         case REFUSED, DONE -> new ReadRefusedException(in.getText());
                     };
             return () -> {

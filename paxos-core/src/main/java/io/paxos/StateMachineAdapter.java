@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.model.HashSlotRange;
+import java.util.List;
 import io.paxos.apply.Application;
 import io.paxos.apply.CapturedState;
 import io.paxos.apply.EventOverflowException;
@@ -75,6 +77,21 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
     @Override
     public void validate(byte[] command) {
         machine.validate(command);
+    }
+
+    @Override
+    public boolean isKeyed() {
+        return machine instanceof KeyedStateMachine;
+    }
+
+    @Override
+    public List<byte[]> keys(byte[] command) {
+        return MachineKeys.of(machine, command);
+    }
+
+    @Override
+    public void retain(HashSlotRange range) {
+        ((KeyedStateMachine) machine).retain(range);
     }
 
     @Override

@@ -25,7 +25,7 @@ import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.placement.GroupRecord;
-import io.paxos.placement.HashSlotRange;
+import io.paxos.model.HashSlotRange;
 import io.paxos.storage.FileStorage;
 import io.paxos.testing.TestHostCluster;
 import java.io.Closeable;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.model.HashSlotRange;
+import java.util.List;
 import io.paxos.model.Entry;
 import java.io.DataInput;
 import java.io.IOException;
@@ -61,5 +63,20 @@ public interface Application {
      */
     default Optional<Runnable> prepareRestore(DataInput in) throws IOException {
         return Optional.empty();
+    }
+
+    /** Whether the application implements {@link #keys} and {@link #retain}. */
+    default boolean isKeyed() {
+        return false;
+    }
+
+    /** Returns the keys of a command or query, and none for a malformed one. Any thread may call it at any time. */
+    default List<byte[]> keys(byte[] command) {
+        return List.of();
+    }
+
+    /** Forgets all state outside the range. Any exception stops the node. */
+    default void retain(HashSlotRange range) {
+        throw new UnsupportedOperationException("this application has no keys");
     }
 }

@@ -24,5 +24,10 @@ public interface DiskApplication extends Application {
 
     void checkpoint(String emptyDirectory) throws IOException;
 
+    /** Copies the last commit, on the applying thread. See {@link io.paxos.KeyedDiskStateMachine#fork}. */
+    default void fork(String emptyDirectory) throws IOException {
+        throw new IOException("this store cannot fork");
+    }
+
     void close() throws IOException;
 }

@@ -89,9 +89,22 @@ public final class DiskState {
         if (store.recover()) {
             store.openCurrent();
             load();
+        } else if (store.isForked()) {
+            store.beginWithFork(this::rebaseFork);
+            load();
         }
         files.store().unpackInto(received);
         return StartupState.findForStore(files.store(), lowestSlotToInstall(recovered));
+    }
+
+    private void rebaseFork() throws IOException {
+        StoreMetadata forked = StoreMetadata.load(store);
+        StoreBase base = StoreFork.readBase(application.tree(), forked.head().nextBatch());
+        if (forked.head().slot() != base.slot()) {
+            throw new IOException("the forked store is at slot " + forked.head().slot() + " instead of " + base.slot()
+                    + "; fork must copy exactly the last commit");
+        }
+        forked.commitBase(founding, base);
     }
 
     /**
@@ -136,6 +149,7 @@ public final class DiskState {
         StoredHashes hashes = applier.newStoredHashes();
         hashes.load(loaded);
         results = new ResultBatches(loaded, () -> founding, hashes);
+        results.loadRange();
         baseSlot = head.baseSlot();
         applier.continueAt(loaded.readBase(), results);
     }

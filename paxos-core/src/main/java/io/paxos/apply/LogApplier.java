@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.split.GroupRange;
 import io.paxos.event.EventLog;
 import io.paxos.event.EventRecord;
 import io.paxos.model.Ballot;
@@ -64,6 +65,7 @@ public final class LogApplier {
     private final AttachedSession ownAttachment;
     private final AttachedSessions attached;
     private final EventRecording events = new EventRecording();
+    private final RangeKeeper ranges;
     private volatile ReplicatedTables tables = new ReplicatedTables();
     private StateHashChain chain = new StateHashChain(0, true);
 
@@ -102,6 +104,7 @@ public final class LogApplier {
      */
     public LogApplier(Application application, SessionId ownSession, long ownBoot, long digestEverySlots) {
         this.application = application;
+        this.ranges = new RangeKeeper(application);
         this.ownSession = ownSession;
         this.ownBoot = ownBoot;
         this.release = application.release();
@@ -183,9 +186,35 @@ public final class LogApplier {
         }
         Batch batch = Batch.decode(proposal.value());
         applyBatch(proposal, batch, false);
+        GroupRange range = tables.range;
+        GroupRange newRange = range == null || range.equals(ranges.range()) ? null : range;
         if (stored != null) {
+            if (newRange != null) {
+                stored.addRange(slot, newRange);
+            }
             stored.endSlot(proposal, batch, chain);
         }
+        if (newRange != null) {
+            endSlotWith(newRange);
+        }
+    }
+
+    /** Later commands of the slot cannot change the paused hash slots, so all replicas fork the same child. */
+    private void endSlotWith(GroupRange range) {
+        if (range.isSplitting()) {
+            if (stored != null) {
+                stored.commit(chain);
+            }
+            ranges.fork(range, tables, applied, agreedTimeMillis, chain.value());
+        }
+        ranges.publish(range);
+    }
+
+    private void changeRange(long slot, GroupRange next) {
+        if (!isReplaying) {
+            ranges.forgetOthers(slot, tables.range, next);
+        }
+        tables.range = next;
     }
 
     /** At the store's slot, reports its latest hashes again, because their comparison may not have ended. */
@@ -209,6 +238,10 @@ public final class LogApplier {
         // takes the same maximum, so the cluster's clock (agreed time) never decreases.
         agreedTimeMillis = Math.max(agreedTimeMillis, batch.agreedTimeMillis());
         tables.sessions.timeIs(agreedTimeMillis);
+        GroupRange range = tables.range;
+        if (range != null && range.isNewborn()) {
+            changeRange(slot, GroupRange.settled(range.version(), range.owned()));
+        }
         List<Command> commands = batch.commands();
         boolean nodeReturned = false;
         long executedBefore = executedCommands;
@@ -252,7 +285,7 @@ public final class LogApplier {
     private void applyCommand(Position position, Command command) {
         switch (command.kind()) {
             case NO_OP, TICK -> {}
-            case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS -> applySessionCommand(position, command);
+            case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS, RANGE_STEP -> applySessionCommand(position, command);
             case MEMBERSHIP, MEMBERSHIP_COMPLETE, FEATURE_LEVEL ->
                 tables.changeMembers(position.slot(), command, foundingMembership);
         }
@@ -295,9 +328,19 @@ public final class LogApplier {
         }
         if (command.kind() == Command.Kind.NODE_ADDRESS) {
             tables.changeAddress(command);
+        } else if (command.kind() == Command.Kind.RANGE_STEP) {
+            GroupRange step = GroupRange.decode(command.payload());
+            if (RangeKeeper.isNewer(step, tables.range)) {
+                changeRange(position.slot(), step);
+            }
         }
         byte[] result = NO_RESULT;
         if (command.kind() == Command.Kind.COMMAND) {
+            GroupRange range = tables.range;
+            if (range != null
+                    && (isReplaying ? StoredSlot.isRefused(command) : !ranges.serves(range, command.payload()))) {
+                return refuse(position, range);
+            }
             executedCommands++;
             try {
                 result = isReplaying ? StoredSlot.resultOf(command) : callStateMachine(position, command);
@@ -310,6 +353,15 @@ public final class LogApplier {
         }
         chain.addResult(result);
         return tables.sessions.applied(position, result);
+    }
+
+    private SessionResult refuse(Position position, GroupRange range) {
+        chain.addVerdict(SessionTable.Verdict.FENCED);
+        logIndex.onSkipped(position, agreedTimeMillis);
+        if (stored != null && !isReplaying) {
+            stored.addRefusal(position.index());
+        }
+        return tables.sessions.refused(position, range.encode());
     }
 
     private SessionResult endWithoutResult(Position position, byte[] cause) {
@@ -329,6 +381,9 @@ public final class LogApplier {
         if (command.session().owner() != 0) {
             return null;
         }
+        if (verdict == SessionTable.Verdict.FENCED) {
+            return tables.sessions.fence();
+        }
         Status status =
                 switch (verdict) {
                     case NOT_OPEN, CLOSED, TOO_LATE -> Status.EXPIRED;
@@ -336,7 +391,7 @@ public final class LogApplier {
                     case COLLISION -> Status.COLLISION;
                     case OUT_OF_RANGE -> Status.REFUSED_OUT_OF_RANGE;
                     case DUPLICATE -> command.kind() == Command.Kind.SESSION_OPEN ? Status.APPLIED : null;
-                    case APPLY, GAP -> null;
+                    case APPLY, GAP, FENCED -> null;
                 };
         return status == null ? null : new SessionResult(command.sequence(), status, position, NO_RESULT);
     }
@@ -551,6 +606,8 @@ public final class LogApplier {
         logIndex = new LogIndexBuilder(LogIndex.startingAfter(slot, agreedTimeMillis));
         events.clear();
         digests.clear(); // they describe the replaced state
+        GroupRange ofStore = stored == null ? null : stored.rangeAfter(slot);
+        ranges.publish(ofStore == null ? tables.range : ofStore);
         continueHashesOfStore();
         broken = false;
     }
@@ -632,6 +689,11 @@ public final class LogApplier {
 
     public Application application() {
         return application;
+    }
+
+    /** Returns the group's hash slots and forks. Any thread may call this. */
+    public RangeKeeper ranges() {
+        return ranges;
     }
 
     /** Returns the cluster's clock, which is the highest timestamp in the applied slots. */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import java.util.Arrays;
+import io.paxos.model.CorruptValueException;
+import io.paxos.split.GroupRange;
 import io.paxos.model.Command;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
@@ -24,12 +27,21 @@ final class ReplicatedTables {
     /** A buffer that fits at once avoids copies of up to 32 MiB of results. */
     private static final int ENTRY_BYTES_ESTIMATE = 128;
 
+    /** Begins the section with the range, which precedes all others. Earlier releases refuse it as unknown. */
+    private static final int RANGE_MARKER = -4;
+
+    private static final int RANGE_SECTION_BYTES = Integer.BYTES + GroupRange.BYTES;
+
     final SessionTable sessions;
     final NodeProcesses processes;
 
     /** Null until the log enables membership changes. Until then, snapshots omit it and keep their old format. */
     @Nullable
     MemberTable members;
+
+    /** Null until the group takes part in a split. */
+    @Nullable
+    GroupRange range;
 
     /** Creates the tables of an empty log. */
     ReplicatedTables() {
@@ -43,13 +55,50 @@ final class ReplicatedTables {
 
     static ReplicatedTables decode(byte[] encoded) throws IOException {
         ReplicatedTables tables = decodeWithoutMembers(encoded);
-        tables.members = MemberTableCodec.read(encoded);
+        tables.members = MemberTableCodec.read(withoutRange(encoded));
         return tables;
     }
 
     static ReplicatedTables decodeWithoutMembers(byte[] encoded) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(encoded)));
-        return new ReplicatedTables(SessionTable.readFrom(in), NodeProcesses.readFrom(in));
+        var in = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(withoutRange(encoded))));
+        ReplicatedTables tables = new ReplicatedTables(SessionTable.readFrom(in), NodeProcesses.readFrom(in));
+        if (hasRange(encoded)) {
+            try {
+                tables.range = GroupRange.decode(Arrays.copyOfRange(encoded, Integer.BYTES, RANGE_SECTION_BYTES));
+            } catch (CorruptValueException malformed) {
+                throw new IOException(malformed.getMessage(), malformed);
+            }
+        }
+        return tables;
+    }
+
+    private static boolean hasRange(byte[] encoded) {
+        return encoded.length >= RANGE_SECTION_BYTES && ByteBuffer.wrap(encoded).getInt() == RANGE_MARKER;
+    }
+
+    private static byte[] withoutRange(byte[] encoded) {
+        return hasRange(encoded) ? Arrays.copyOfRange(encoded, RANGE_SECTION_BYTES, encoded.length) : encoded;
+    }
+
+    /**
+     * Encodes the tables with which a child begins. It inherits the sessions of clients, so that it detects their
+     * repeated commands. Its members are new, and would mistake an inherited session for a later boot of themselves.
+     */
+    byte[] encodeForChild(GroupRange ofChild) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(bytes);
+        try {
+            writeRange(ofChild, out);
+            sessions.writeClientsTo(out);
+        } catch (IOException impossible) {
+            throw new IllegalStateException("a table in memory could not be written", impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static void writeRange(GroupRange written, DataOutputStream out) throws IOException {
+        out.writeInt(RANGE_MARKER);
+        out.write(written.encode());
     }
 
     byte[] encode() {
@@ -57,6 +106,9 @@ final class ReplicatedTables {
                 new ByteArrayOutputStream((int) sessions.resultBytes() + ENTRY_BYTES_ESTIMATE * (sessions.size() + 16));
         DataOutputStream out = new DataOutputStream(bytes);
         try {
+            if (range != null) {
+                writeRange(range, out);
+            }
             if (members != null) {
                 MemberTableCodec.write(members, out);
             }

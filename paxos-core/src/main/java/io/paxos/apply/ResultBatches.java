@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.split.GroupRange;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import io.paxos.event.EventRecord;
 import io.paxos.model.Batch;
 import io.paxos.model.FoundingId;
@@ -30,6 +33,8 @@ final class ResultBatches {
      */
     private static final int COMMAND_WEIGHT_BYTES = 128;
 
+    private static final long RANGE_KEY = -1_027;
+
     private final StoreMetadata metadata;
     private final Supplier<FoundingId> founding;
     private final StoredHashes hashes;
@@ -47,6 +52,11 @@ final class ResultBatches {
     private long batchResultBytes;
 
     private long uncountedBytes;
+
+    /** The store's last change of the range and its slot, or null and 0. */
+    private @Nullable GroupRange range;
+
+    private long rangeSlot;
 
     /** Begins the replay at the store's base. */
     ResultBatches(StoreMetadata metadata, Supplier<FoundingId> founding, StoredHashes hashes) {
@@ -68,6 +78,22 @@ final class ResultBatches {
     /** Returns the number of the result batch with the next slot to replay or to apply. Call it between commits. */
     long batchOfNextSlot() {
         return unread.hasRemaining() ? nextToRead - 1 : nextToRead;
+    }
+
+    void loadRange() throws IOException {
+        ByteBuffer stored = metadata.readOptional(RANGE_KEY);
+        if (stored.remaining() == Long.BYTES + GroupRange.BYTES) {
+            byte[] encoded = new byte[GroupRange.BYTES];
+            rangeSlot = stored.getLong();
+            stored.get(encoded);
+            range = GroupRange.decode(encoded);
+        }
+    }
+
+    /** Returns the range of the store's state if a slot after this one has changed it, and otherwise null. */
+    @Nullable
+    GroupRange rangeAfter(long slot) {
+        return rangeSlot > slot ? range : null;
     }
 
     // ---- replaying ------------------------------------------------------------------------------------------
@@ -125,6 +151,17 @@ final class ResultBatches {
         payloads.put(index, StoredSlot.payloadOfCause(cause));
     }
 
+    /** Records that a command in the current slot was refused for its keys. A replay has no command to check. */
+    void addRefusal(int index) {
+        payloads.put(index, StoredSlot.payloadOfRefusal());
+    }
+
+    /** Commits the range with the state. During a replay, reads see this state before the tables have its range. */
+    void addRange(long slot, GroupRange changed) {
+        range = changed;
+        rangeSlot = slot;
+    }
+
     /** Commits the events with the state, because the state machine never gets their command again. */
     void addEvents(EventRecord record) {
         slotEvents.add(record);
@@ -153,7 +190,12 @@ final class ResultBatches {
         }
         long lastSlot = slots.get(slots.size() - 1).slot();
         try {
-            metadata.commitBatch(founding.get(), slots, hashes.takeChanges(lastSlot, chain.results()));
+            Map<Long, byte[]> changes = hashes.takeChanges(lastSlot, chain.results());
+            if (range != null && rangeSlot > storeSlot()) {
+                ByteBuffer value = StoreMetadata.newValue(Long.BYTES + GroupRange.BYTES);
+                StoreMetadata.put(changes, RANGE_KEY, value.putLong(rangeSlot).put(range.encode()));
+            }
+            metadata.commitBatch(founding.get(), slots, changes);
         } catch (IOException failed) {
             throw new StoreFailedException("commit", lastSlot, failed);
         }

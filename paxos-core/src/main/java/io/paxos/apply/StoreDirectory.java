@@ -66,6 +66,7 @@ final class StoreDirectory {
                 tree.delete(name);
             }
         }
+        StoreFork.deleteLeftovers(tree);
         if (tree.exists(NEXT)) {
             makeNextCurrent();
         }
@@ -189,7 +190,7 @@ final class StoreDirectory {
             }
             StoreArchive.unpack(archive, tree, NEW);
         }
-        completeNew(fill);
+        complete(NEW, fill);
     }
 
     /**
@@ -201,20 +202,34 @@ final class StoreDirectory {
         requireNoFailedFlush();
         close();
         tree.rename(ReceivedStores.RECEIVED, NEW);
-        completeNew(check);
+        complete(NEW, check);
+    }
+
+    boolean isForked() throws IOException {
+        return tree.exists(StoreFork.FORKED);
+    }
+
+    /**
+     * Makes a fork the first store of a child, and opens it. A crash leaves the fork in its place.
+     *
+     * @param rebase gives the open fork the child's metadata. It may run again after a crash
+     */
+    synchronized void beginWithFork(StoreTask rebase) throws IOException {
+        complete(StoreFork.FORKED, rebase);
+        StoreFork.deleteLeftovers(tree);
     }
 
     void deleteReceived() throws IOException {
         tree.delete(ReceivedStores.RECEIVED);
     }
 
-    private void completeNew(StoreTask fill) throws IOException {
-        open(NEW);
+    private void complete(String directory, StoreTask fill) throws IOException {
+        open(directory);
         fill.run();
         application.flush();
         close();
-        tree.force(NEW);
-        tree.rename(NEW, NEXT);
+        tree.force(directory);
+        tree.rename(directory, NEXT);
         tree.force(DirectoryTree.ROOT);
         makeNextCurrent();
         open(CURRENT);

@@ -19,6 +19,7 @@ import java.util.zip.CRC32C;
  *   key -1, -2…  the {@link StoreBase}, in pieces                  written before a flush
  *   key 1, 2…    the {@link ResultBatches}, one for each commit    deleted when the base covers them
  *   key -1025…   the {@link StoredHashes}                          written with each result batch
+ *   key -1027    a slot u64, and the group's range after it         written when the range changes
  * </pre>
  *
  * <p>The base and the later result batches determine the node's tables at the store's slot, without the state machine.

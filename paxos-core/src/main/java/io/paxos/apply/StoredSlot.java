@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The payload of a {@code COMMAND} is the byte 1 and the result. It is the byte 2 and the cause if the command has
- * no result. It is empty if the command was skipped, or its result omitted. Other commands are unchanged.
+ * no result, and the byte 3 if it was refused for its keys. It is empty if the command was skipped, or its result
+ * omitted. Other commands are unchanged.
  *
  * <p>If a slot has events, another record precedes it. That has the negated slot, which older releases skip, the
  * checksum 0, and {@link EventRecord}s instead of a batch.
@@ -35,6 +36,7 @@ record StoredSlot(long slot, int valueChecksum, Value results) {
     private static final byte[] NO_PAYLOAD = new byte[0];
     private static final byte RESULT = 1;
     private static final byte CAUSE = 2;
+    private static final byte REFUSAL = 3;
 
     /** @param payloads the output of {@link #payloadOf}, by the index of the command */
     static StoredSlot of(Proposal chosen, Batch batch, Map<Integer, byte[]> payloads) {
@@ -81,6 +83,14 @@ record StoredSlot(long slot, int valueChecksum, Value results) {
 
     static byte[] payloadOfCause(byte[] cause) {
         return ByteBuffer.allocate(1 + cause.length).put(CAUSE).put(cause).array();
+    }
+
+    static byte[] payloadOfRefusal() {
+        return new byte[] {REFUSAL};
+    }
+
+    static boolean isRefused(Command stored) {
+        return stored.payload().length == 1 && stored.payload()[0] == REFUSAL;
     }
 
     /** Returns the result in a command of a stored slot, or null if it has none. */

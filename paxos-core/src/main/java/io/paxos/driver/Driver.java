@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.split.GroupRange;
 import io.paxos.apply.AppliedReport;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.CommandStatus;
@@ -366,6 +367,11 @@ public final class Driver {
     /** Sets this node's addresses. They enter the log once the cluster uses membership changes. */
     public void advertise(NodeAddress address) {
         duties.members().advertise(address);
+    }
+
+    /** Submits a step of a split. It has no caller, and is resent until it is applied. */
+    public void submitRange(GroupRange range) {
+        parts.session.submitRange(range);
     }
 
     /** Reports applied slots. */

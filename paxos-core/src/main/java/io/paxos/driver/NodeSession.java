@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.split.GroupRange;
 import io.paxos.apply.AppliedReport;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.MemberTableCodec;
@@ -83,6 +84,11 @@ final class NodeSession {
     /** Submits a {@code NODE_ADDRESS} command, which has no caller and no deadline, unless an equal one is pending. */
     void submitAddress(NodeId node, NodeAddress address) {
         commands.submitOnce(Command.Kind.NODE_ADDRESS, MemberTableCodec.encodeAddress(node, address));
+    }
+
+    /** Like {@link #submitAddress}, for a {@code RANGE_STEP}. */
+    void submitRange(GroupRange range) {
+        commands.submitOnce(Command.Kind.RANGE_STEP, range.encode());
     }
 
     // ---- sending --------------------------------------------------------------------------------------------

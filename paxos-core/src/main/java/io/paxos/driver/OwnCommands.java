@@ -154,6 +154,11 @@ final class OwnCommands {
 
     /** Completes the commands below this sequence number. Their results are lost unless the list has them. */
     void completeBelow(long sequence, List<SessionResult> cachedResults) {
+        long lastRefused = cachedResults.stream()
+                .filter(result -> result.status() == SessionResult.Status.KEY_MOVED)
+                .mapToLong(SessionResult::sequence)
+                .max()
+                .orElse(0);
         Iterator<SessionResult> results = cachedResults.iterator();
         SessionResult next = results.hasNext() ? results.next() : null;
         while (!sent.isEmpty() && firstUnapplied() < sequence) {
@@ -166,8 +171,15 @@ final class OwnCommands {
                     pending,
                     next != null && next.sequence() == pending.sequence
                             ? CommandOutcome.of(next)
-                            : new CommandOutcome.ResultGone(null));
+                            : outcomeWithoutResult(pending.sequence, lastRefused));
         }
+    }
+
+    /** A command before one that was refused for its keys may have been refused too. */
+    private CommandOutcome outcomeWithoutResult(long sequence, long lastRefused) {
+        return sequence > lastRefused
+                ? new CommandOutcome.ResultGone(null)
+                : new CommandOutcome.Unknown(id, boot, sequence, "a split may have refused it", false);
     }
 
     /**

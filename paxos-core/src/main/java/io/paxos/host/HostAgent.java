@@ -53,6 +53,7 @@ public final class HostAgent {
     private final StartQueue starts;
     private final ChangeRequests changes;
     private final UsageMeter usage;
+    private final HostSplits splits;
 
     private HostIdentity identity;
     private boolean isBound;
@@ -87,6 +88,7 @@ public final class HostAgent {
         this.changes = new ChangeRequests(settings.electionTimeoutMillis());
         this.usage = new UsageMeter(self, ports.capacity(), settings.electionTimeoutMillis());
         this.starts = new StartQueue(settings.startsMax());
+        this.splits = new HostSplits(self, ports, replicas, settings.electionTimeoutMillis());
         work.directories().open().forEach((group, found) -> replicas.put(group, newReplica(group, found)));
         active.putAll(replicas);
         boolean mayLackDisk = !settings.mayLackReplicas() && work.directories().isUnused();
@@ -153,9 +155,12 @@ public final class HostAgent {
         active.values().removeIf(replica -> {
             int earlierReports = reports.count();
             reports.addReplica(replica);
+            reports.add(splits.reportOf(replica, placement));
+            boolean lacksRange = splits.followRange(replica, placement);
             boolean hasLeaderWork = leadGroup(replica, placement, reports, nowMillis);
-            return !hasLeaderWork && reports.count() == earlierReports && replica.isSettled(nowMillis);
+            return !hasLeaderWork && !lacksRange && reports.count() == earlierReports && replica.isSettled(nowMillis);
         });
+        splits.forgetUnneeded(placement);
         reports.addHost(placementNode, services, usage);
         PlacementCommand next =
                 isBound && placement.settings() == null ? firstPlan(placementNode) : reports.toCommand();
@@ -212,6 +217,10 @@ public final class HostAgent {
         }
         starts.takeDue(starting).forEach(this::activate);
         for (LocalReplica replica : active.values()) {
+            if (!splits.advanceChild(replica, placement, nowMillis)) {
+                replica.postpone();
+                continue;
+            }
             boolean wasIncoming = replica.isIncoming();
             boolean mayCatchUp = incoming < settings.incomingReplicasMax()
                     && !(replica.isAbsent() && usage.mustWait(placement, replica.group()));

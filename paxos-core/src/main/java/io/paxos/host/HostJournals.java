@@ -44,8 +44,8 @@ public final class HostJournals {
     }
 
     /** Stores and activates the founding in a closed log that it names. */
-    void adopt(NodeStart replica, Founding founding) throws IOException {
-        replica.adopt(founding);
+    void adopt(NodeStart replica, Founding founding, long floor) throws IOException {
+        replica.adopt(founding, floor);
     }
 
     /** Marks a closed log, so that it gets a vote only by a membership change. */

@@ -95,6 +95,12 @@ final class HostReports {
         }
     }
 
+    void add(@Nullable Report report) {
+        if (report != null) {
+            reports.add(report);
+        }
+    }
+
     /** Adds what the leader of a running group knows. */
     void addLeader(GroupRecord group, LeaderView leader) {
         GroupRecord.Log log = Objects.requireNonNull(group.log());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.storage.DirectoryTree;
 import io.paxos.hostlog.HostLog;
 import io.paxos.storage.Storage;
 import java.io.IOException;
@@ -13,6 +14,9 @@ public interface HostStorage {
 
     /** Returns one directory. Its {@link Storage#lock} creates it. */
     Storage directory(String name);
+
+    /** Returns the place of the store in one directory. */
+    DirectoryTree storesIn(String name);
 
     /** Returns the directory of the host log. Its {@link Storage#lock} creates it durably. */
     default Storage logDirectory() {

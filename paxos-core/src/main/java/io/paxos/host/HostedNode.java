@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.apply.Fork;
+import io.paxos.split.GroupRange;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
 import io.paxos.model.NodeId;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A started replica, or the node of group 0, as its host sees it. Only {@link #close} may block. */
+/** A started replica, or the node of group 0, as its host sees it. Methods block only if they state so. */
 public interface HostedNode {
 
     /**
@@ -49,6 +51,26 @@ public interface HostedNode {
     CompletableFuture<?> changeMembership(MembershipEdits request, long timeoutMillis);
 
     void transferLeadership(NodeId target);
+
+    /** See {@link RangeKeeper#range}. */
+    default @Nullable GroupRange range() {
+        return null;
+    }
+
+    /** See {@link RangeKeeper#takeFork}. */
+    default @Nullable Fork takeFork() {
+        return null;
+    }
+
+    /** Submits a range step. The node resends it until it is applied. */
+    default void submitRange(GroupRange step) {
+        throw new UnsupportedOperationException("this node cannot split");
+    }
+
+    /** Returns why the replica cannot fork, or null. It may read the disk, so call it in the background. */
+    default @Nullable String splitObstacle() {
+        return "it cannot split";
+    }
 
     /** Ends the node, and waits until it has released its directory. */
     void close();

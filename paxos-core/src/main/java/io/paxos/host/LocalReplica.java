@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.apply.Fork;
+import io.paxos.placement.Lineage;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembersView;
 import io.paxos.model.Founding;
@@ -160,6 +162,26 @@ final class LocalReplica {
 
     void offer(RestoredDirectory offered) {
         restored = offered;
+    }
+
+    /** Returns why the last step has failed, or the empty string. */
+    String problem() {
+        return problem;
+    }
+
+    boolean hasPendingStep() {
+        return pending != null;
+    }
+
+    /** Writes the parent's state into the directory, which has not joined its group and has no pending step. */
+    void beginFork(Fork fork, Founding founding) {
+        ReplicaDirectory current = Objects.requireNonNull(directory);
+        begin(() -> work.writeFork(current, fork, founding));
+    }
+
+    /** Skips one {@link #advance}, and keeps the replica active. */
+    void postpone() {
+        awaitsChange = false;
     }
 
     /** Returns whether the directory was read after this order. An operator may have moved it away just before. */
@@ -329,7 +351,9 @@ final class LocalReplica {
         } else if (step == ReplicaStep.ADOPT && hasTurn()) {
             Founding founding = Objects.requireNonNull(log).founding();
             startTimeouts = BUSY_TIMEOUTS_MAX;
-            begin(() -> work.adopt(current, founding));
+            Lineage.Origin origin =
+                    Objects.requireNonNull(placement.groups().get(group)).originOfLog();
+            begin(() -> work.adopt(current, founding, origin == null ? 0 : origin.slot()));
         } else if (step == ReplicaStep.RUN && hasTurn()) {
             contactsVersion = log == null ? 0 : log.settled().version();
             if (log != null

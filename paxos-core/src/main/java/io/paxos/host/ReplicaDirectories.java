@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.apply.Fork;
 import io.paxos.journal.JournalInspection;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Founding;
@@ -105,7 +106,8 @@ public final class ReplicaDirectories {
             if (!isOwn) {
                 throw new IOException(files + " belongs to " + owner.member().node() + " of " + owner.cluster());
             }
-            return new ReplicaDirectory(directory.group(), directory.assignment(), owner, "");
+            long forkSlot = owner.isActivated() ? 0 : Fork.slotIn(files, storage.storesIn(directory.name()));
+            return new ReplicaDirectory(directory.group(), directory.assignment(), owner, "", forkSlot);
         } catch (IOException | RuntimeException unreadable) {
             return new ReplicaDirectory(
                     directory.group(), directory.assignment(), null, ReplicaWork.describe(unreadable));
@@ -138,9 +140,14 @@ public final class ReplicaDirectories {
         storage.force();
     }
 
-    /** Stores the founding in a directory that it names. */
-    void adopt(ReplicaDirectory directory, Founding founding) throws IOException {
-        journals.adopt(logIn(directory), founding);
+    /** Stores the founding in a directory that it names. The log begins after the floor. */
+    void adopt(ReplicaDirectory directory, Founding founding, long floor) throws IOException {
+        journals.adopt(logIn(directory), founding, floor);
+    }
+
+    /** Stores the parent's state in a directory that has not joined its group. */
+    void writeFork(ReplicaDirectory directory, Fork fork, Founding founding) throws IOException {
+        fork.content().writeTo(founding, storage.directory(directory.name()), storage.storesIn(directory.name()));
     }
 
     /** Marks a directory that the founding does not name. It gets a vote only by a membership change. */

@@ -18,9 +18,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param owner its identity; null if that cannot be read
  * @param damage why the identity cannot be read, or the empty string
+ * @param forkSlot the slot of its parent's state, if it holds that and has not joined its group yet; otherwise 0
  */
-public record ReplicaDirectory(int group, long assignment, JournalInspection.@Nullable Owner owner, String damage) {
+public record ReplicaDirectory(
+        int group, long assignment, JournalInspection.@Nullable Owner owner, String damage, long forkSlot) {
     private static final Pattern NAME = Pattern.compile("([1-9]\\d{0,6})-([1-9]\\d{0,17})");
+
+    /** Describes a directory without a fork. */
+    public ReplicaDirectory(int group, long assignment, JournalInspection.@Nullable Owner owner, String damage) {
+        this(group, assignment, owner, damage, 0);
+    }
 
     /** Returns an unread directory, or empty if the name is not that of a replica. */
     public static Optional<ReplicaDirectory> named(String name) {

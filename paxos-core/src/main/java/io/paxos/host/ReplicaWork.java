@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
+import io.paxos.apply.Fork;
 import io.paxos.journal.JournalInspection;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingPlan;
@@ -46,8 +47,12 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
         return attempt(wanted, () -> directories.publish(source, wanted));
     }
 
-    Result adopt(ReplicaDirectory directory, Founding founding) {
-        return attempt(directory, () -> directories.adopt(directory, founding));
+    Result adopt(ReplicaDirectory directory, Founding founding, long floor) {
+        return attempt(directory, () -> directories.adopt(directory, founding, floor));
+    }
+
+    Result writeFork(ReplicaDirectory directory, Fork fork, Founding founding) {
+        return attempt(directory, () -> directories.writeFork(directory, fork, founding));
     }
 
     /** Closes the node, and deletes or keeps its directory. Decides again first, because the node has written to it. */

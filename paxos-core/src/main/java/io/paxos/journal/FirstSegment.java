@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.storage.StorageIo;
@@ -19,7 +20,7 @@ final class FirstSegment {
     private FirstSegment() {}
 
     /** Writes the segment before the identity. After a crash between them, the next attempt replaces the segment. */
-    static void create(JournalDirectory directory, Founding founding) throws IOException {
+    static void create(JournalDirectory directory, Founding founding, long floor) throws IOException {
         Founding stored = directory.identity().founding();
         if (stored != null && !stored.equals(founding)) {
             throw new IllegalStateException(
@@ -31,7 +32,7 @@ final class FirstSegment {
         directory.deleteSegments(Recovery.run(directory, 0).superseded());
         Identity activated = directory.identity().withFounding(founding).withActivation(1);
         ByteBuffer content = ByteBuffer.allocate(BYTES);
-        headerOf(activated).encode(content);
+        headerOf(activated, new Checkpoint(Ballot.NONE, 0, floor, floor, floor)).encode(content);
         String name = SegmentHeader.fileName(1);
         directory
                 .publish(name, directory.storage().create(JournalDirectory.temporaryName(name)), file -> {
@@ -48,12 +49,17 @@ final class FirstSegment {
                 && beforeStart.activated()
                 && log.lastSegment() == 1
                 && log.lastRecord() == 0
+                && log.beforeTail().equals(Checkpoint.EMPTY)
                 && log.damage().isEmpty();
     }
 
     static SegmentHeader headerOf(Identity identity) {
+        return headerOf(identity, Checkpoint.EMPTY);
+    }
+
+    private static SegmentHeader headerOf(Identity identity, Checkpoint before) {
         FoundingId founding = Objects.requireNonNull(identity.founding()).id();
         return new SegmentHeader(
-                founding, identity.cluster(), identity.self(), 1, 1, 1, DurableWatermark.NOTHING, Checkpoint.EMPTY);
+                founding, identity.cluster(), identity.self(), 1, 1, 1, DurableWatermark.NOTHING, before);
     }
 }

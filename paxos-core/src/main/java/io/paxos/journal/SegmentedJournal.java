@@ -140,8 +140,14 @@ public final class SegmentedJournal implements Journal {
 
     /** Stores and activates a founding in a closed journal. Repeating the call is harmless. */
     public static void found(Storage storage, ClusterId cluster, NodeId node, Founding founding) throws IOException {
+        found(storage, cluster, node, founding, 0);
+    }
+
+    /** Like {@link #found(Storage, ClusterId, NodeId, Founding)}, for a log that begins after the floor. */
+    public static void found(Storage storage, ClusterId cluster, NodeId node, Founding founding, long floor)
+            throws IOException {
         try (JournalDirectory directory = JournalDirectory.open(storage, cluster, node)) {
-            FirstSegment.create(directory, founding);
+            FirstSegment.create(directory, founding, floor);
         }
     }
 

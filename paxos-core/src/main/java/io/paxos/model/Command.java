@@ -33,7 +33,9 @@ public final class Command {
         /** Records that the new voters store all slots that the previous voters decided, which completes the change. */
         MEMBERSHIP_COMPLETE(8),
         /** Records the addresses of a node. */
-        NODE_ADDRESS(9);
+        NODE_ADDRESS(9),
+        /** Sets the hash slots of a group, as a step of a split. */
+        RANGE_STEP(10);
 
         private static final Kind[] ALL = values();
 

@@ -70,7 +70,12 @@ public record NodeStart(Storage directory, ClusterId cluster, NodeId node) {
 
     /** Stores and activates a founding that names this directory, so that the node need not negotiate one. */
     public void adopt(Founding founding) throws IOException {
-        SegmentedJournal.found(directory, cluster, node, founding);
+        adopt(founding, 0);
+    }
+
+    /** Like {@link #adopt(Founding)}, for a log that begins after the floor. The node fetches a missing state. */
+    public void adopt(Founding founding, long floor) throws IOException {
+        SegmentedJournal.found(directory, cluster, node, founding, floor);
     }
 
     /** Locks the directory, and recovers its log. */

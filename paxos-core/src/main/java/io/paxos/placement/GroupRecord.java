@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
+import io.paxos.split.GroupRange;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
@@ -31,7 +33,8 @@ public record GroupRecord(
         List<NodeId> target,
         boolean isPinned,
         @Nullable Log log,
-        SortedMap<NodeId, ReplicaRecord> replicas) {
+        SortedMap<NodeId, ReplicaRecord> replicas,
+        Lineage lineage) {
 
     /**
      * The phases of a group. The order is part of the format.
@@ -95,8 +98,39 @@ public record GroupRecord(
             throw new IllegalArgumentException(
                     "group " + number + ": the target or the phase " + phase + " is invalid");
         }
+        AllowedRange.require("paused hash slots", lineage.pausedCount(), 0, Math.max(0, hashSlots.count() - 1));
         target = List.copyOf(target);
         replicas = Collections.unmodifiableSortedMap(new TreeMap<>(replicas));
+    }
+
+    /** Creates a group that has never taken part in a split. */
+    public GroupRecord(
+            int number,
+            HashSlotRange hashSlots,
+            Phase phase,
+            List<NodeId> target,
+            boolean isPinned,
+            @Nullable Log log,
+            SortedMap<NodeId, ReplicaRecord> replicas) {
+        this(number, hashSlots, phase, target, isPinned, log, replicas, Lineage.NONE);
+    }
+
+    /** Returns the range that the group's log must have. Returns null if no split has ever changed it. */
+    public @Nullable GroupRange range() {
+        return lineage.version() == 0
+                ? null
+                : new GroupRange(lineage.version(), hashSlots, lineage.pausedCount(), false);
+    }
+
+    /** Returns whether this is the child of a split that may still be cancelled. */
+    public boolean isUnborn() {
+        return phase == Phase.FOUNDING && lineage.origin() != null;
+    }
+
+    /** Returns the split in which the current log begins, or null. A restored log begins without its parent. */
+    public Lineage.@Nullable Origin originOfLog() {
+        Lineage.Origin origin = lineage.origin();
+        return origin != null && log != null && log.founding().equals(origin.founding()) ? origin : null;
     }
 
     /** Returns the nodes of the settled voters, or none if the group does not run. */
@@ -165,11 +199,11 @@ public record GroupRecord(
     GroupRecord withTarget(List<NodeId> hosts, boolean pinned) {
         boolean beginsMove = isAtTarget() && !target.containsAll(hosts);
         Log next = log != null && beginsMove ? log.withAbandonedHolds(new TreeMap<>()) : log;
-        return new GroupRecord(number, hashSlots, phase, hosts, pinned, next, replicas);
+        return new GroupRecord(number, hashSlots, phase, hosts, pinned, next, replicas, lineage);
     }
 
     GroupRecord withReplicas(SortedMap<NodeId, ReplicaRecord> next) {
-        return new GroupRecord(number, hashSlots, phase, target, isPinned, log, next);
+        return new GroupRecord(number, hashSlots, phase, target, isPinned, log, next, lineage);
     }
 
     GroupRecord withReplica(NodeId host, ReplicaRecord replica) {
@@ -179,10 +213,14 @@ public record GroupRecord(
     }
 
     GroupRecord running(Log next) {
-        return new GroupRecord(number, hashSlots, Phase.RUNNING, target, isPinned, next, replicas);
+        return new GroupRecord(number, hashSlots, Phase.RUNNING, target, isPinned, next, replicas, lineage);
     }
 
     GroupRecord withoutLog(Phase next) {
-        return new GroupRecord(number, hashSlots, next, target, isPinned, null, replicas);
+        return new GroupRecord(number, hashSlots, next, target, isPinned, null, replicas, lineage);
+    }
+
+    GroupRecord withRange(HashSlotRange owned, Lineage next) {
+        return new GroupRecord(number, owned, phase, target, isPinned, log, replicas, next);
     }
 }

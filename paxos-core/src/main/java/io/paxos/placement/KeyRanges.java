@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import java.util.Arrays;
 import java.util.Collection;
@@ -31,12 +32,12 @@ public final class KeyRanges<G> {
     }
 
     /** Returns a group's share of the hash slots in a new cluster. It is empty for a group that is created later. */
-    static HashSlotRange atFounding(int group, PlacementSettings settings) {
-        if (group > settings.groups()) {
+    public static HashSlotRange atFounding(int group, int groups) {
+        if (group > groups) {
             return HashSlotRange.EMPTY;
         }
-        int first = (group - 1) * HashSlots.COUNT / settings.groups();
-        return new HashSlotRange(first, group * HashSlots.COUNT / settings.groups() - first);
+        int first = (group - 1) * HashSlots.COUNT / groups;
+        return new HashSlotRange(first, group * HashSlots.COUNT / groups - first);
     }
 
     /** Returns the groups with keys, in the order of their hash slots. */

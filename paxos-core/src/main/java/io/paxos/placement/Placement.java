@@ -56,6 +56,11 @@ public record Placement(
         return groups.size() > PlacementSettings.LEVEL_1_GROUPS_MAX;
     }
 
+    /** Returns whether a split has left a trace. Older releases cannot read such a placement. */
+    public boolean hasSplits() {
+        return groups.values().stream().anyMatch(group -> !group.lineage().equals(Lineage.NONE));
+    }
+
     /** Returns the groups that were added, removed or changed since the earlier placement, and possibly others. */
     @SuppressWarnings("ReferenceEquality") // An update keeps the records that it does not change.
     public List<Integer> groupsChangedSince(Placement earlier) {
@@ -81,6 +86,17 @@ public record Placement(
 
     private static @Nullable GroupRecord nextOf(Iterator<GroupRecord> records) {
         return records.hasNext() ? records.next() : null;
+    }
+
+    /** Returns the group that a split of the parent at this hash slot has created or is creating, or null. */
+    public @Nullable GroupRecord childOf(int parent, int boundary) {
+        return groups.values().stream()
+                .filter(group -> {
+                    Lineage.Origin origin = group.lineage().origin();
+                    return origin != null && origin.parent() == parent && origin.hashSlots().first() == boundary;
+                })
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the host's replica of the group, or null. */

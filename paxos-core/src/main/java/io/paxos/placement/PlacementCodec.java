@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
+import io.paxos.model.HashSlotRange;
+import java.util.List;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.Incarnation;
 import java.nio.BufferUnderflowException;
@@ -18,6 +20,9 @@ public final class PlacementCodec {
     /** The level of plans and snapshots with more groups than level 1 allows. */
     private static final int LARGE_LEVEL = 2;
 
+    /** The level of plans with splits, and of snapshots with a {@link Lineage}. */
+    private static final int SPLIT_LEVEL = 3;
+
     private static final int PLAN = 1;
     private static final int REPORTS = 2;
 
@@ -29,21 +34,28 @@ public final class PlacementCodec {
     private static final int REPLACED = 6;
     private static final int ADVERTISED = 7;
     private static final int HOLDS = 8;
+    private static final int FORKED = 9;
+    private static final int SPLIT_FAILED = 10;
 
     private PlacementCodec() {}
 
     public static byte[] encode(PlacementCommand command) {
         PlacementWriter out = new PlacementWriter();
         if (command instanceof Plan plan) {
-            out.u8(plan.isLarge() ? LARGE_LEVEL : LEVEL);
+            boolean hasSplits = !plan.splits().isEmpty();
+            out.u8(hasSplits ? SPLIT_LEVEL : plan.isLarge() ? LARGE_LEVEL : LEVEL);
             out.u8(PLAN).u64(plan.baseVersion()).optional(plan.settings(), out::settings);
             out.list(plan.hosts(), out::host).list(plan.replacedHosts(), out::node);
-            if (plan.isLarge()) {
+            if (plan.isLarge() || hasSplits) {
                 PackedEdits.write(plan.edits(), out);
             } else {
                 out.list(
                         plan.edits(),
                         edit -> out.u32(edit.group()).constant(edit.kind()).list(edit.hosts(), out::node));
+            }
+            if (hasSplits) {
+                out.flag(plan.isLarge());
+                out.list(plan.splits(), order -> out.u32(order.parent()).u32(order.child()).u32(order.boundary()));
             }
         } else {
             out.u8(LEVEL)
@@ -72,6 +84,11 @@ public final class PlacementCodec {
                     .assignment(held.assignment())
                     .u64(held.incarnation().bits())
                     .holds(held.holds());
+        } else if (report instanceof Report.Forked forked) {
+            out.u8(FORKED).assignment(forked.assignment());
+            out.u64(forked.incarnation().bits()).u64(forked.slot());
+        } else if (report instanceof Report.SplitFailed failed) {
+            out.u8(SPLIT_FAILED).assignment(failed.assignment()).text(failed.reason());
         } else {
             Report.Advertised advertised = (Report.Advertised) report;
             out.u8(ADVERTISED).node(advertised.host()).services(advertised.services());
@@ -79,22 +96,31 @@ public final class PlacementCodec {
     }
 
     public static PlacementCommand decodeCommand(byte[] bytes) {
-        return decode(bytes, (in, isLarge) -> {
+        return decode(bytes, (in, level) -> {
             int kind = in.u8();
             if (kind == PLAN) {
-                return new Plan(
-                        in.u64(),
-                        in.optional(in::settings),
-                        in.list(in::host),
-                        in.list(in::node),
-                        isLarge ? PackedEdits.read(in) : in.list(() -> readEdit(in)),
-                        isLarge);
+                return readPlan(in, level);
             }
-            if (kind != REPORTS || isLarge) {
+            if (kind != REPORTS || level != LEVEL) {
                 throw new IllegalArgumentException("unknown kind of command");
             }
             return new PlacementCommand.Reports(in.list(() -> readReport(in)));
         });
+    }
+
+    private static Plan readPlan(PlacementReader in, int level) {
+        Plan plan = new Plan(
+                in.u64(),
+                in.optional(in::settings),
+                in.list(in::host),
+                in.list(in::node),
+                level == LEVEL ? in.list(() -> readEdit(in)) : PackedEdits.read(in),
+                level == SPLIT_LEVEL ? in.flag() : level == LARGE_LEVEL,
+                level == SPLIT_LEVEL ? in.list(() -> new Plan.SplitOrder(in.u32(), in.u32(), in.u32())) : List.of());
+        if (level == SPLIT_LEVEL && plan.splits().isEmpty()) {
+            throw new IllegalArgumentException("a plan of level " + level + " has no split");
+        }
+        return plan;
     }
 
     private static Plan.GroupEdit readEdit(PlacementReader in) {
@@ -111,18 +137,27 @@ public final class PlacementCodec {
             case REPLACED -> new Report.Replaced(in.node(), in.u64());
             case ADVERTISED -> new Report.Advertised(in.node(), in.services());
             case HOLDS -> new Report.Holds(in.assignment(), new Incarnation(in.u64()), in.holds());
+            case FORKED -> new Report.Forked(in.assignment(), new Incarnation(in.u64()), in.u64());
+            case SPLIT_FAILED -> new Report.SplitFailed(in.assignment(), in.text());
             default -> throw new IllegalArgumentException("unknown kind of report");
         };
     }
 
     public static byte[] encode(Placement placement) {
 
-        PlacementWriter out = new PlacementWriter().u8(placement.isLarge() ? LARGE_LEVEL : LEVEL);
+        boolean hasSplits = placement.hasSplits();
+        PlacementWriter out =
+                new PlacementWriter().u8(hasSplits ? SPLIT_LEVEL : placement.isLarge() ? LARGE_LEVEL : LEVEL);
         out.u64(placement.revision()).u64(placement.planVersion()).optional(placement.settings(), out::settings);
         out.list(
                 placement.hosts().values(),
                 host -> out.host(host.plan()).u64(host.replaceOrder()).services(host.services()));
-        out.list(placement.groups().values(), group -> write(group, out));
+        out.list(placement.groups().values(), group -> {
+            write(group, out);
+            if (hasSplits) {
+                out.lineage(group.lineage());
+            }
+        });
         return out.list(placement.formerHosts(), out::node)
                 .list(placement.deletedGroups(), out::u32)
                 .toBytes();
@@ -146,7 +181,7 @@ public final class PlacementCodec {
     public static Placement decodePlacement(byte[] bytes) {
         return decode(
                 bytes,
-                (in, isLarge) -> new Placement(
+                (in, level) -> new Placement(
                         in.u64(),
                         in.u64(),
                         in.optional(in::settings),
@@ -155,14 +190,14 @@ public final class PlacementCodec {
                             return Map.entry(host.node(), host);
                         }),
                         in.map(() -> {
-                            GroupRecord group = readGroup(in);
+                            GroupRecord group = readGroup(in, level);
                             return Map.entry(group.number(), group);
                         }),
                         new TreeSet<>(in.list(in::node)),
                         new TreeSet<>(in.list(in::u32))));
     }
 
-    private static GroupRecord readGroup(PlacementReader in) {
+    private static GroupRecord readGroup(PlacementReader in, int level) {
         return new GroupRecord(
                 in.u32(),
                 new HashSlotRange(in.u32(), in.u32()),
@@ -170,17 +205,18 @@ public final class PlacementCodec {
                 in.list(in::node),
                 in.flag(),
                 in.optional(() -> new GroupRecord.Log(in.founding(), in.membership(), in.ballot(), in.holdNames())),
-                in.map(() -> Map.entry(in.node(), new ReplicaRecord(in.u64(), new Incarnation(in.u64()), in.holds()))));
+                in.map(() -> Map.entry(in.node(), new ReplicaRecord(in.u64(), new Incarnation(in.u64()), in.holds()))),
+                level == SPLIT_LEVEL ? in.lineage() : Lineage.NONE);
     }
 
-    private static <T> T decode(byte[] bytes, BiFunction<PlacementReader, Boolean, T> body) {
+    private static <T> T decode(byte[] bytes, BiFunction<PlacementReader, Integer, T> body) {
         try {
             PlacementReader in = new PlacementReader(bytes);
             int level = in.u8();
-            if (level != LEVEL && level != LARGE_LEVEL) {
+            if (level < LEVEL || level > SPLIT_LEVEL) {
                 throw new IllegalArgumentException("format level " + level + " is unknown to this release");
             }
-            T result = body.apply(in, level == LARGE_LEVEL);
+            T result = body.apply(in, level);
             in.requireEnd();
             return result;
         } catch (BufferUnderflowException cutShort) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.range.AllowedRange;
@@ -151,7 +152,9 @@ public final class PlacementPlanner {
                 group > settings.groups(),
                 "group " + group + " owns hash slots; the free numbers are " + (settings.groups() + 1) + " to "
                         + PlacementSettings.GROUP_NUMBER_MAX);
-        if (placement.groups().containsKey(group)) {
+        GroupRecord known = placement.groups().get(group);
+        if (known != null) {
+            require(known.lineage().origin() == null, "a split has created group " + group + "; use another number");
             return plan(List.of(), List.of());
         }
         require(!placement.deletedGroups().contains(group), "group " + group + " was deleted; use another number");
@@ -169,6 +172,74 @@ public final class PlacementPlanner {
         }
         require(requireGroup(group).hashSlots().count() == 0, "cannot delete group " + group + ": it owns hash slots");
         return plan(List.of(), List.of(new GroupEdit(group, Kind.DELETE, List.of())));
+    }
+
+    /** Splits a group in the middle of its hash slots. Returns an empty plan if a split of it is in progress. */
+    public Plan splitGroup(int group) {
+        GroupRecord parent = requireGroup(group);
+        HashSlotRange owned = parent.hashSlots();
+        require(owned.count() > 1, "cannot split group " + group + ": it owns " + owned.count() + " hash slots");
+        return parent.lineage().isSplitting()
+                ? plan(List.of(), List.of())
+                : splitGroup(group, owned.first() + owned.count() / 2);
+    }
+
+    /** Gives the hash slots from the boundary on to a new group, on the same hosts. */
+    public Plan splitGroup(int group, int boundary) {
+        GroupRecord parent = requireGroup(group);
+        if (placement.childOf(group, boundary) != null) {
+            return plan(List.of(), List.of());
+        }
+        String refusal = "cannot split group " + group + ": ";
+        require(
+                SplitUpdate.isInside(boundary, parent.hashSlots()),
+                refusal + "its hash slots are " + parent.hashSlots() + ", so a split at " + boundary
+                        + " would leave a group without any");
+        require(!parent.lineage().isSplitting(), refusal + "another split of it is in progress");
+        require(parent.isAtTarget(), refusal + "it is being founded, moved or restored; wait for that");
+        for (NodeId host : parent.target()) {
+            require(isReachable.test(host), refusal + "its host " + host + " does not answer");
+            require(
+                    !parent.hasLostVote(host) && !placement.isBeingReplaced(host),
+                    refusal + "its host " + host + " must get its vote back first");
+        }
+        require(
+                placement.groups().size() < PlacementSettings.GROUPS_MAX,
+                "the cluster has " + PlacementSettings.GROUPS_MAX + " groups, which is the limit");
+        return splitPlan(new Plan.SplitOrder(group, freeGroupNumber(), boundary), isLargeWith(1));
+    }
+
+    /** Returns the boundary of a plan from {@link #splitGroup(int)}, or of the split in progress if that is empty. */
+    public int boundaryOf(int group, Plan plan) {
+        if (!plan.isEmpty()) {
+            return plan.splits().get(0).boundary();
+        }
+        GroupRecord child = placement.groups().get(requireGroup(group).lineage().child());
+        return SplitUpdate.originOf(Objects.requireNonNull(child)).hashSlots().first();
+    }
+
+    private int freeGroupNumber() {
+        int number = settings.groups() + 1;
+        while (placement.groups().containsKey(number) || placement.deletedGroups().contains(number)) {
+            number++;
+        }
+        return number;
+    }
+
+    /** Cancels the group's split, unless its child is founded already. */
+    public Plan cancelSplit(int group) {
+        return requireGroup(group).lineage().isSplitting()
+                ? splitPlan(new Plan.SplitOrder(group, 0, 0), isLargeWith(0))
+                : plan(List.of(), List.of());
+    }
+
+    private Plan splitPlan(Plan.SplitOrder order, boolean isLarge) {
+        return new Plan(placement.planVersion(), null, List.of(), List.of(), List.of(), isLarge, List.of(order));
+    }
+
+    /** Spreads the groups and their leaders over the hosts, for example after splits. */
+    public Plan spreadGroups() {
+        return rebalance(List.of(), balancer -> {});
     }
 
     /** Returns an empty plan if the host can restore the group. */
@@ -268,6 +339,7 @@ public final class PlacementPlanner {
         if (known == null) {
             throw new IllegalArgumentException("group " + group + " does not exist");
         }
+        require(!known.isUnborn(), "a split is still creating group " + group + "; wait for it, or cancel it");
         return known;
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
+import io.paxos.model.HashSlotRange;
+import java.util.TreeSet;
 import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
@@ -133,5 +135,19 @@ final class PlacementReader {
 
     Ballot ballot() {
         return new Ballot(u64(), new MemberId(node(), new Incarnation(u64())));
+    }
+
+    Lineage lineage() {
+        return new Lineage(u64(), u32(), u32(), text(), optional(this::origin));
+    }
+
+    private Lineage.Origin origin() {
+        return new Lineage.Origin(
+                u32(),
+                new HashSlotRange(u32(), u32()),
+                u64(),
+                optional(this::founding),
+                new TreeSet<>(list(this::node)),
+                u64());
     }
 }

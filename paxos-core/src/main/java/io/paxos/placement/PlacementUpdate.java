@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
+import io.paxos.model.HashSlotRange;
+import java.util.Set;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -26,6 +28,7 @@ final class PlacementUpdate {
     private final SortedMap<Integer, GroupRecord> groups;
     private final SortedSet<NodeId> formerHosts;
     private final SortedSet<Integer> deletedGroups;
+    private final SplitUpdate splits;
     private long planVersion;
     private @Nullable PlacementSettings settings;
 
@@ -37,6 +40,7 @@ final class PlacementUpdate {
         this.groups = new TreeMap<>(base.groups());
         this.formerHosts = new TreeSet<>(base.formerHosts());
         this.deletedGroups = new TreeSet<>(base.deletedGroups());
+        this.splits = new SplitUpdate(groups, revision);
     }
 
     /** Returns the new placement, without the drained hosts that hold no replica. */
@@ -84,10 +88,25 @@ final class PlacementUpdate {
                 return false;
             }
         }
-        return hosts.size() <= Membership.MEMBERS_MAX
+        return applySplits(plan)
+                && hosts.size() <= Membership.MEMBERS_MAX
                 && groups.size()
                         <= (plan.isLarge() ? PlacementSettings.GROUPS_MAX : PlacementSettings.LEVEL_1_GROUPS_MAX)
                 && groups.headMap(fixed.groups() + 1).size() == fixed.groups();
+    }
+
+    private boolean applySplits(Plan plan) {
+        Set<NodeId> replaced = new TreeSet<>(plan.replacedHosts());
+        List<Integer> touched = replaced.isEmpty()
+                ? plan.edits().stream().map(Plan.GroupEdit::group).toList()
+                : List.copyOf(groups.keySet());
+        for (int number : touched) {
+            GroupRecord group = groups.get(number);
+            if (group != null) {
+                splits.cancelIfOverridden(group, replaced);
+            }
+        }
+        return plan.splits().stream().allMatch(order -> !deletedGroups.contains(order.child()) && splits.apply(order));
     }
 
     private boolean isValidTarget(List<NodeId> target, PlacementSettings fixed) {
@@ -110,7 +129,7 @@ final class PlacementUpdate {
                     || edit.hosts().isEmpty()) {
                 return false;
             }
-            HashSlotRange slots = KeyRanges.atFounding(number, fixed);
+            HashSlotRange slots = KeyRanges.atFounding(number, fixed.groups());
             groups.put(
                     number, new GroupRecord(number, slots, Phase.FOUNDING, edit.hosts(), false, null, new TreeMap<>()));
             return true;
@@ -118,8 +137,9 @@ final class PlacementUpdate {
         return switch (edit.kind()) {
             case TARGET, PIN ->
                 !edit.hosts().isEmpty() && put(group.withTarget(edit.hosts(), edit.kind() == Plan.Kind.PIN));
-            case DELETE -> groups.remove(number, group) && deletedGroups.add(number);
-            case STOP -> put(group.withoutLog(Phase.STOPPED));
+            case DELETE ->
+                group.lineage().equals(Lineage.NONE) && groups.remove(number, group) && deletedGroups.add(number);
+            case STOP -> !group.isUnborn() && put(group.withoutLog(Phase.STOPPED));
             case RESTORE ->
                 group.phase() == Phase.STOPPED
                         && group.replicas().isEmpty()
@@ -186,12 +206,31 @@ final class PlacementUpdate {
             return onReplaced(replaced);
         } else if (report instanceof Report.Holds held) {
             return onHolds(held);
+        } else if (report instanceof Report.Forked forked) {
+            return onSplitReport(forked.assignment(), child -> splits.onForked(child, forked));
+        } else if (report instanceof Report.SplitFailed failed) {
+            return onSplitReport(failed.assignment(), child -> cancelSplit(child, failed.reason()));
         }
         Report.Advertised advertised = (Report.Advertised) report;
         return hosts.computeIfPresent(
                         advertised.host(),
                         (node, host) -> new HostRecord(host.plan(), host.replaceOrder(), advertised.services()))
                 != null;
+    }
+
+    /** A plan that has seen an unborn child must not create it again, or treat it as unborn after its founding. */
+    private boolean onSplitReport(Report.Assignment assignment, Predicate<GroupRecord> step) {
+        GroupRecord child = groupWith(assignment);
+        if (child == null || !child.isUnborn() || !step.test(child)) {
+            return false;
+        }
+        planVersion++;
+        return true;
+    }
+
+    private boolean cancelSplit(GroupRecord child, String reason) {
+        splits.cancel(splits.parentOf(child), reason);
+        return true;
     }
 
     /** Returns the group if the assignment is current, and otherwise null. */
@@ -218,12 +257,21 @@ final class PlacementUpdate {
             return false;
         }
         GroupRecord group = withDirectory(known, report.assignment(), report.incarnation());
+        if (known.isUnborn() && SplitUpdate.originOf(known).isCut()) {
+            String reason = report.assignment().host() + " has lost its directory of the new group";
+            return !group.equals(known) && onSplitReport(report.assignment(), child -> cancelSplit(child, reason));
+        }
         boolean isComplete = group.replicas().values().stream().allMatch(ReplicaRecord::isReported);
         if (group.phase() == Phase.FOUNDING && isComplete) {
             List<MemberId> voters = new ArrayList<>();
             group.replicas().forEach((host, replica) -> voters.add(new MemberId(host, replica.incarnation())));
             var first = new Membership(1, voters, List.of(), new QuorumSystem.Majority(), settings.alpha());
-            return put(group.running(GroupRecord.Log.founded(new Founding(report.foundingId(), first))));
+            Founding founding = new Founding(report.foundingId(), first);
+            if (group.isUnborn()) {
+                splits.cut(group, founding);
+                return true;
+            }
+            return put(group.running(GroupRecord.Log.founded(founding)));
         }
         return put(group.withHoldsAbandonedSince(known));
     }

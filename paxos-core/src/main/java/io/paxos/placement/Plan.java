@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
+import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.model.range.AllowedRange;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param replacedHosts the hosts whose new directories may vote
  * @param isLarge whether it may result in more than {@link PlacementSettings#LEVEL_1_GROUPS_MAX} groups. An earlier
  *     release stops at such a plan. If it only refused it, its placement would differ from the others
+ * @param splits an earlier release stops at a plan with splits too
  */
 public record Plan(
         long baseVersion,
@@ -23,13 +25,26 @@ public record Plan(
         List<PlannedHost> hosts,
         List<NodeId> replacedHosts,
         List<GroupEdit> edits,
-        boolean isLarge)
+        boolean isLarge,
+        List<SplitOrder> splits)
         implements PlacementCommand {
 
     public Plan {
         hosts = List.copyOf(hosts);
         replacedHosts = List.copyOf(replacedHosts);
         edits = List.copyOf(edits);
+        splits = List.copyOf(splits);
+    }
+
+    /** Creates a plan without splits. */
+    public Plan(
+            long baseVersion,
+            @Nullable PlacementSettings settings,
+            List<PlannedHost> hosts,
+            List<NodeId> replacedHosts,
+            List<GroupEdit> edits,
+            boolean isLarge) {
+        this(baseVersion, settings, hosts, replacedHosts, edits, isLarge, List.of());
     }
 
     /** Creates a plan that all releases read. */
@@ -44,7 +59,22 @@ public record Plan(
 
     /** Returns whether the plan would change nothing. */
     public boolean isEmpty() {
-        return settings == null && hosts.isEmpty() && replacedHosts.isEmpty() && edits.isEmpty();
+        return settings == null && hosts.isEmpty() && replacedHosts.isEmpty() && edits.isEmpty() && splits.isEmpty();
+    }
+
+    /**
+     * Begins or cancels a split.
+     *
+     * @param child a free group number, or 0 to cancel the parent's split
+     * @param boundary the child's first hash slot; 0 to cancel
+     */
+    public record SplitOrder(int parent, int child, int boundary) {
+
+        public SplitOrder {
+            AllowedRange.require("parent", parent, 1, PlacementSettings.GROUP_NUMBER_MAX);
+            AllowedRange.require("child", child, 0, PlacementSettings.GROUP_NUMBER_MAX);
+            AllowedRange.require("boundary", boundary, 0, HashSlots.COUNT - 1);
+        }
     }
 
     /** One change of one group. The kind defines the meaning of the hosts. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
+import io.paxos.model.range.AllowedRange;
+import io.paxos.model.Slots;
 import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
@@ -42,6 +44,24 @@ public sealed interface Report {
 
     /** The host has a durable, restored directory, which is the only voter of the founding. */
     record Restored(Assignment assignment, Founding founding) implements Report {}
+
+    /** The child's directory with this incarnation durably holds the parent's state after the slot. */
+    record Forked(Assignment assignment, Incarnation incarnation, long slot) implements Report {
+
+        public Forked {
+            AllowedRange.require("fork slot", slot, 1, Slots.MAX);
+        }
+    }
+
+    /** The host cannot create its replica of a child, so the split should be cancelled. */
+    record SplitFailed(Assignment assignment, String reason) implements Report {
+
+        public SplitFailed {
+            if (reason.isEmpty() || !reason.equals(Lineage.printable(reason))) {
+                throw new IllegalArgumentException("reason: it is empty, too long, or not printable ASCII");
+            }
+        }
+    }
 
     /** No group waits for a vote of this host any more, so the order has ended. */
     record Replaced(NodeId host, long order) implements Report {}

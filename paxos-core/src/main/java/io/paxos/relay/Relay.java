@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.relay;
 
+import io.paxos.placement.KeyRanges;
+import io.paxos.session.client.KeyRouter;
 import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * may use it. Its caller passes inputs, and then calls {@link #run}. Without open requests, it needs no timer.
  *
  * <pre>
- *   application ──▶ RelayedSession, OpenCalls ──▶ CalledHosts ══ stream ══▶ CallingHosts ──▶ RelayServer ──▶ replica
+ *   KeyRouter ────▶ RelayedSession, OpenCalls ──▶ CalledHosts ══ stream ══▶ CallingHosts ──▶ RelayServer ──▶ replica
  *                                                      └───────── this host's own replica ───────▲
  * </pre>
  */
@@ -50,6 +52,7 @@ public final class Relay {
     private final RelayServer ownServer;
     private final OpenCalls calls;
     private final UnlistedGroups unlisted;
+    private final KeyRouter router;
     private final ArrayDeque<RelayMessage> ownRequests = new ArrayDeque<>();
     private final ArrayDeque<RelayMessage> ownAnswers = new ArrayDeque<>();
     private final TreeMap<Integer, UsedGroup> groups = new TreeMap<>();
@@ -69,18 +72,32 @@ public final class Relay {
         this.ownServer = new RelayServer(ports, ownAnswers::add);
         this.calls = new OpenCalls(parts);
         this.unlisted = new UnlistedGroups(ports);
+        this.router = new KeyRouter(new Routes(), settings.retransmitMillis());
     }
 
     // ---- inputs ----
 
     /** Submits a command. The commands for one group take effect at most once, in the order of these calls. */
     public void submit(int group, PendingCommand command, long nowMillis) {
-        accept(new Submission(group, command), nowMillis);
+        if (isClosed) {
+            command.complete(CLOSED);
+        } else {
+            router.submitToGroup(group, command, nowMillis);
+        }
+    }
+
+    /** Submits a command to the owner of a hash slot. Its commands keep their order, also during a split. */
+    public void submitToOwner(int hashSlot, PendingCommand command, long nowMillis) {
+        if (isClosed) {
+            command.complete(CLOSED);
+        } else {
+            router.submitToOwner(hashSlot, command, nowMillis);
+        }
     }
 
     /** Reports the outcome of a command that this relay has reported as unknown, if it learns that in time. */
     public void query(int group, OutcomeQuery query) {
-        UsedGroup used = groups.get(group);
+        UsedGroup used = groups.get(router.groupOf(query.session(), group));
         if (used == null || used.session == null) {
             query.completeAsUnknown();
         } else {
@@ -125,6 +142,30 @@ public final class Relay {
         used.usedMillis = nowMillis;
         sweepDueMillis = Math.min(sweepDueMillis, nowMillis + settings.idleMillis());
         return used;
+    }
+
+    private final class Routes implements KeyRouter.Port {
+        private long revision = -1;
+        private @Nullable KeyRanges<GroupRecord> ranges;
+
+        @Override
+        public int ownerOf(int hashSlot) {
+            Placement placement = ports.placement();
+            if (ranges == null || placement.revision() != revision) {
+                revision = placement.revision();
+                ranges = new KeyRanges<>(
+                        placement.groups().values(),
+                        group -> group.hashSlots().first(),
+                        group -> group.hashSlots().count());
+            }
+            GroupRecord owner = ranges.ownerOf(hashSlot);
+            return owner == null ? 0 : owner.number();
+        }
+
+        @Override
+        public void send(int group, PendingCommand command, long nowMillis) {
+            accept(new Submission(group, command), nowMillis);
+        }
     }
 
     private final class Submission implements UnlistedGroups.Request {
@@ -208,10 +249,12 @@ public final class Relay {
             tickDueMillis = nowMillis + settings.tickMillis();
             tick(nowMillis);
         }
+        long routerDueMillis;
         do {
             for (RelayMessage answer = ownAnswers.poll(); answer != null; answer = ownAnswers.poll()) {
                 parts.hosts().onAnswer(parts.self(), answer, nowMillis);
             }
+            routerDueMillis = router.run(nowMillis);
             flushSessions(nowMillis);
             calls.run(nowMillis);
             for (RelayMessage request = ownRequests.poll(); request != null; request = ownRequests.poll()) {
@@ -220,7 +263,8 @@ public final class Relay {
         } while (!ownAnswers.isEmpty());
         long streamsDueMillis = Math.min(parts.hosts().flush(nowMillis), callers.flush(nowMillis));
         ports.flush();
-        return Math.min(Math.min(streamsDueMillis, calls.dueMillis()), nextTickMillis(nowMillis));
+        long dueMillis = Math.min(Math.min(streamsDueMillis, calls.dueMillis()), routerDueMillis);
+        return Math.min(dueMillis, nextTickMillis(nowMillis));
     }
 
     /** A call that waits needs only a check that its host is still reachable. */
@@ -290,6 +334,7 @@ public final class Relay {
     /** Ends all requests, and refuses later ones. Commands in flight end as unknown. */
     public void close() {
         isClosed = true;
+        router.refuseHeld(CLOSED);
         unlisted.close(CLOSED);
         List.copyOf(groups.values()).forEach(used -> drop(used, CLOSED));
         calls.close();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.split.GroupRange;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.NodeAddress;
 import io.paxos.driver.DriverStatus;
@@ -177,6 +178,11 @@ public final class ClientSessions {
             advertisedAddress = advertisedAddress.updatedBy(update);
             driver.advertise(WildcardHosts.resolve(advertisedAddress));
         });
+    }
+
+    /** Submits a step of a split in the node's own session. */
+    public void submitRange(GroupRange step) {
+        inbox.put(driver -> driver.submitRange(step));
     }
 
     /** Returns the agreed time (the cluster's clock, which leaders record in the log) of the last applied slot. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.snapshot.StoreArchive;
 import io.paxos.host.HostStorage;
 import io.paxos.host.ReplicaDirectory;
 import io.paxos.hostlog.HostLog;
@@ -56,6 +57,11 @@ public final class FileHostStorage implements HostStorage {
 
     public FileStorage directory(String name, boolean directWrites) {
         return subdirectories.get(name, directWrites);
+    }
+
+    @Override
+    public DirectoryTree storesIn(String name) {
+        return new FileTree(pathOf(name).resolve(StoreArchive.STORE_DIRECTORY));
     }
 
     /** See {@link Subdirectories#renewLock}. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.apply.RangeKeeper;
 import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
@@ -81,6 +82,7 @@ public final class NodeRuntime {
     private final LeaderTasks leaderTasks;
     private final JournalTasks journalTasks;
     private final EventLog events;
+    private final RangeKeeper ranges;
 
     /**
      * Assembles a node and restores the state machine from the newest snapshot. Starts no thread.
@@ -142,6 +144,8 @@ public final class NodeRuntime {
                 workers.queueClosers(),
                 workers.tasks().applier().diskState());
         shutdown.runAtEnd(volume::close);
+        this.ranges = workers.tasks().applier().state().ranges();
+        shutdown.runAtEnd(ranges::releaseFork);
         this.journalTasks = workers.tasks().journal();
         this.events = workers.tasks().snapshots().events();
         workers.addTo(threads, stop, environment.limits());
@@ -350,6 +354,10 @@ public final class NodeRuntime {
     /** Returns the events that belong to the pages of {@link #requestLog}. */
     public EventLog events() {
         return events;
+    }
+
+    public RangeKeeper ranges() {
+        return ranges;
     }
 
     private void openRead(ReadTask.Reader reader, boolean onExecutor, Function<OpenReads.Ticket, DriverInput> input) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session;
 
+import org.jspecify.annotations.Nullable;
 import io.paxos.model.SessionId;
 import java.util.ArrayDeque;
 
@@ -51,6 +52,16 @@ final class Session {
 
     long resultBytes;
 
+    /**
+     * The last command that was refused for its keys, or null. For a client, it is the fence and follows {@link #last}.
+     * A node's session continues after such a command.
+     */
+    @Nullable
+    SessionResult refusal;
+
+    /** The sequence number of the {@link #refusal} of the previous boot, or 0. */
+    long previousBootRefusedSequence;
+
     Session(SessionId id) {
         this.id = id;
     }
@@ -62,6 +73,8 @@ final class Session {
     void begin(long newBoot) {
         previousBoot = boot;
         previousBootLastSequence = last;
+        previousBootRefusedSequence = refusedSequence();
+        refusal = null;
         boot = newBoot;
         last = 1;
     }
@@ -69,5 +82,13 @@ final class Session {
     /** Returns the agreed time after which a client session is removed. */
     long expiresAfterMillis() {
         return closed ? opening.notAfterAgreedMillis() : activeMillis + opening.timeoutMillis();
+    }
+
+    long refusedSequence() {
+        return refusal == null ? 0 : refusal.sequence();
+    }
+
+    boolean isFenced() {
+        return refusal != null && id.owner() == 0;
     }
 }

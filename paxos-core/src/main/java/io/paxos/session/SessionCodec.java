@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class SessionCodec {
 
     private static final int LEVEL = 2;
+
+    /** The level of a table in which a command was refused for its keys. Other sections use the numbers between. */
+    private static final int REFUSALS_LEVEL = 5;
+
     private static final int CLOSED = 1;
 
     private SessionCodec() {}
@@ -43,7 +47,9 @@ final class SessionCodec {
     }
 
     static void write(List<Session> sessions, DataOutput out) throws IOException {
-        out.writeInt(-LEVEL);
+        boolean hasRefusals =
+                sessions.stream().anyMatch(each -> each.refusal != null || each.previousBootRefusedSequence > 0);
+        out.writeInt(hasRefusals ? -REFUSALS_LEVEL : -LEVEL);
         out.writeInt(sessions.size());
         for (Session session : sessions) {
             out.writeLong(session.id.owner());
@@ -59,21 +65,32 @@ final class SessionCodec {
             }
             out.writeInt(session.results.size());
             for (SessionResult result : session.results) {
-                Position position = positionOf(result);
-                out.writeByte(result.status().code());
-                out.writeLong(position.slot());
-                out.writeInt(position.index());
-                out.writeInt(result.result().length);
-                out.write(result.result());
+                writeResult(result, out);
+            }
+            if (hasRefusals) {
+                out.writeLong(session.previousBootRefusedSequence);
+                out.writeLong(session.refusedSequence());
+                if (session.refusal != null) {
+                    writeResult(session.refusal, out);
+                }
             }
         }
+    }
+
+    private static void writeResult(SessionResult result, DataOutput out) throws IOException {
+        Position position = positionOf(result);
+        out.writeByte(result.status().code());
+        out.writeLong(position.slot());
+        out.writeInt(position.index());
+        out.writeInt(result.result().length);
+        out.write(result.result());
     }
 
     /** @param sink receives each session, and returns false for a duplicate */
     static void read(DataInput in, Predicate<Session> sink) throws IOException {
         int countOrNegatedLevel = in.readInt();
         long level = countOrNegatedLevel < 0 ? -(long) countOrNegatedLevel : 1;
-        if (level > LEVEL) {
+        if (level > LEVEL && level != REFUSALS_LEVEL) {
             throw new IOException("session table: level " + level + " is unknown to this version");
         }
         int count = level == 1 ? countOrNegatedLevel : in.readInt();
@@ -86,6 +103,11 @@ final class SessionCodec {
             session.last = in.readLong();
             if (level > 1) {
                 readLevel2Fields(session, in);
+            }
+            if (level == REFUSALS_LEVEL) {
+                session.previousBootRefusedSequence = in.readLong();
+                long refusedSequence = in.readLong();
+                session.refusal = refusedSequence == 0 ? null : readResult(refusedSequence, in);
             }
             boolean valid = session.boot >= 1 && session.last >= 1 && !session.id.isNone();
             if (!valid || !sink.test(session)) {

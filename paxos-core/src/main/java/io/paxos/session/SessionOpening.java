@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session;
 
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
 import java.nio.ByteBuffer;
 
 /**
@@ -32,6 +34,14 @@ public record SessionOpening(long nonceHigh, long nonceLow, long timeoutMillis, 
     /** Creates an opening whose deadline is one timeout after the given agreed time. */
     public static SessionOpening at(long agreedMillis, long nonceHigh, long nonceLow, long timeoutMillis) {
         return new SessionOpening(nonceHigh, nonceLow, timeoutMillis, agreedMillis + timeoutMillis);
+    }
+
+    /**
+     * Returns the command that lifts the fence of a session; see {@link SessionTable#refused}. Use it only for a client
+     * that repeats each refused command with the same number. Without a fence, it is refused as out of range.
+     */
+    public static Command resumptionOf(SessionId session) {
+        return new Command(Command.Kind.SESSION_OPEN, session, 1, 1, 0, new byte[] {1});
     }
 
     /** Whether the timeout is in range and the creation time is between 0 and the given agreed time. */

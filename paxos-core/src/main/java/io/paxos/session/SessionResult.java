@@ -38,7 +38,12 @@ public record SessionResult(
         /** The session was not opened, because another client uses its id. Pick another id. */
         COLLISION(5),
         /** The session was not opened, because its parameters are out of range. */
-        REFUSED_OUT_OF_RANGE(6);
+        REFUSED_OUT_OF_RANGE(6),
+        /**
+         * The command has no effect, because its group does not serve one of its keys. The bytes state the group's hash
+         * slots. A client's session is then <em>fenced</em>: neither this command nor a later one can take effect.
+         */
+        KEY_MOVED(7);
 
         private static final Status[] ALL = values();
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session;
 
+import java.util.Collections;
+import java.util.Objects;
 import io.paxos.model.Command;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -78,7 +80,9 @@ public final class SessionTable {
         /** The opening uses the session id of another client. */
         COLLISION(8),
         /** The opening is malformed, or its parameters are out of range. */
-        OUT_OF_RANGE(9);
+        OUT_OF_RANGE(9),
+        /** The command follows one that was refused for its keys. See {@link SessionTable#refused}. */
+        FENCED(10);
 
         private final byte code;
 
@@ -137,7 +141,7 @@ public final class SessionTable {
 
     /**
      * Decides whether a session's command takes effect. After {@link Verdict#APPLY}, the caller must call
-     * {@link #applied} or {@link #closed} before it judges another command.
+     * {@link #applied}, {@link #refused} or {@link #closed} before it judges another command.
      *
      * @param agreedMillis agreed time of the command's slot, already passed to {@link #timeIs}
      */
@@ -153,6 +157,9 @@ public final class SessionTable {
         }
         if (command.boot() < session.boot) {
             return Verdict.CLOSED;
+        }
+        if (session.isFenced()) {
+            return Verdict.FENCED;
         }
         session.activeMillis = agreedMillis;
         acknowledge(session, command.acknowledgedBelow());
@@ -187,6 +194,32 @@ public final class SessionTable {
         SessionResult gone = new SessionResult(currentSession.last, Status.RESULT_GONE, position, cause);
         cacheAndEvict(gone);
         return gone;
+    }
+
+    /**
+     * Refuses the command that was just accepted, because its group does not serve one of its keys.
+     *
+     * <p>This <em>fences</em> a client's session. Suppose command 5 is refused, the split is cancelled, and command 6
+     * has the same key. Without the fence, 6 would take effect before the client has sent 5 again. A node's session
+     * continues, because it never sends a refused command again.
+     *
+     * @param cause the bytes of {@link Status#KEY_MOVED}
+     */
+    public SessionResult refused(Position position, byte[] cause) {
+        Session session = currentSession;
+        SessionResult refusal = new SessionResult(session.last, Status.KEY_MOVED, position, cause);
+        session.refusal = refusal;
+        if (session.isFenced()) {
+            session.last--;
+        } else {
+            cacheAndEvict(refusal);
+        }
+        return refusal;
+    }
+
+    /** Returns the refusal that has fenced the session of the last {@link Verdict#FENCED}. */
+    public SessionResult fence() {
+        return Objects.requireNonNull(currentSession.refusal);
     }
 
     private void cacheAndEvict(SessionResult result) {
@@ -230,6 +263,10 @@ public final class SessionTable {
     }
 
     private Verdict openClient(Session session, Command command, long agreedMillis) {
+        if (session.isFenced() && command.equals(SessionOpening.resumptionOf(session.id))) {
+            session.refusal = null;
+            return Verdict.DUPLICATE;
+        }
         SessionOpening opening = SessionCodec.openingOf(command);
         if (opening == null || !opening.isWithinBounds(agreedMillis)) {
             return Verdict.OUT_OF_RANGE;
@@ -368,10 +405,23 @@ public final class SessionTable {
         return session == null || session.closed || session.boot != boot ? 1 : session.last + 1;
     }
 
-    /** Returns the cached results of the session at this boot, in sequence order. */
+    /**
+     * Returns the cached results of the session at this boot, in sequence order. They include its last refusal for
+     * keys, even if that is no longer cached.
+     */
     public List<SessionResult> resultsOf(SessionId id, long boot) {
         Session session = sessions.get(id);
-        return session == null || session.boot != boot ? List.of() : List.copyOf(session.results);
+        if (session == null || session.boot != boot) {
+            return List.of();
+        }
+        List<SessionResult> results = new ArrayList<>(session.results);
+        SessionResult refusal = session.refusal;
+        if (refusal != null && session.isFenced()) {
+            results.add(refusal);
+        } else if (refusal != null && refusal.sequence() <= session.last - results.size()) {
+            results.add(0, refusal);
+        }
+        return Collections.unmodifiableList(results);
     }
 
     /** Returns the boot at which the session is open, or 0 if it is not open. */
@@ -387,12 +437,27 @@ public final class SessionTable {
             return id.owner() == 0 ? Fate.FORGOTTEN : Fate.NOT_YET;
         }
         if (boot == session.boot) {
-            return sequence <= session.last ? Fate.TOOK_EFFECT : Fate.NOT_YET;
+            return sequence <= session.last ? pastFateOf(session, sequence) : Fate.NOT_YET;
         }
         if (boot == session.previousBoot) {
+            if (sequence <= session.previousBootRefusedSequence) {
+                return Fate.FORGOTTEN;
+            }
             return sequence <= session.previousBootLastSequence ? Fate.TOOK_EFFECT : Fate.NEVER;
         }
         return Fate.FORGOTTEN;
+    }
+
+    /** Up to a node's last refusal, only a cached result shows whether a command was refused too. */
+    private static Fate pastFateOf(Session session, long sequence) {
+        if (session.isFenced() || sequence > session.refusedSequence()) {
+            return Fate.TOOK_EFFECT;
+        }
+        return session.results.stream()
+                .filter(result -> result.sequence() == sequence)
+                .map(result -> result.status() == Status.KEY_MOVED ? Fate.NEVER : Fate.TOOK_EFFECT)
+                .findFirst()
+                .orElse(sequence == session.refusedSequence() ? Fate.NEVER : Fate.FORGOTTEN);
     }
 
     /** Returns the number of sessions, including closed ones that are still in the table. */
@@ -414,7 +479,17 @@ public final class SessionTable {
 
     /** Writes the whole table; the same table gives the same bytes. */
     public void writeTo(DataOutput out) throws IOException {
-        List<Session> all = new ArrayList<>(sessions.values());
+        write(new ArrayList<>(sessions.values()), out);
+    }
+
+    /** Like {@link #writeTo}, without the sessions of nodes. */
+    public void writeClientsTo(DataOutput out) throws IOException {
+        List<Session> ofClients = new ArrayList<>(sessions.values());
+        ofClients.removeIf(session -> session.id.owner() != 0);
+        write(ofClients, out);
+    }
+
+    private static void write(List<Session> all, DataOutput out) throws IOException {
         all.sort(Comparator.comparing(session -> session.id));
         SessionCodec.write(all, out);
     }

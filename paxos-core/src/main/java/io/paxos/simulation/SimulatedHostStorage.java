@@ -91,6 +91,11 @@ final class SimulatedHostStorage implements HostStorage {
     }
 
     @Override
+    public SimulatedTree storesIn(String name) {
+        return directory(name).stores();
+    }
+
+    @Override
     public void rename(String from, String to) throws IOException {
         power.failIfPowerIsCut();
         if (!list().contains(from) || list().contains(to)) {

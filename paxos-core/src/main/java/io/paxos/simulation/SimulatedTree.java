@@ -172,6 +172,19 @@ final class SimulatedTree implements DirectoryTree {
     }
 
     @Override
+    public void moveTo(String from, DirectoryTree target, String to) throws IOException {
+        SimulatedTree other = (SimulatedTree) target;
+        other.disk.failIfPowerIsCut();
+        if (other.exists(to)) {
+            throw new FileAlreadyExistsException(to);
+        }
+        Entries<SimulatedFile> directory = directory(from);
+        // A rename is atomic, so a power loss must not leave the same files in both trees.
+        root.versions.forEach(version -> version.values().removeIf(directory::equals));
+        other.root.change().put(to, directory);
+    }
+
+    @Override
     public void delete(String directory) throws IOException {
         if (exists(directory)) {
             disk.failIfPowerIsCut();

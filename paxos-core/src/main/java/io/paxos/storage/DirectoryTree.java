@@ -50,6 +50,11 @@ public interface DirectoryTree {
     /** Renames a directory atomically. The target must not exist. */
     void rename(String from, String to) throws IOException;
 
+    /** Like {@link #rename}, into another tree of the same kind on the same file system. */
+    default void moveTo(String from, DirectoryTree target, String to) throws IOException {
+        throw new IOException("cannot move " + describe(from) + " to " + target.describe(to));
+    }
+
     /** Deletes a directory with its content. Does nothing if it is missing. */
     void delete(String directory) throws IOException;
 

@@ -139,6 +139,11 @@ public final class FileTree implements DirectoryTree {
     }
 
     @Override
+    public void moveTo(String from, DirectoryTree target, String to) throws IOException {
+        Files.move(resolve(from), ((FileTree) target).resolve(to), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Override
     public void rename(String from, String to) throws IOException {
         if (WindowsFiles.isWindows(root)) {
             WindowsFiles.rename(resolve(from), resolve(to));

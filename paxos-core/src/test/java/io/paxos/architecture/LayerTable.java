@@ -30,7 +30,7 @@ final class LayerTable {
 
     /** The packages that use no clock, thread, file, socket, logger, global randomness or hash order. */
     static final Set<String> PURE =
-            Set.of("model", "message", "protocol", "synod", "session.client", "figures", "placement", "relay");
+            Set.of("model", "message", "protocol", "synod", "session.client", "figures", "placement", "relay", "split");
 
     private static final Map<String, Set<String>> MAY_USE = new LinkedHashMap<>();
 
@@ -46,11 +46,12 @@ final class LayerTable {
         MAY_USE.put("journal", Set.of("model", "storage", "hostlog"));
         MAY_USE.put("snapshot", Set.of("model", "storage"));
         MAY_USE.put("backup", Set.of("model", "storage", "journal", "snapshot"));
-        MAY_USE.put("session", Set.of("model"));
+        MAY_USE.put("split", Set.of("model"));
+        MAY_USE.put("session", Set.of("model", "split"));
         MAY_USE.put("transport", Set.of("model", "message"));
         MAY_USE.put("event", Set.of("model", "storage"));
-        MAY_USE.put("apply", Set.of("model", "session", "storage", "snapshot", "event"));
-        MAY_USE.put("driver", Set.of("model", "message", "protocol", "session", "transport", "apply"));
+        MAY_USE.put("apply", Set.of("model", "session", "storage", "snapshot", "event", "split"));
+        MAY_USE.put("driver", Set.of("model", "message", "protocol", "session", "transport", "apply", "split"));
         MAY_USE.put(
                 "node",
                 Set.of(
@@ -67,7 +68,7 @@ final class LayerTable {
                         "driver"));
         // The simulator and the runtime both run the node, and do not know each other.
         MAY_USE.put("beat", Set.of("model", "message", "protocol", "transport", "driver", "node"));
-        MAY_USE.put("placement", Set.of("model"));
+        MAY_USE.put("placement", Set.of("model", "split"));
         MAY_USE.put("relay", Set.of("model", "message", "session", "placement"));
         MAY_USE.put(
                 "host",
@@ -85,6 +86,7 @@ final class LayerTable {
                         "pass",
                         "beat",
                         "relay",
+                        "split",
                         "placement"));
         MAY_USE.put("instance", Set.of());
         Set<String> simulated = new HashSet<>(MAY_USE.keySet());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session.client;
 
+import io.paxos.split.GroupRange;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * DISCONNECTED ── home connected ──▶ IDLE ── work to do ──▶ ATTACHING ── confirmed ──▶ ATTACHED
  *
  * any state ── home lost, silent or without a leader ──▶ DISCONNECTED
- * ATTACHED  ── session expired or refused ─────────────▶ IDLE, with a new session id
+ * ATTACHED  ── session expired, refused or fenced ─────▶ IDLE, with a new session id
  * ATTACHED  ── command rejected as invalid ────────────▶ ATTACHING
  * </pre>
  *
@@ -267,10 +268,8 @@ public final class ClientSession {
         if (!isCurrent(session)) {
             return;
         }
+        completeAsGoneBelow(nextSequence);
         SequenceWindow window = commands.window();
-        while (!window.isEmpty() && window.first() < nextSequence) {
-            commands.complete(window.first(), new CommandOutcome.ResultGone(null));
-        }
         boolean openAtHome = nextSequence > SessionOpener.SEQUENCE;
         // If the session is not open at the home, it may have expired, and its results were deleted with it. A missing
         // result then does not prove that a command already sent had no effect.
@@ -290,6 +289,7 @@ public final class ClientSession {
             switch (result.status()) {
                 case APPLIED, RESULT_GONE -> onApplied(result);
                 case EXPIRED -> openNewSession();
+                case KEY_MOVED -> onFenced(result);
                 case COLLISION, REFUSED_TOO_MANY_SESSIONS, REFUSED_OUT_OF_RANGE -> onOpeningRefused(result, nowMillis);
             }
         }
@@ -308,6 +308,21 @@ public final class ClientSession {
         backoff.reset();
         refusals = 0;
         lastRefusal = null;
+    }
+
+    /** Refuses the fenced command and all later ones, in their order. A {@link KeyRouter} sends them again. */
+    private void onFenced(SessionResult fence) {
+        completeAsGoneBelow(fence.sequence());
+        port.detach(id());
+        commands.refuseFrom(fence.sequence(), GroupRange.decode(fence.result()));
+        resetSession();
+    }
+
+    private void completeAsGoneBelow(long sequence) {
+        SequenceWindow window = commands.window();
+        while (!window.isEmpty() && window.first() < sequence) {
+            commands.complete(window.first(), new CommandOutcome.ResultGone(null));
+        }
     }
 
     private void onOpeningRefused(SessionResult result, long nowMillis) {

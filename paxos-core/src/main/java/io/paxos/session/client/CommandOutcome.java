@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session.client;
 
+import io.paxos.split.GroupRange;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.model.emitted.EventOverflow;
@@ -10,8 +11,11 @@ import org.jspecify.annotations.Nullable;
 /** The outcome of a command. The API layer maps it to a public outcome or exception. */
 public sealed interface CommandOutcome {
 
-    /** Returns the outcome of a command that took effect. */
+    /** Returns the outcome of a command that took effect, or was refused for its keys. */
     static CommandOutcome of(SessionResult result) {
+        if (result.status() == SessionResult.Status.KEY_MOVED) {
+            return new Move(GroupRange.decode(result.result()), true).toRefusal();
+        }
         Position position = result.position();
         if (result.status() == SessionResult.Status.APPLIED) {
             return position == null ? new ResultGone(null) : new Applied(result.result(), position);
@@ -56,8 +60,30 @@ public sealed interface CommandOutcome {
      * The command had no effect, and never will.
      *
      * @param detail a human-readable explanation
+     * @param move null unless a split is the cause
      */
-    record Refused(Reason reason, String detail) implements CommandOutcome {}
+    record Refused(Reason reason, String detail, @Nullable Move move) implements CommandOutcome {
+
+        public Refused(Reason reason, String detail) {
+            this(reason, detail, null);
+        }
+    }
+
+    /**
+     * A group has refused a command for its keys.
+     *
+     * @param range the group's hash slots at that moment
+     * @param isCause false for the later commands of the fenced session
+     */
+    record Move(GroupRange range, boolean isCause) {
+
+        Refused toRefusal() {
+            return new Refused(
+                    range.isChanging() || !isCause ? Reason.OVERLOADED : Reason.INVALID,
+                    isCause ? range.describeRefusal() : "an earlier command had a key of another group; try again",
+                    this);
+        }
+    }
 
     /**
      * The command was sent, and may take effect or not. Session, boot and sequence identify it in the log.

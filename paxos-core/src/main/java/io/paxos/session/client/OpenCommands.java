@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session.client;
 
+import io.paxos.split.GroupRange;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import java.util.ArrayDeque;
@@ -115,6 +116,15 @@ final class OpenCommands {
     void endSession(long notAppliedFrom) {
         requeueFrom(notAppliedFrom);
         discardWindow("the session expired before the result arrived; the command may have taken effect");
+    }
+
+    /** Ends a fenced session. No command from this sequence number on can take effect, so all are refused. */
+    void refuseFrom(long fence, GroupRange range) {
+        for (long sequence = fence, end = window.next(); sequence < end; sequence++) {
+            complete(sequence, new CommandOutcome.Move(range, sequence == fence).toRefusal());
+        }
+        refuseQueued(new CommandOutcome.Move(range, false).toRefusal());
+        discardWindow("the session was fenced");
     }
 
     /** Ends the session without resending any command that was sent. Queued commands stay. */

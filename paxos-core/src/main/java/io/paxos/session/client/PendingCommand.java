@@ -61,6 +61,11 @@ public class PendingCommand {
         return kind == Command.Kind.SESSION_CLOSE;
     }
 
+    /** Returns the same command for another session, with another receiver of its outcome. */
+    PendingCommand copyFor(Consumer<CommandOutcome> receiver) {
+        return new PendingCommand(payload, deadlineMillis, receiver);
+    }
+
     int bytes() {
         return payload.length;
     }

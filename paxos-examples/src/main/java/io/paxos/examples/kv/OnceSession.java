@@ -349,6 +349,7 @@ final class OnceSession implements SessionReceiver {
         switch (result.status()) {
             case APPLIED, RESULT_GONE -> onApplied(result);
             case EXPIRED -> onExpired(result.sequence());
+            case KEY_MOVED -> {}
             case REFUSED_TOO_MANY_SESSIONS -> onOpeningRefused(OnceErrors::tooManyClients);
             case COLLISION, REFUSED_OUT_OF_RANGE -> onOpeningRefused(OnceErrors::notOpened);
         }

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.model.HashSlotRange;
+import java.util.List;
+
+/**
+ * A state machine whose state is divided by keys, so that its group can be {@linkplain PaxosHost#splitGroup split}
+ * while it serves. In a cluster with one log, it behaves like any other state machine. A store implements
+ * {@link KeyedDiskStateMachine} instead.
+ *
+ * <p>A command or query may use only the state of the hash slot of its {@link #keys}. A split copies the whole state
+ * into a new group. Each of the two groups then {@linkplain #retain retains} its own hash slots.
+ *
+ * <p>A split needs {@link #snapshot} and {@link #restore}. It can capture the state while an earlier capture is still
+ * being written. An exception from {@link #snapshot} cancels the split.
+ */
+public interface KeyedStateMachine extends StateMachine {
+
+    /**
+     * Returns the keys that a command or a query uses. They must share one of the {@link io.paxos.model.HashSlots}, so
+     * give related keys a common tag. In a group with hash slots, other commands are refused as invalid.
+     *
+     * <p>The result must depend only on the bytes, and must not change between releases. Any thread may call this
+     * method, concurrently with all others. An exception counts as no keys.
+     *
+     * @param command the bytes that {@link #apply} or {@link #query} gets; do not change or keep them
+     * @return empty if the command concerns all keys of its group, such as a count. It then waits while the group is
+     *     being split, and sees only the keys that the group has afterwards
+     */
+    List<byte[]> keys(byte[] command);
+
+    /**
+     * Forgets all state outside the range. It runs like a command, at the same slot on all replicas, and an exception
+     * stops the node. Disk space may be freed later, but the {@link #digest} and all answers must change at once.
+     */
+    void retain(HashSlotRange range);
+}

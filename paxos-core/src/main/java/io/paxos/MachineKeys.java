@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.model.ClusterId;
+import io.paxos.model.GroupName;
+import io.paxos.split.GroupRange;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.HashSlots;
+import io.paxos.placement.KeyRanges;
+import java.util.List;
+import io.paxos.apply.RangeKeeper;
+
+/** Checks the keys of a replica's commands and queries. Thread-safe. */
+final class MachineKeys {
+
+    private final StateMachine machine;
+    private final RangeKeeper ranges;
+
+    /** The group's hash slots at the cluster's founding. Empty for a later group, and for a cluster with one log. */
+    private final HashSlotRange atFounding;
+
+    MachineKeys(StateMachine machine, ClusterId cluster, RangeKeeper ranges) {
+        this.machine = machine;
+        this.ranges = ranges;
+        this.atFounding = GroupName.parse(cluster)
+                .map(name -> KeyRanges.atFounding(name.group(), name.hashSlotGroups()))
+                .orElse(HashSlotRange.EMPTY);
+    }
+
+    /** Returns the keys, or none if the machine has none or throws. */
+    static List<byte[]> of(StateMachine machine, byte[] command) {
+        try {
+            return machine instanceof KeyedStateMachine keyed ? List.copyOf(keyed.keys(command)) : List.of();
+        } catch (RuntimeException | AssertionError malformed) {
+            return List.of();
+        }
+    }
+
+    /**
+     * Returns the common hash slot of the keys, or -1 if there are none.
+     *
+     * @throws IllegalArgumentException if they have different ones
+     */
+    static int hashSlotOf(List<byte[]> keys) {
+        int common = -1;
+        for (byte[] key : keys) {
+            int hashSlot = HashSlots.of(key);
+            if (common >= 0 && hashSlot != common) {
+                throw new IllegalArgumentException("its keys have the hash slots " + common + " and " + hashSlot
+                        + "; give them a common tag, as in {ann}:cart");
+            }
+            common = hashSlot;
+        }
+        return common;
+    }
+
+    /**
+     * Throws if the command can never belong to this group. A later split would separate its keys, or delete its state.
+     * The log decides about the hash slots that a split has taken, so that their senders learn of it in order.
+     */
+    void validate(byte[] command) {
+        if (machine instanceof KeyedStateMachine && (atFounding.count() > 0 || ranges.range() != null)) {
+            int hashSlot = hashSlotOf(of(machine, command));
+            if (hashSlot >= 0 && atFounding.count() > 0 && !atFounding.contains(hashSlot)) {
+                throw new IllegalArgumentException(
+                        "the hash slot " + hashSlot + " of its keys belongs to another group; use forKey");
+            }
+        }
+    }
+
+    /** Runs a query on the apply thread, unless a split has taken one of its keys. */
+    byte[] query(byte[] query) {
+        if (ranges.range() != null) {
+            requireServed(of(machine, query));
+        }
+        byte[] answer = machine.query(query);
+        if (answer == null) {
+            throw new IllegalStateException("the state machine's query() returned null");
+        }
+        return answer;
+    }
+
+    void requireServed(List<byte[]> keys) {
+        GroupRange range = ranges.range();
+        if (range != null && !range.serves(keys)) {
+            throw new KeyMovedException(range.describeRefusal(), range.isChanging());
+        }
+    }
+}

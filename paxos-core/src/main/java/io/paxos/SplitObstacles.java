@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import io.paxos.snapshot.StoreArchive;
+import java.io.UncheckedIOException;
+
+/** Finds the reasons why a split would fail, before it pauses any key. */
+final class SplitObstacles {
+
+    /** The space for the child's log, in bytes. */
+    private static final long RESERVE_BYTES = 64L << 20;
+
+    private SplitObstacles() {}
+
+    /** Returns why no group with this state machine can split, or null. */
+    static @Nullable String ofMachine(StateMachine machine) {
+        Class<?> needed = machine instanceof DiskStateMachine ? KeyedDiskStateMachine.class : KeyedStateMachine.class;
+        return needed.isInstance(machine) ? null : "its state machine does not implement " + needed.getSimpleName();
+    }
+
+    /** Returns why this replica cannot fork, or null. Reads the disk. */
+    static @Nullable String ofReplica(HostedGroup<?> replica) {
+        String obstacle = ofMachine(replica.stateMachine());
+        if (obstacle != null) {
+            return obstacle;
+        }
+        long neededBytes = RESERVE_BYTES + stateBytesOf(replica);
+        long freeBytes = replica.node().runtime().diskFreeBytes().orElse(Long.MAX_VALUE);
+        return freeBytes >= neededBytes
+                ? null
+                : "the disk has " + freeBytes + " free bytes, and the new group needs " + neededBytes;
+    }
+
+    /** Hard links take no space at first. But both groups then rewrite their files, while the other keeps them. */
+    private static long stateBytesOf(HostedGroup<?> replica) {
+        if (!(replica.stateMachine() instanceof DiskStateMachine)) {
+            return replica.node().runtime().status().snapshots().bytes();
+        }
+        try {
+            return DirectoryProbes.storesIn(replica.node().configuration().directory())
+                    .estimateBytes(StoreArchive.CURRENT);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException("its store cannot be measured: " + unreadable, unreadable);
+        }
+    }
+}

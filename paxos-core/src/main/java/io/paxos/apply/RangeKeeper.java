@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import java.util.concurrent.atomic.AtomicReference;
+import io.paxos.split.GroupRange;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import io.paxos.model.Position;
+
+/**
+ * Keeps a replica's state within the hash slots of its group. Applies range steps, and holds the {@link Fork} of a cut
+ * for the host. The applying thread calls the package-private methods, and any thread the public ones.
+ */
+public final class RangeKeeper {
+
+    private final Application application;
+    private final AtomicReference<@Nullable Fork> fork = new AtomicReference<>();
+    private volatile @Nullable GroupRange visible;
+
+    RangeKeeper(Application application) {
+        this.application = application;
+    }
+
+    /** Returns the range of the state that reads see. Returns null if the group has never taken part in a split. */
+    public @Nullable GroupRange range() {
+        return visible;
+    }
+
+    /**
+     * Returns the last fork, at most once. The caller must write or release it. If {@link #range} has shown a cut
+     * before this call, a null result means that this start of the replica has no further fork of that cut.
+     */
+    public @Nullable Fork takeFork() {
+        return fork.getAndSet(null);
+    }
+
+    /** Releases a fork that the host has not taken. */
+    public void releaseFork() {
+        replaceFork(null);
+    }
+
+    /** Returns whether a step replaces the current range. A step can be late, because each replica submits it. */
+    static boolean isNewer(GroupRange step, @Nullable GroupRange current) {
+        return current == null
+                || (step.version() > current.version() && current.owned().encloses(step.owned()));
+    }
+
+    /** Lets the application forget the hash slots that it holds before the change, but not afterwards. */
+    void forgetOthers(long slot, @Nullable GroupRange before, GroupRange after) {
+        requireKeys();
+        if (before != null && (before.isNewborn() || !before.owned().equals(after.owned()))) {
+            try {
+                application.retain(after.owned());
+            } catch (Throwable thrown) {
+                throw new ApplyFailedException(new Position(slot, 0), thrown);
+            }
+        }
+    }
+
+    boolean serves(GroupRange range, byte[] command) {
+        return range.serves(application.keys(command));
+    }
+
+    /** Forks the state at the end of a slot. A store must have committed that slot. */
+    void fork(GroupRange cut, ReplicatedTables tables, long slot, long agreedTimeMillis, long chain) {
+        byte[] ofChild = tables.encodeForChild(cut.ofChild());
+        Fork.Content content;
+        try {
+            content = application instanceof DiskApplication store
+                    ? StoreFork.create(store, cut.version(), new StoreBase(slot, agreedTimeMillis, ofChild, 1))
+                    : Fork.ofSnapshot(new SnapshotContent(
+                            slot,
+                            agreedTimeMillis,
+                            chain,
+                            ofChild,
+                            application.capture(),
+                            null,
+                            LogIndex.startingAfter(slot, agreedTimeMillis)));
+        } catch (IOException | RuntimeException failed) {
+            content = Fork.ofFailure(failed);
+        }
+        replaceFork(new Fork(cut.version(), slot, content));
+    }
+
+    private void replaceFork(@Nullable Fork next) {
+        Fork replaced = fork.getAndSet(next);
+        if (replaced != null) {
+            replaced.content().release();
+        }
+    }
+
+    /** Sets the result of {@link #range}. Call it after {@link #fork}. */
+    void publish(@Nullable GroupRange range) {
+        if (range != null) {
+            requireKeys();
+        }
+        visible = range;
+    }
+
+    private void requireKeys() {
+        if (!application.isKeyed()) {
+            throw new IllegalStateException(
+                    "the group has been split, but its state machine is no KeyedStateMachine; start one that is");
+        }
+    }
+}

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.host;
+
+import java.util.concurrent.CompletableFuture;
+import io.paxos.driver.DriverStatus;
+import io.paxos.apply.Fork;
+import io.paxos.model.Founding;
+import io.paxos.split.GroupRange;
+import io.paxos.placement.GroupRecord;
+import io.paxos.journal.JournalInspection;
+import io.paxos.placement.Lineage;
+import io.paxos.model.NodeId;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.paxos.placement.Placement;
+import io.paxos.placement.ReplicaRecord;
+import io.paxos.placement.Report;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Carries out this host's part of splits. Only the agent's thread uses it.
+ *
+ * <pre>
+ *   the child is planned    check that the parent's replica can fork, and only then format the child's directory
+ *   its range is cut        log that in the parent, take the parent's fork, write it into the child, and report it
+ *   the child is founded    start it, if need be without a fork; log the parent's smaller range
+ *   the split is cancelled  log the parent's old range; delete the child's directory like any unlisted one
+ * </pre>
+ */
+final class HostSplits {
+
+    /** How many election timeouts a founded child waits for its own fork, before it fetches the state instead. */
+    private static final int FORK_TIMEOUTS_MAX = 10;
+
+    /** What this host knows about one assignment of a child whose directory has not joined its group. */
+    private static final class Birth {
+        private final long assignment;
+        private @Nullable CompletableFuture<String> obstacle;
+        private long forkDeadlineMillis = Long.MAX_VALUE;
+        private String failure = "";
+
+        Birth(long assignment) {
+            this.assignment = assignment;
+        }
+    }
+
+    private final NodeId self;
+    private final HostPorts ports;
+    private final SortedMap<Integer, LocalReplica> replicas;
+    private final long timeoutMillis;
+
+    /** The forks that wait for their child's directory, by parent. */
+    private final SortedMap<Integer, Fork> forks = new TreeMap<>();
+
+    private final SortedMap<Integer, Birth> births = new TreeMap<>();
+
+    /** @param replicas the agent's replicas by group, which this object only reads */
+    HostSplits(NodeId self, HostPorts ports, SortedMap<Integer, LocalReplica> replicas, long timeoutMillis) {
+        this.self = self;
+        this.ports = ports;
+        this.replicas = replicas;
+        this.timeoutMillis = timeoutMillis;
+    }
+
+    // ---- the parent ----
+
+    /** Copies the placement's range into the replica's log. Returns whether the log still lacks it. */
+    boolean followRange(LocalReplica replica, Placement placement) {
+        HostedNode node = replica.node();
+        if (node == null) {
+            return false;
+        }
+        GroupRange applied = collectFork(replica.group(), node);
+        GroupRecord group = placement.groups().get(replica.group());
+        GroupRange wanted = group == null ? null : group.range();
+        GroupRecord.Log log = group == null ? null : group.log();
+        if (wanted == null || log == null || (applied != null && applied.version() >= wanted.version())) {
+            return false;
+        }
+        DriverStatus status = node.status();
+        if (status.ready() && status.replica().founding().equals(log.founding().id())) {
+            node.submitRange(wanted);
+        }
+        return true;
+    }
+
+    /** Returns the range that the replica had before this call. It has no further fork of that range. */
+    private @Nullable GroupRange collectFork(int parent, HostedNode node) {
+        GroupRange applied = node.range();
+        Fork fork = applied == null ? null : node.takeFork();
+        if (fork != null) {
+            release(forks.put(parent, fork));
+        }
+        return applied;
+    }
+
+    /** Releases the forks and births that no directory waits for. Call it at the end of each step. */
+    void forgetUnneeded(Placement placement) {
+        births.keySet().removeIf(child -> originAwaitedBy(child, placement) == null);
+        forks.values().removeIf(fork -> {
+            // The placement may not show the cut yet, or the agent may not have visited the child yet.
+            boolean isNeeded = placement.revision() < fork.version()
+                    || placement.groups().keySet().stream()
+                            .map(child -> originAwaitedBy(child, placement))
+                            .anyMatch(origin -> origin != null && origin.cutVersion() == fork.version());
+            if (!isNeeded) {
+                release(fork);
+            }
+            return !isNeeded;
+        });
+    }
+
+    private void release(@Nullable Fork fork) {
+        if (fork != null) {
+            var unused = ports.runInBackground(() -> {
+                fork.content().release();
+                return true;
+            });
+        }
+    }
+
+    // ---- the child ----
+
+    /** Returns the child's origin if its directory on this host is missing or may still take a fork. */
+    private Lineage.@Nullable Origin originAwaitedBy(int child, Placement placement) {
+        GroupRecord group = placement.groups().get(child);
+        if (group == null || group.lineage().origin() == null || !group.replicas().containsKey(self)) {
+            return null;
+        }
+        LocalReplica replica = replicas.get(child);
+        ReplicaDirectory directory = replica == null ? null : replica.directory();
+        Lineage.Origin origin = group.isUnborn() ? group.lineage().origin() : group.originOfLog();
+        Founding founding = origin == null ? null : origin.founding();
+        if (founding == null) {
+            return directory == null ? origin : null;
+        }
+        JournalInspection.Owner owner = directory == null || directory.forkSlot() > 0 ? null : directory.owner();
+        return owner != null && !owner.isActivated() && founding.membership().isVoter(owner.member()) ? origin : null;
+    }
+
+    /** Begins the replica's next step as a child. Returns false if its ordinary steps must wait. */
+    boolean advanceChild(LocalReplica child, Placement placement, long nowMillis) {
+        Lineage.Origin origin = originAwaitedBy(child.group(), placement);
+        if (origin == null || child.hasPendingStep()) {
+            return true;
+        }
+        GroupRecord group = Objects.requireNonNull(placement.groups().get(child.group()));
+        long assignment = Objects.requireNonNull(group.replicas().get(self)).assignment();
+        Birth birth = Objects.requireNonNull(births.compute(
+                child.group(),
+                (number, known) -> known != null && known.assignment == assignment ? known : new Birth(assignment)));
+        LocalReplica parent = replicas.get(origin.parent());
+        HostedNode parentNode = parent == null ? null : parent.node();
+        Founding founding = origin.founding();
+        if (founding == null) {
+            return mayFormat(birth, child, parentNode);
+        }
+        GroupRange applied = parentNode == null ? null : collectFork(origin.parent(), parentNode);
+        Fork fork = forks.get(origin.parent());
+        if (fork != null && fork.version() == origin.cutVersion()) {
+            forks.remove(origin.parent());
+            child.beginFork(fork, founding);
+            return false;
+        }
+        boolean hasMissedCut = applied != null && applied.version() >= origin.cutVersion();
+        if (group.isUnborn()) {
+            if (hasMissedCut) {
+                birth.failure = child.problem().isEmpty() ? "it has missed the state at the cut" : child.problem();
+            }
+            return false;
+        }
+        birth.forkDeadlineMillis = Math.min(birth.forkDeadlineMillis, nowMillis + FORK_TIMEOUTS_MAX * timeoutMillis);
+        return parent == null || hasMissedCut || nowMillis >= birth.forkDeadlineMillis;
+    }
+
+    private boolean mayFormat(Birth birth, LocalReplica child, @Nullable HostedNode parent) {
+        if (birth.obstacle == null && parent != null && parent.status().ready()) {
+            birth.obstacle = ports.runInBackground(() -> Objects.requireNonNullElse(parent.splitObstacle(), ""))
+                    .exceptionally(ReplicaWork::describe);
+        }
+        if (birth.obstacle == null || !birth.obstacle.isDone()) {
+            return false;
+        }
+        birth.failure = child.problem().isEmpty() ? birth.obstacle.join() : child.problem();
+        return birth.failure.isEmpty();
+    }
+
+    /** Returns what the placement must learn about a replica of an unborn child, or null. */
+    @Nullable
+    Report reportOf(LocalReplica child, Placement placement) {
+        GroupRecord group = placement.groups().get(child.group());
+        ReplicaRecord replica = placement.replicaOf(child.group(), self);
+        if (group == null || replica == null || !group.isUnborn()) {
+            return null;
+        }
+        var assignment = new Report.Assignment(child.group(), self, replica.assignment());
+        ReplicaDirectory directory = child.directory();
+        boolean isCurrent = directory != null && directory.assignment() == replica.assignment();
+        JournalInspection.Owner owner = directory != null && isCurrent ? directory.owner() : null;
+        if (directory != null && owner != null && directory.forkSlot() > 0) {
+            return Objects.requireNonNull(group.lineage().origin()).forkedHosts().contains(self)
+                    ? null
+                    : new Report.Forked(assignment, owner.member().incarnation(), directory.forkSlot());
+        }
+        Birth birth = births.get(child.group());
+        String failure = birth != null && birth.assignment == replica.assignment() ? birth.failure : "";
+        if (directory != null && isCurrent && owner == null) {
+            failure = directory.damage();
+        }
+        return failure.isEmpty()
+                ? null
+                : new Report.SplitFailed(assignment, Lineage.printable("on " + self + ", " + failure));
+    }
+}

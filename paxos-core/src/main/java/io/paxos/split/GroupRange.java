@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.split;
+
+import io.paxos.model.range.AllowedRange;
+import java.nio.ByteBuffer;
+import io.paxos.model.CorruptValueException;
+import io.paxos.model.HashSlotRange;
+import java.util.List;
+
+/**
+ * The hash slots of a group that has taken part in a split. A <em>range step</em> in the log sets them.
+ *
+ * <pre>
+ *   settled ── the cut ──▶ splitting ── the child is founded ──▶ settled, without the paused hash slots
+ *                              └─────── the split is cancelled ─▶ settled, as before
+ *   newborn ── the first slot of its own log ──▶ settled
+ * </pre>
+ *
+ * @param version the revision of the placement that has decided this range. A log ignores a step that is not newer
+ * @param owned the hash slots whose state the group holds. They never grow
+ * @param pausedCount how many of the last owned hash slots a split has paused; 0 unless the group is splitting
+ * @param isNewborn whether the state is still the parent's, and includes other hash slots
+ */
+public record GroupRange(long version, HashSlotRange owned, int pausedCount, boolean isNewborn) {
+
+    /** The size of the encoding. */
+    public static final int BYTES = Long.BYTES + 3 * Short.BYTES + 1;
+
+    public GroupRange {
+        AllowedRange.require("range version", version, 0, Long.MAX_VALUE);
+        AllowedRange.require("paused hash slots", pausedCount, 0, isNewborn ? 0 : Math.max(0, owned.count() - 1));
+    }
+
+    public static GroupRange settled(long version, HashSlotRange owned) {
+        return new GroupRange(version, owned, 0, false);
+    }
+
+    public boolean isSplitting() {
+        return pausedCount > 0;
+    }
+
+    /** Returns whether a refusal can end without a change of the routes. */
+    public boolean isChanging() {
+        return isSplitting() || isNewborn;
+    }
+
+    /** Returns the hash slots that the group serves. */
+    public HashSlotRange served() {
+        return new HashSlotRange(owned.first(), isNewborn ? 0 : owned.count() - pausedCount);
+    }
+
+    /** Returns the range with which the child of a splitting group begins. */
+    public GroupRange ofChild() {
+        return new GroupRange(version, new HashSlotRange(owned.end() - pausedCount, pausedCount), 0, true);
+    }
+
+    /** Returns whether a command or query with these keys may run. Without keys, it concerns all hash slots. */
+    public boolean serves(List<byte[]> keys) {
+        HashSlotRange served = served();
+        for (byte[] key : keys) {
+            if (!served.containsKey(key)) {
+                return false;
+            }
+        }
+        return !keys.isEmpty() || !isChanging();
+    }
+
+    /** Explains a refusal to the caller. */
+    public String describeRefusal() {
+        return isChanging()
+                ? "the group is being split, and serves only keys of the hash slots " + served() + "; try again"
+                : "a key is outside the group's hash slots " + owned + "; send it to the group that owns the key";
+    }
+
+    public byte[] encode() {
+        return ByteBuffer.allocate(BYTES)
+                .putLong(version)
+                .putShort((short) owned.first())
+                .putShort((short) owned.count())
+                .putShort((short) pausedCount)
+                .put((byte) (isNewborn ? 1 : 0))
+                .array();
+    }
+
+    /** @throws CorruptValueException if the bytes are not the output of {@link #encode} */
+    public static GroupRange decode(byte[] bytes) {
+        try {
+            AllowedRange.require("length", bytes.length, "bytes", BYTES, BYTES);
+            ByteBuffer in = ByteBuffer.wrap(bytes);
+            return new GroupRange(
+                    in.getLong(),
+                    new HashSlotRange(in.getShort(), in.getShort()),
+                    in.getShort(),
+                    AllowedRange.require("flag", in.get(), 0, 1) == 1);
+        } catch (IllegalArgumentException malformed) {
+            throw new CorruptValueException("group range: " + malformed.getMessage());
+        }
+    }
+}
