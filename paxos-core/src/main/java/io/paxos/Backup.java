@@ -173,14 +173,14 @@ public final class Backup {
         return restore(source, newDirectory, cluster, node, listener, null);
     }
 
-    /** @param groupCheck throws if a group must not restore a source with this cluster name; null for a cluster */
+    /** @param groupSetup configures the writer for the restore of a group; null for a cluster */
     static RestoreReport restore(
             Path source,
             Path newDirectory,
             ClusterId cluster,
             NodeId node,
             BackupListener listener,
-            @Nullable Consumer<ClusterId> groupCheck)
+            @Nullable Consumer<RestoreWriter> groupSetup)
             throws IOException {
         Path target = PathCheck.resolve(newDirectory);
         if (Files.exists(target) && !Files.isDirectory(target)) {
@@ -193,8 +193,8 @@ public final class Backup {
                 new SecureRandom(),
                 WallClock.epochMicros(),
                 new ListenerObserver(listener));
-        if (groupCheck != null) {
-            writer.restoreAsGroup(groupCheck);
+        if (groupSetup != null) {
+            groupSetup.accept(writer);
         }
         if (Files.isDirectory(PathCheck.resolve(source))) {
             requireOneLog(source, "Name the directory of one replica, which is in its subdirectory groups");

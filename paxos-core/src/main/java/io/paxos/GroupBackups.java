@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.util.ArrayList;
 import io.paxos.backup.BackupCollection;
 import io.paxos.backup.BackupCollection.GroupBackup;
 import io.paxos.backup.HostBackupWriter;
@@ -136,9 +137,11 @@ final class GroupBackups {
             throw new IOException(directory + " is not a directory");
         }
         BackupCollection collection = BackupCollection.in(directory);
+        List<GroupBackup> backups = new ArrayList<>();
         GroupBackup first = null;
         for (int group : collection.files().keySet()) {
             GroupBackup newest = collection.newestOf(group, new GroupWarnings(group)::warning);
+            backups.add(newest);
             first = first == null ? newest : first;
             BackupCollection.requireSameCluster(first, newest);
             files.put(newest.file(), new BackupInfo(newest.slot(), newest.bytes()));
@@ -147,6 +150,7 @@ final class GroupBackups {
         if (first == null) {
             throw new IOException(directory + " holds no backups of groups");
         }
+        BackupCollection.requireChildren(backups);
         return reportOf(collection.missingGroups(first));
     }
 

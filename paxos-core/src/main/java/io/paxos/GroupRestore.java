@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.backup.BackupFile;
+import io.paxos.model.HashSlotRange;
+import java.util.Optional;
 import io.paxos.host.ReplicaDirectories;
 import io.paxos.host.RestoredDirectory;
 import io.paxos.journal.SurvivingLog;
@@ -166,17 +169,36 @@ record GroupRestore(
 
     private RestoreReport stage(Path source) throws IOException {
         Path staged = replicas().pathOf(stagedName());
-        RestoreReport report =
-                Backup.restore(source, staged, nameOfGroup().toClusterId(), self(), listener, this::checkSource);
+        GroupRecord known = Objects.requireNonNull(host.placement().groups().get(group));
+        requireHashSlots(source, known.hashSlots());
+        RestoreReport report = Backup.restore(source, staged, nameOfGroup().toClusterId(), self(), listener, writer -> {
+            writer.restoreAsGroup(this::checkSource);
+            Optional.ofNullable(known.range()).ifPresent(writer::restrictTo);
+        });
         requireStateMachine(DirectoryProbes.storesIn(staged).exists(DirectoryTree.ROOT));
         return report;
     }
 
+    /** Only a backup states its hash slots. For a directory, the restored replica refuses the keys that it lacks. */
+    private void requireHashSlots(Path source, HashSlotRange owned) throws IOException {
+        HashSlotRange held =
+                Files.isRegularFile(source) ? BackupFile.verify(source, warning -> {}).afterSplits() : null;
+        if (held != null && (owned.count() == 0 || !held.encloses(owned))) {
+            throw new IllegalArgumentException("the source holds the hash slots " + held + ", but group " + group
+                    + " owns " + owned + "; restore all groups of a split cluster together");
+        }
+    }
+
     private void checkSource(ClusterId source) {
         GroupName target = nameOfGroup();
-        GroupName old = GroupName.parse(source)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "the source holds the cluster " + source + ", which has one log and no groups"));
+        GroupName old = GroupName.parse(source).orElse(null);
+        if (old == null) {
+            if (target.group() != 1 || target.hashSlotGroups() != 1) {
+                throw new IllegalArgumentException("the source holds the cluster " + source + ", which has one log and"
+                        + " no groups; only group 1 of a cluster that was founded with 1 group can take it");
+            }
+            return;
+        }
         if (old.group() != target.group() || old.hashSlotGroups() != target.hashSlotGroups()) {
             throw new IllegalArgumentException("the source holds group " + old.group() + " of " + old.hashSlotGroups()
                     + ", not group " + target.group() + " of " + target.hashSlotGroups());

@@ -53,11 +53,28 @@ final class HostRestores {
             if (source.groups().isEmpty()) {
                 throw new IllegalArgumentException(path + " is no directory with backups of groups");
             }
+            addChildren(source, timeout);
             SortedMap<Integer, RestoreReport> reports = restoreEach(source, listener, timeout);
             requireComplete(path, source, reports);
             return Collections.unmodifiableSortedMap(reports);
         } finally {
             isRestoring.set(false);
+        }
+    }
+
+    /** Repeats the old cluster's splits, while their parents are still stopped. */
+    private void addChildren(RestoreSource source, Duration timeout) throws InterruptedException {
+        SortedMap<Integer, Integer> children;
+        try {
+            children = source.children();
+        } catch (IOException unusable) {
+            throw new IllegalArgumentException(IoFailures.describe(unusable), unusable);
+        }
+        if (!children.isEmpty()) {
+            host.placementNode.prepareToBlock();
+            PaxosNode.await(plans.submit(planner -> planner.restoreChildren(children), timeout));
+            var unused = host.thread.await(
+                    () -> host.placement().groups().keySet().containsAll(children.keySet()), timeout.toMillis());
         }
     }
 

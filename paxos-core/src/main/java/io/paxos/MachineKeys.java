@@ -81,8 +81,8 @@ final class MachineKeys {
     }
 
     void requireServed(List<byte[]> keys) {
-        GroupRange range = ranges.range();
-        if (range != null && !range.serves(keys)) {
+        GroupRange range = ranges.refusalOf(keys);
+        if (range != null) {
             throw new KeyMovedException(range.describeRefusal(), range.isChanging());
         }
     }

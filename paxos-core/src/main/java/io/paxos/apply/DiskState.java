@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.split.GroupRange;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
@@ -37,9 +38,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The applying thread calls the methods, unless they state otherwise.
  */
 public final class DiskState {
-    /** The session chunks of an archive stay empty, because its store holds the tables. */
-    private static final byte[] NO_TABLES = new byte[0];
-
     private final DiskApplication application;
     private final StoreDirectory store;
     private final LogApplier applier;
@@ -281,13 +279,19 @@ public final class DiskState {
             requireSpace(directory.usableBytes(), directory.toString(), store.estimateBytes());
         })) {
             requireSpace(directory.usableBytes(), directory.toString(), checkpoint.bytes());
-            try (SnapshotWriter writer = files.store().create(meta, NO_TABLES, untilStop(throttle))) {
+            try (SnapshotWriter writer = files.store().create(meta, rangeSectionOf(flush.base()), untilStop(throttle))) {
                 checkpoint.packTo(writer.state());
                 return writer.finish();
             }
         } catch (UncheckedIOException failed) {
             throw new IOException(failed.getMessage(), failed);
         }
+    }
+
+    /** The store holds the tables, so an archive repeats only the range, for the tools that check backups. */
+    private static byte[] rangeSectionOf(StoreBase base) {
+        GroupRange range = GroupRange.ofTables(base.tables());
+        return range == null ? new byte[0] : range.encodeSection();
     }
 
     /**

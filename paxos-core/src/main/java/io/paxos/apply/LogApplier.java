@@ -285,7 +285,14 @@ public final class LogApplier {
     private void applyCommand(Position position, Command command) {
         switch (command.kind()) {
             case NO_OP, TICK -> {}
-            case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS, RANGE_STEP -> applySessionCommand(position, command);
+            case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS -> applySessionCommand(position, command);
+            case RANGE_STEP -> {
+                if (command.session().isNone()) {
+                    tables.range = RangeKeeper.afterRestore(tables.range, GroupRange.decode(command.payload()));
+                } else {
+                    applySessionCommand(position, command);
+                }
+            }
             case MEMBERSHIP, MEMBERSHIP_COMPLETE, FEATURE_LEVEL ->
                 tables.changeMembers(position.slot(), command, foundingMembership);
         }
@@ -674,8 +681,13 @@ public final class LogApplier {
                 replayUnreported(withoutMembers(old.value()), old.slot(), false);
                 onApplied.accept(old);
             }));
-        } catch (ApplyFailedException failed) {
+        } catch (ApplyFailedException | RangeKeeper.MissingKeysException failed) {
             throw new IOException("the log of the old cluster cannot be applied: " + failed.getMessage(), failed);
+        }
+        GroupRange old = tables.range;
+        if (old != null && applied != reader.id().slot() - 1) {
+            // The restore has set no range. The old one's version and pause mean nothing in this cluster.
+            tables.range = new GroupRange(0, old.owned(), 0, old.isNewborn());
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import io.paxos.split.GroupRange;
 import java.io.IOException;
@@ -34,6 +35,12 @@ public final class RangeKeeper {
         return fork.getAndSet(null);
     }
 
+    /** Returns the range if it excludes a read of these keys, and otherwise null. Call it when the read runs. */
+    public @Nullable GroupRange refusalOf(List<byte[]> keys) {
+        GroupRange range = visible;
+        return range == null || range.serves(keys) ? null : range;
+    }
+
     /** Releases a fork that the host has not taken. */
     public void releaseFork() {
         replaceFork(null);
@@ -43,6 +50,24 @@ public final class RangeKeeper {
     static boolean isNewer(GroupRange step, @Nullable GroupRange current) {
         return current == null
                 || (step.version() > current.version() && current.owned().encloses(step.owned()));
+    }
+
+    /** A restored state lacks keys that its group owns. */
+    static final class MissingKeysException extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        MissingKeysException(String message) {
+            super(message);
+        }
+    }
+
+    /** Returns the range after the step without a session that ends a restored log. It replaces any version. */
+    static GroupRange afterRestore(@Nullable GroupRange old, GroupRange step) {
+        if (old != null && !old.owned().encloses(step.owned())) {
+            throw new MissingKeysException(
+                    "it holds the hash slots " + old.owned() + ", but the group owns " + step.owned());
+        }
+        return step;
     }
 
     /** Lets the application forget the hash slots that it holds before the change, but not afterwards. */

@@ -27,11 +27,6 @@ final class ReplicatedTables {
     /** A buffer that fits at once avoids copies of up to 32 MiB of results. */
     private static final int ENTRY_BYTES_ESTIMATE = 128;
 
-    /** Begins the section with the range, which precedes all others. Earlier releases refuse it as unknown. */
-    private static final int RANGE_MARKER = -4;
-
-    private static final int RANGE_SECTION_BYTES = Integer.BYTES + GroupRange.BYTES;
-
     final SessionTable sessions;
     final NodeProcesses processes;
 
@@ -55,29 +50,25 @@ final class ReplicatedTables {
 
     static ReplicatedTables decode(byte[] encoded) throws IOException {
         ReplicatedTables tables = decodeWithoutMembers(encoded);
-        tables.members = MemberTableCodec.read(withoutRange(encoded));
+        tables.members = MemberTableCodec.read(after(tables.range, encoded));
         return tables;
     }
 
     static ReplicatedTables decodeWithoutMembers(byte[] encoded) throws IOException {
-        var in = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(withoutRange(encoded))));
-        ReplicatedTables tables = new ReplicatedTables(SessionTable.readFrom(in), NodeProcesses.readFrom(in));
-        if (hasRange(encoded)) {
-            try {
-                tables.range = GroupRange.decode(Arrays.copyOfRange(encoded, Integer.BYTES, RANGE_SECTION_BYTES));
-            } catch (CorruptValueException malformed) {
-                throw new IOException(malformed.getMessage(), malformed);
-            }
+        GroupRange range;
+        try {
+            range = GroupRange.ofTables(encoded);
+        } catch (CorruptValueException malformed) {
+            throw new IOException(malformed.getMessage(), malformed);
         }
+        var in = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(after(range, encoded))));
+        ReplicatedTables tables = new ReplicatedTables(SessionTable.readFrom(in), NodeProcesses.readFrom(in));
+        tables.range = range;
         return tables;
     }
 
-    private static boolean hasRange(byte[] encoded) {
-        return encoded.length >= RANGE_SECTION_BYTES && ByteBuffer.wrap(encoded).getInt() == RANGE_MARKER;
-    }
-
-    private static byte[] withoutRange(byte[] encoded) {
-        return hasRange(encoded) ? Arrays.copyOfRange(encoded, RANGE_SECTION_BYTES, encoded.length) : encoded;
+    private static byte[] after(@Nullable GroupRange section, byte[] encoded) {
+        return section == null ? encoded : Arrays.copyOfRange(encoded, GroupRange.SECTION_BYTES, encoded.length);
     }
 
     /**
@@ -88,17 +79,12 @@ final class ReplicatedTables {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         try {
-            writeRange(ofChild, out);
+            out.write(ofChild.encodeSection());
             sessions.writeClientsTo(out);
         } catch (IOException impossible) {
             throw new IllegalStateException("a table in memory could not be written", impossible);
         }
         return bytes.toByteArray();
-    }
-
-    private static void writeRange(GroupRange written, DataOutputStream out) throws IOException {
-        out.writeInt(RANGE_MARKER);
-        out.write(written.encode());
     }
 
     byte[] encode() {
@@ -107,7 +93,7 @@ final class ReplicatedTables {
         DataOutputStream out = new DataOutputStream(bytes);
         try {
             if (range != null) {
-                writeRange(range, out);
+                out.write(range.encodeSection());
             }
             if (members != null) {
                 MemberTableCodec.write(members, out);

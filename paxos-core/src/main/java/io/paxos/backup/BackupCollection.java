@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
+import java.util.Collection;
+import io.paxos.model.HashSlotRange;
+import io.paxos.placement.KeyRanges;
+import java.util.Map;
+import java.util.Objects;
 import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
 import io.paxos.snapshot.SnapshotMeta;
@@ -27,8 +32,13 @@ import java.util.stream.Stream;
 public record BackupCollection(SortedMap<Integer, List<Path>> files) {
     private static final Pattern FILE_NAME = Pattern.compile("group-([1-9]\\d{0,6})-n\\d+\\.backup");
 
-    /** A verified file. */
-    public record GroupBackup(Path file, GroupName name, long slot, long bytes, long epochMillis) {}
+    /**
+     * A verified file.
+     *
+     * @param hashSlots those whose keys it holds
+     */
+    public record GroupBackup(
+            Path file, GroupName name, long slot, long bytes, long epochMillis, HashSlotRange hashSlots) {}
 
     static String fileName(int group, NodeId host) {
         return "group-" + group + "-" + host + ".backup";
@@ -103,6 +113,33 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
                 .toList();
     }
 
+    /**
+     * Throws if a backup has given hash slots to a child whose backup is missing. A parent's backup from before a split
+     * may overlap its child's. A restore then gives those hash slots to the child.
+     *
+     * @param newest the newest backup of each group. The caller reports {@link #missingGroups}
+     */
+    public static void requireChildren(Collection<GroupBackup> newest) throws IOException {
+        Map<Integer, GroupBackup> byStart = new TreeMap<>();
+        for (GroupBackup backup : newest) {
+            GroupBackup other = backup.hashSlots.count() == 0 ? null : byStart.put(backup.hashSlots.first(), backup);
+            if (other != null) {
+                throw new IOException(other.file + " and " + backup.file + " begin with the same hash slot, so they"
+                        + " come from different splits; keep the backups of one cluster apart");
+            }
+        }
+        for (GroupBackup backup : byStart.values()) {
+            int end = backup.hashSlots.end();
+            int groups = backup.name.hashSlotGroups();
+            boolean isFoundingBoundary = IntStream.rangeClosed(1, groups)
+                    .anyMatch(group -> KeyRanges.atFounding(group, groups).end() == end);
+            if (!isFoundingBoundary && byStart.values().stream().noneMatch(any -> any.hashSlots.contains(end))) {
+                throw new IOException("no backup holds the hash slots from " + end + " on, which a split has taken from"
+                        + " group " + backup.name.group() + "; back up the new group too");
+            }
+        }
+    }
+
     /** Returns {@code group 1} or {@code groups 1-3, 7}, for ascending numbers. */
     public static String describe(List<Integer> groups) {
         StringJoiner ranges = new StringJoiner(", ", groups.size() == 1 ? "group " : "groups ", "");
@@ -123,6 +160,8 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
                 .flatMap(GroupName::parse)
                 .filter(found -> found.group() == group)
                 .orElseThrow(() -> new IOException(file + " holds " + header.cluster() + ", and not group " + group));
-        return new GroupBackup(file, name, header.slot(), intact.bytes(), header.backupEpochMillis());
+        HashSlotRange hashSlots =
+                Objects.requireNonNullElse(intact.afterSplits(), KeyRanges.atFounding(group, name.hashSlotGroups()));
+        return new GroupBackup(file, name, header.slot(), intact.bytes(), header.backupEpochMillis(), hashSlots);
     }
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
+import io.paxos.model.ClusterId;
+import io.paxos.model.GroupName;
+import io.paxos.model.HashSlotRange;
+import java.util.function.LongConsumer;
 import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotSource;
@@ -43,15 +47,20 @@ public final class BackupFile {
             new Signature(0, "5245444953", "it is a dump of Redis, which has another format"));
 
     /** The header and the length of a backup whose checksums are right. */
-    public record Intact(SnapshotMeta header, long bytes) {}
+    public record Intact(SnapshotMeta header, long bytes, @Nullable HashSlotRange afterSplits) {}
 
     private BackupFile() {}
 
     /** Verifies every checksum. The message of a failure is meant for an operator. */
     public static Intact verify(Path backup, BackupObserver observer) throws IOException {
         try (SnapshotSource source = open(backup)) {
-            source.verify(bytes -> observer.progress(bytes, source.bytes()));
-            return new Intact(source.meta(), source.bytes());
+            LongConsumer progress = bytes -> observer.progress(bytes, source.bytes());
+            ClusterId cluster = source.meta().cluster();
+            if (cluster != null && GroupName.parse(cluster).isPresent()) {
+                return new Intact(source.meta(), source.bytes(), BackupRange.verify(source, progress));
+            }
+            source.verify(progress);
+            return new Intact(source.meta(), source.bytes(), null);
         } catch (SnapshotException unusable) {
             throw explain(backup, unusable);
         }

@@ -46,6 +46,25 @@ public final class RestoreSource {
         return candidates.keySet();
     }
 
+    /**
+     * Returns the first hash slot of each group that a split has created, by group. Only backups state that.
+     *
+     * @throws IOException if the backup of such a group is missing
+     */
+    public SortedMap<Integer, Integer> children() throws IOException {
+        SortedMap<Integer, Integer> starts = new TreeMap<>();
+        List<BackupCollection.GroupBackup> backups = new ArrayList<>();
+        for (int group : isCollection ? groups() : Set.<Integer>of()) {
+            BackupCollection.GroupBackup backup = new BackupCollection(candidates).newestOf(group, warning -> {});
+            backups.add(backup);
+            if (group > backup.name().hashSlotGroups() && backup.hashSlots().count() > 0) {
+                starts.put(group, backup.hashSlots().first());
+            }
+        }
+        BackupCollection.requireChildren(backups);
+        return starts;
+    }
+
     /** Returns the group's newest backup file, or the directory of its newest replica. */
     public Path pathOf(int group, BackupObserver observer) throws IOException {
         if (isCollection) {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
+import io.paxos.split.GroupRange;
+import io.paxos.model.SessionId;
 import io.paxos.journal.JournalException;
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.RestoreDirectory;
@@ -53,6 +57,7 @@ public final class RestoreWriter {
     private final long epochMicros;
     private final BackupObserver observer;
     private @Nullable Consumer<ClusterId> groupCheck;
+    private @Nullable GroupRange range;
 
     /**
      * Prepares one restore.
@@ -199,6 +204,11 @@ public final class RestoreWriter {
         groupCheck = check;
     }
 
+    /** Limits the restored group to its present hash slots. Otherwise an old backup would serve a child's keys. */
+    public void restrictTo(GroupRange present) {
+        range = new GroupRange(present.version(), present.owned(), 0, true);
+    }
+
     private void checkOldName(ClusterId oldCluster) {
         if (groupCheck != null) {
             groupCheck.accept(oldCluster);
@@ -210,7 +220,8 @@ public final class RestoreWriter {
 
     private RestoredSlots write(Membership old, OldState state, @Nullable SurvivingLog log, LongConsumer progress)
             throws IOException {
-        long floor = slotAbove(Math.max(state.slot(), log == null ? 0 : log.highestSlot()));
+        long highestSlot = Math.max(state.slot(), log == null ? 0 : log.highestSlot());
+        long floor = slotAbove(range == null ? highestSlot : highestSlot + 1);
         Membership membership = new Membership(1, List.of(voter), List.of(), new QuorumSystem.Majority(), old.alpha());
         SnapshotMeta meta = new SnapshotMeta(
                 foundingId,
@@ -233,6 +244,10 @@ public final class RestoreWriter {
                 slots = new LogCopy(log, copy, state, observer)
                         .run(floor + 1, bytes -> progress.accept(state.bytes() + bytes));
                 checkLog(log, slots);
+            }
+            if (range != null) {
+                var step = new Command(Command.Kind.RANGE_STEP, SessionId.NONE, 0, 0, 0, range.encode());
+                copy.appendSlot(floor - 1, new Batch(0, 0, 0, List.of(step)).encode());
             }
             copy.finish();
             out.flush();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
+import java.util.SortedMap;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
@@ -224,6 +225,37 @@ public final class PlacementPlanner {
             number++;
         }
         return number;
+    }
+
+    /**
+     * Divides the hash slots of stopped groups as an earlier cluster's splits did. The new groups are stopped too.
+     *
+     * @param starts the first hash slot of each child, by group
+     */
+    public Plan restoreChildren(SortedMap<Integer, Integer> starts) {
+        TreeMap<Integer, Integer> owners = new TreeMap<>();
+        placement.groups().values().stream()
+                .filter(group -> group.hashSlots().count() > 0)
+                .forEach(group -> owners.put(group.hashSlots().first(), group.number()));
+        List<Plan.SplitOrder> orders = new ArrayList<>();
+        starts.forEach((child, start) -> {
+            Map.Entry<Integer, Integer> owner = owners.floorEntry(start);
+            require(owner != null, "the backups own hash slots, but this cluster was founded with 0 groups");
+            if (!Map.entry(start, child).equals(Objects.requireNonNull(owner))) {
+                GroupRecord parent = placement.groups().get(owner.getValue());
+                require(
+                        !owner.getKey().equals(start)
+                                && !placement.groups().containsKey(child)
+                                && !placement.deletedGroups().contains(child)
+                                && (parent == null || parent.phase() == GroupRecord.Phase.STOPPED),
+                        "the backup of group " + child + " begins at hash slot " + start + ", which does not fit this"
+                                + " cluster's groups; restore into a new cluster");
+                orders.add(new Plan.SplitOrder(owner.getValue(), child, start));
+                owners.put(start, child);
+            }
+        });
+        return new Plan(
+                placement.planVersion(), null, List.of(), List.of(), List.of(), isLargeWith(orders.size()), orders);
     }
 
     /** Cancels the group's split, unless its child is founded already. */

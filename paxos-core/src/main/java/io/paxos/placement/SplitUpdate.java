@@ -36,11 +36,16 @@ record SplitUpdate(SortedMap<Integer, GroupRecord> groups, long revision) {
         }
         HashSlotRange owned = parent.hashSlots();
         int boundary = order.boundary();
-        if (!parent.isAtTarget() || groups.containsKey(order.child()) || !isInside(boundary, owned)) {
+        boolean isStopped = parent.phase() == Phase.STOPPED;
+        if (!(isStopped || parent.isAtTarget()) || groups.containsKey(order.child()) || !isInside(boundary, owned)) {
             return false;
         }
         var origin = new Origin(
                 parent.number(), new HashSlotRange(boundary, owned.end() - boundary), 0, null, new TreeSet<>(), 0);
+        if (isStopped) {
+            divideStopped(parent, order.child(), origin);
+            return true;
+        }
         SortedMap<NodeId, ReplicaRecord> replicas = new TreeMap<>();
         parent.target().forEach(host -> replicas.put(host, new ReplicaRecord(revision, Incarnation.NONE)));
         put(new GroupRecord(
@@ -55,6 +60,27 @@ record SplitUpdate(SortedMap<Integer, GroupRecord> groups, long revision) {
         Lineage before = parent.lineage();
         put(parent.withRange(owned, new Lineage(before.version(), order.child(), 0, "", before.origin())));
         return true;
+    }
+
+    /** Without a log, nothing is copied. A restore then provides the data of each group. */
+    private void divideStopped(GroupRecord parent, int child, Origin origin) {
+        put(new GroupRecord(
+                child,
+                origin.hashSlots(),
+                Phase.STOPPED,
+                parent.target(),
+                false,
+                null,
+                new TreeMap<>(),
+                new Lineage(revision, 0, 0, "", origin)));
+        shrink(parent, origin);
+    }
+
+    private void shrink(GroupRecord parent, Origin ofChild) {
+        HashSlotRange before = parent.hashSlots();
+        put(parent.withRange(
+                new HashSlotRange(before.first(), before.count() - ofChild.hashSlots().count()),
+                new Lineage(revision, 0, 0, "", parent.lineage().origin())));
     }
 
     /** Returns whether both groups would get a hash slot. */
@@ -121,13 +147,9 @@ record SplitUpdate(SortedMap<Integer, GroupRecord> groups, long revision) {
     }
 
     private void found(GroupRecord child, Origin origin, Founding founding) {
-        GroupRecord parent = parentOf(child);
-        HashSlotRange before = parent.hashSlots();
         put(child.withRange(origin.hashSlots(), new Lineage(origin.cutVersion(), 0, 0, "", origin))
                 .running(GroupRecord.Log.founded(founding)));
-        put(parent.withRange(
-                new HashSlotRange(before.first(), before.count() - origin.hashSlots().count()),
-                new Lineage(revision, 0, 0, "", parent.lineage().origin())));
+        shrink(parentOf(child), origin);
     }
 
     /** Removes the child. Its directories have never joined a group, so the hosts delete them. */

@@ -69,9 +69,9 @@ final class HostChecks {
         return List.copyOf(groups.values());
     }
 
-    /** Sets what receives the previous and the next placement, when the first host applies the next one. */
-    void setPlacementListener(BiConsumer<Placement, Placement> listener) {
-        placementListener = listener;
+    /** Adds what receives the previous and the next placement, when the first host applies the next one. */
+    void addPlacementListener(BiConsumer<Placement, Placement> listener) {
+        placementListener = placementListener.andThen(listener);
     }
 
     void allowRestored(Founding founding, SimulatedGroup.@Nullable RestoredData data) {

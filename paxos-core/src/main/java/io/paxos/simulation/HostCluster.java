@@ -48,6 +48,7 @@ final class HostCluster {
     private final HostSettings hostSettings;
     private final SimulatedCluster placementGroup;
     private final HostChecks checks;
+    private final @Nullable KeyHistories keyHistories;
     private final BeatFaults beatFaults;
     private final List<SimulatedHost> hosts = new ArrayList<>();
 
@@ -87,7 +88,7 @@ final class HostCluster {
         }
     }
 
-    HostCluster(VirtualTimeScheduler scheduler, SimulationOptions options, RunConfig config, GroupFactory groups) {
+    HostCluster(VirtualTimeScheduler scheduler, SimulationOptions options, RunConfig config, boolean splits, GroupFactory groups) {
         this.scheduler = scheduler;
         this.options = options;
         this.config = config;
@@ -139,6 +140,7 @@ final class HostCluster {
         placementGroup.limitLossesTo(node -> isVictim(node.id()));
         this.beatFaults = new BeatFaults(this);
         this.checks = new HostChecks(this, groups);
+        this.keyHistories = splits ? new KeyHistories(checks::report) : null;
         placementGroup.nodes().forEach(node -> hosts.add(new SimulatedHost(this, node, random.split())));
     }
 
@@ -212,6 +214,12 @@ final class HostCluster {
 
     HostChecks checks() {
         return checks;
+    }
+
+    /** Returns null unless the run has splits. */
+    @Nullable
+    KeyHistories keyHistories() {
+        return keyHistories;
     }
 
     List<SimulatedHost> hosts() {

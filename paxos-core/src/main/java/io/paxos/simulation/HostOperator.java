@@ -57,11 +57,13 @@ final class HostOperator {
 
     void begin() {
         long timeoutMillis = cluster.config().electionTimeoutMaxMillis();
-        faultScheduler.repeat(faultScheduler.logUniform(timeoutMillis / 2, 3 * timeoutMillis), this::giveCommand);
+        int slowdown = cluster.keyHistories() == null ? 1 : 4; // A group cannot split while it moves.
+        faultScheduler.repeat(
+                slowdown * faultScheduler.logUniform(timeoutMillis / 2, 3 * timeoutMillis), this::giveCommand);
         faultScheduler.repeat(timeoutMillis, this::freezeSomePlacement);
         faultScheduler.repeat(2 * timeoutMillis, this::repair);
         if (random.nextBoolean()) {
-            cluster.checks().setPlacementListener(this::maybeCancelMove);
+            cluster.checks().addPlacementListener(this::maybeCancelMove);
         }
         if (random.nextBoolean()) {
             faultScheduler.repeat(
@@ -139,7 +141,10 @@ final class HostOperator {
     private void giveCommand() {
         NodeId host = faultScheduler.oneOf(cluster.hosts()).id();
         NodeId other = faultScheduler.oneOf(cluster.hosts()).id();
-        int group = random.nextInt(1, cluster.settings().groups() + 1);
+        long children = latest().groups().values().stream()
+                .filter(each -> each.lineage().origin() != null)
+                .count();
+        int group = random.nextInt(1, cluster.settings().groups() + (int) children + 1);
         int tenant = FIRST_TENANT + latest().deletedGroups().size();
         switch (random.nextInt(12)) {
             case 0, 1 -> add(host);
@@ -190,7 +195,7 @@ final class HostOperator {
     }
 
     /** Plans on a random host, whose placement may be old. */
-    private void plan(Function<PlacementPlanner, Plan> command) {
+    void plan(Function<PlacementPlanner, Plan> command) {
         SimulatedHost host = faultScheduler.oneOf(cluster.hosts());
         SimulatedHostProcess process = host.process();
         if (process == null) {

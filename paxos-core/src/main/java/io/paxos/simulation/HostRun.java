@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.simulation.property.SessionsInOrder;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.check.Verdict;
 import io.paxos.simulation.property.ClientsSeeOneOrder;
@@ -44,6 +45,7 @@ final class HostRun<S, I, O> {
     private final RunConfig config;
     private final HostCluster cluster;
     private final HostOperator operator;
+    private final @Nullable SplitScenes splits;
     private final SearchBudget budget;
     private @Nullable String undecidedReason;
 
@@ -59,6 +61,9 @@ final class HostRun<S, I, O> {
         for (FaultClass unused : OF_ONE_LOG) {
             faults = faults.without(unused);
         }
+        if (overrides.splits()) {
+            faults = faults.without(FaultClass.RESTORES); // A restore takes the histories of keys back.
+        }
         SimulationOptions options = requested
                 .withNodes(3, 3)
                 .withFaults(faults.withSplits(List.of()))
@@ -67,18 +72,26 @@ final class HostRun<S, I, O> {
         this.budget = budget;
         this.scheduler = new VirtualTimeScheduler(seed);
         this.config = new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"), overrides);
-        this.cluster = new HostCluster(scheduler, options, config, (hosts, name, founding, restored) -> {
+        this.cluster = new HostCluster(scheduler, options, config, overrides.splits(), (hosts, name, founding, restored) -> {
             List<Property> checked =
                     new ArrayList<>(properties.apply(hosts.checks().groups().size()));
             checked.removeIf(property -> restored != null && property instanceof ClientsSeeOneOrder);
+            // That property knows only the workload's commands. KeyHistories checks the order instead.
+            checked.removeIf(property -> overrides.splits() && property instanceof SessionsInOrder);
             return new SimulatedGroup<>(hosts, name, founding, restored, workload, new Judges(checked));
         });
         this.operator = new HostOperator(cluster);
+        KeyHistories histories = cluster.keyHistories();
+        this.splits = histories == null ? null : new SplitScenes(cluster, histories, operator::plan);
     }
 
     SimulationResult execute() {
         runFaults();
         reachTargets();
+        if (splits != null && !hasViolation()) {
+            outlastStalls();
+            splits.finish(this::await, this::reachTargets);
+        }
         addScene();
         answerWithoutPlacement();
         checkHistories();
@@ -108,9 +121,15 @@ final class HostRun<S, I, O> {
         faults.begin();
         planned.begin();
         operator.begin();
+        if (splits != null) {
+            splits.begin();
+        }
         runUntil(scheduler.nowMicros() + config.faultPhaseMicros());
         cluster.endFaults();
         operator.endFaults();
+        if (splits != null) {
+            splits.endFaults();
+        }
         planned.end();
         faults.end();
         cluster.checks().groups().forEach(SimulatedGroup::endFaults);

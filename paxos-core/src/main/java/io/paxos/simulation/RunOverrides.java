@@ -12,7 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param nodeDefaults if true, nodes use the production default limits, and the run has no learners and no leases
  * @param hosts whether the run has hosts with several groups, instead of one log
  */
-record RunOverrides(@Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults, boolean hosts) {
+record RunOverrides(
+        @Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults, boolean hosts, boolean splits) {
+
 
     static final RunOverrides NONE = new RunOverrides(null, false, false, false);
+
+    RunOverrides(@Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults, boolean hosts) {
+        this(quorums, exactTiming, nodeDefaults, hosts, false);
+    }
 }

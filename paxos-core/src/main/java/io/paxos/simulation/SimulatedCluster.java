@@ -41,6 +41,7 @@ final class SimulatedCluster {
     private LogObserver logObserver = LogObserver.NONE;
     private boolean mayHaveStores = true;
     private long firstSlot = 1;
+    private @Nullable KeyHistories keyHistories;
     private Predicate<SimulatedNode> mayBeLost = node -> true;
 
     /** Creates the nodes and formats their directories, without starting them. */
@@ -176,6 +177,16 @@ final class SimulatedCluster {
 
     long firstSlot() {
         return firstSlot;
+    }
+
+    /** Lets the nodes apply {@link KeyedCommand}s too. */
+    void setKeyHistories(@Nullable KeyHistories histories) {
+        keyHistories = histories;
+    }
+
+    @Nullable
+    KeyHistories keyHistories() {
+        return keyHistories;
     }
 
     /** Keeps the state of all nodes in memory, as group 0 does. */

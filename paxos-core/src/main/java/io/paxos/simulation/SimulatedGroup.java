@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Lineage;
 import io.paxos.backup.RestoredSlots;
 import io.paxos.message.Frame;
 import io.paxos.model.Ballot;
@@ -71,12 +73,18 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
         if (restored != null) {
             cluster.setFirstSlot(restored.firstSlot());
         }
+        cluster.setKeyHistories(hosts.keyHistories());
+        GroupRecord known = hosts.checks().latest().groups().get(number);
+        Lineage.Origin origin = known == null ? null : known.originOfLog();
+        if (origin != null) {
+            cluster.setFirstSlot(origin.slot() + 1);
+        }
         this.clients = new SimulatedClients<>(cluster, workload);
         this.relayedClients = new RelayedClients(hosts, cluster, number);
         clients.relayThrough(relayedClients);
         this.reads = new SimulatedReads<>(
                 cluster, workload, clients.historyBuilder(), hosts.scheduler().newRandom());
-        boolean isBusy = number <= BUSY_GROUPS || number > hosts.settings().groups();
+        boolean isBusy = origin == null && (number <= BUSY_GROUPS || number > hosts.settings().groups());
         this.logReaders = new SimulatedLogReaders(cluster, isBusy && beginsEmpty);
         clients.setSlotListener(reads::onAcknowledged);
         clients.start();
@@ -90,7 +98,7 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
             faults = new FaultInjector(cluster);
             faults.begin();
         }
-        if (hosts.config().hasStores() && !(hosts.hasFaults() && beginsEmpty)) {
+        if (hosts.config().hasStores() && !(hosts.hasFaults() && beginsEmpty && origin == null)) {
             cluster.nodes().forEach(SimulatedNode::migrateToStore);
         }
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.apply.Fork;
+import io.paxos.split.GroupRange;
 import io.paxos.driver.ChangeOutcome;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
@@ -68,6 +70,26 @@ record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, Simulat
     @Override
     public void transferLeadership(NodeId target) {
         process.transferLeadership(target);
+    }
+
+    @Override
+    public @Nullable GroupRange range() {
+        return process.ranges().range();
+    }
+
+    @Override
+    public @Nullable Fork takeFork() {
+        return process.ranges().takeFork();
+    }
+
+    @Override
+    public void submitRange(GroupRange step) {
+        process.enqueue(driver -> driver.submitRange(step));
+    }
+
+    @Override
+    public @Nullable String splitObstacle() {
+        return null;
     }
 
     @Override

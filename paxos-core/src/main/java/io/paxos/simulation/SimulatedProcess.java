@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import java.nio.ByteBuffer;
+import io.paxos.apply.RangeKeeper;
+import java.util.function.UnaryOperator;
+import java.util.function.IntConsumer;
 import io.paxos.StateMachine;
 import io.paxos.apply.Application;
 import io.paxos.apply.ApplyTask;
@@ -126,7 +130,8 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
         if (workers.restored().slot() >= Math.max(1, recovered.floor())) {
             application.recordRestore(workers.restored());
         }
-        if (node.hasStore()) {
+        boolean mayLackFork = cluster.keyHistories() != null && recovered.floor() == cluster.firstSlot() - 1;
+        if (node.hasStore() && !mayLackFork) {
             cluster.storeChecks().checkStart(node, workers.restored().slot(), recovered.floor());
         }
         this.journalWriter = new SimulatedJournalWriter(this, node, cluster, workers.journal());
@@ -425,10 +430,41 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
 
     /** Starts a read. It completes once, even if the process ends. */
     void read(ReadTask read, SimulatedReads.Caller caller) {
+        read(read, caller, List.of(), application::query);
+    }
+
+    private void read(ReadTask read, SimulatedReads.Caller caller, List<byte[]> keys, UnaryOperator<byte[]> method) {
         readers.removeIf(SimulatedReads.Caller::isCompleted);
         readers.add(caller);
-        caller.bindTo(application::query);
+        caller.bindTo(query -> {
+            if (ranges().refusalOf(keys) != null) {
+                throw new IllegalStateException("a split has taken a key");
+            }
+            return method.apply(query);
+        });
         enqueue(target -> target.read(read));
+    }
+
+    /** Starts a linearizable read of a {@link KeyedCommand}'s key. The receiver gets only an answer. */
+    void readKey(int key, long timeoutMillis, IntConsumer receiver) {
+        var caller = new SimulatedReads.Caller(new byte[0], (result, slot) -> {
+            if (result != null) {
+                receiver.accept(ByteBuffer.wrap(result).getInt());
+            }
+        });
+        read(
+                new ReadTask(ReadTask.Kind.LINEARIZABLE, 0, 0, timeoutMillis, caller),
+                caller,
+                List.of(KeyedCommand.bytesOf(key)),
+                query -> ByteBuffer.allocate(Integer.BYTES).putInt(countOf(key)).array());
+    }
+
+    int countOf(int key) {
+        return application.counts().countOf(key);
+    }
+
+    RangeKeeper ranges() {
+        return workers.applier().state().ranges();
     }
 
     /** Requests a membership change. It completes once, even if the process ends. */

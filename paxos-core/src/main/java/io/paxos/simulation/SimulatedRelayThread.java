@@ -37,13 +37,23 @@ final class SimulatedRelayThread {
     }
 
     void submit(int group, byte[] payload, long timeoutMillis, Consumer<CommandOutcome> completion) {
+        PendingCommand command = open(payload, timeoutMillis, completion);
+        execute(() -> process.core().relay().submit(group, command, nowMillis()));
+    }
+
+    void submitToOwner(int hashSlot, byte[] payload, long timeoutMillis, Consumer<CommandOutcome> completion) {
+        PendingCommand command = open(payload, timeoutMillis, completion);
+        execute(() -> process.core().relay().submitToOwner(hashSlot, command, nowMillis()));
+    }
+
+    private PendingCommand open(byte[] payload, long timeoutMillis, Consumer<CommandOutcome> completion) {
         PendingCommand[] command = new PendingCommand[1];
         command[0] = new PendingCommand(payload, nowMillis() + timeoutMillis, outcome -> {
             openCommands.remove(command[0]);
             scheduler.after(1, () -> completion.accept(outcome));
         });
         openCommands.add(command[0]);
-        execute(() -> process.core().relay().submit(group, command[0], nowMillis()));
+        return command[0];
     }
 
     private void runAfter(long micros) {

@@ -70,7 +70,9 @@ record SimulatedRelease(int number) {
 
     private List<SessionResult> unmark(List<SessionResult> results) {
         return results.stream()
-                .map(each -> new SessionResult(each.sequence(), each.status(), each.position(), unmark(each.result())))
+                .map(each -> each.status() == SessionResult.Status.KEY_MOVED
+                        ? each
+                        : new SessionResult(each.sequence(), each.status(), each.position(), unmark(each.result())))
                 .toList();
     }
 

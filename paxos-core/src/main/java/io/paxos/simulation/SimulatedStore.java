@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.model.HashSlotRange;
+import java.io.UncheckedIOException;
 import io.paxos.apply.DiskApplication;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
@@ -147,6 +149,18 @@ final class SimulatedStore implements DiskApplication {
     @Override
     public byte[] apply(Entry entry) {
         requireOpen();
+        if (KeyedCommand.in(entry.command()) == null) {
+            checkOrder(entry);
+        }
+        openEntries.add(new Entry(
+                entry.position(),
+                entry.agreedTimeMillis(),
+                entry.session(),
+                entry.command().clone()));
+        return application.apply(entry);
+    }
+
+    private void checkOrder(Entry entry) {
         Position previous = cluster.storeChecks().positionBefore(entry.position());
         if (lastPosition != null && previous != null && !previous.equals(lastPosition)) {
             cluster.recorder()
@@ -156,12 +170,32 @@ final class SimulatedStore implements DiskApplication {
                                     + ", which follows " + previous);
         }
         lastPosition = entry.position();
-        openEntries.add(new Entry(
-                entry.position(),
-                entry.agreedTimeMillis(),
-                entry.session(),
-                entry.command().clone()));
-        return application.apply(entry);
+    }
+
+    @Override
+    public boolean isKeyed() {
+        return application.isKeyed();
+    }
+
+    @Override
+    public List<byte[]> keys(byte[] command) {
+        return application.keys(command);
+    }
+
+    @Override
+    public void retain(HashSlotRange range) {
+        application.retain(range);
+        try {
+            openImage = application.snapshotBytes();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("a snapshot in memory could not be written", impossible);
+        }
+        openEntries.clear();
+    }
+
+    @Override
+    public void fork(String emptyDirectory) throws IOException {
+        checkpoint(emptyDirectory);
     }
 
     @Override

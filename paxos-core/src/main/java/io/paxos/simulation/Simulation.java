@@ -155,6 +155,15 @@ public final class Simulation<S, I, O> {
                 workload, options, properties, new RunOverrides(null, overrides.exactTiming(), false, true), budget);
     }
 
+    /**
+     * Like {@link #withHosts}, and operators also split the groups. The workload's commands count as having no keys.
+     * The run adds commands with keys of its own.
+     */
+    public Simulation<S, I, O> withSplittingHosts() {
+        var splitting = new RunOverrides(null, overrides.exactTiming(), false, true, true);
+        return new Simulation<>(workload, options, properties, splitting, budget);
+    }
+
     HostRun<S, I, O> newHostRun(long seed, Workload<S, I, O> adapted) {
         return new HostRun<>(
                 seed,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.model.HashSlotRange;
+import java.util.Objects;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.apply.Application;
@@ -34,6 +36,9 @@ final class TracedApplication implements Application {
     private final long boot;
     private StateMachine machine;
 
+    /** Null unless the run has splits. */
+    private @Nullable KeyCounts counts;
+
     /** The last command that the store included when it was opened. */
     private @Nullable Position lastReloaded;
 
@@ -46,6 +51,8 @@ final class TracedApplication implements Application {
         this.release = release;
         this.boot = boot;
         this.machine = cluster.newStateMachine();
+        KeyHistories histories = cluster.keyHistories();
+        this.counts = histories == null ? null : new KeyCounts(histories, cluster.name());
     }
 
     /** Records a slot before its commands are applied. */
@@ -114,6 +121,11 @@ final class TracedApplication implements Application {
     @Override
     public byte[] apply(Entry entry) {
         long operation = OperationPayload.operationOf(entry.command());
+        KeyedCommand keyed = KeyedCommand.in(entry.command());
+        if (keyed != null) {
+            cluster.logObserver().onEntry(entry);
+            return release.mark(counts().apply(keyed, entry));
+        }
         Entry unwrapped = unwrap(entry);
         byte[] result = machine.apply(unwrapped);
         unwrapped.events().forEach(entry::emit);
@@ -139,10 +151,34 @@ final class TracedApplication implements Application {
     void reload(byte @Nullable [] snapshot, List<Entry> laterEntries, @Nullable Position last) throws IOException {
         lastReloaded = last;
         machine = cluster.newStateMachine();
+        counts = counts == null ? null : counts.newEmpty();
         if (snapshot != null) {
             restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
         }
-        laterEntries.forEach(entry -> machine.apply(unwrap(entry)));
+        for (Entry entry : laterEntries) {
+            KeyedCommand keyed = KeyedCommand.in(entry.command());
+            var unused = keyed == null ? machine.apply(unwrap(entry)) : counts().apply(keyed, entry);
+        }
+    }
+
+    KeyCounts counts() {
+        return Objects.requireNonNull(counts);
+    }
+
+    @Override
+    public boolean isKeyed() {
+        return counts != null;
+    }
+
+    @Override
+    public List<byte[]> keys(byte[] command) {
+        KeyedCommand keyed = KeyedCommand.in(command);
+        return keyed == null ? List.of() : List.of(KeyedCommand.bytesOf(keyed.key()));
+    }
+
+    @Override
+    public void retain(HashSlotRange range) {
+        counts().retain(range);
     }
 
     byte[] snapshotBytes() throws IOException {
@@ -176,10 +212,12 @@ final class TracedApplication implements Application {
     public CapturedState capture() {
         Snapshot snapshot = machine.snapshot();
         long capturedHash = appliedHash;
+        byte[] capturedCounts = counts == null ? new byte[0] : counts.encode();
         return new CapturedState() {
             @Override
             public void writeTo(DataOutput out) throws IOException {
                 out.writeLong(capturedHash);
+                out.write(capturedCounts);
                 snapshot.writeTo(out);
             }
 
@@ -193,13 +231,23 @@ final class TracedApplication implements Application {
     @Override
     public void restore(DataInput in) throws IOException {
         appliedHash = in.readLong();
+        boolean isInherited = counts != null && counts.read(in);
         machine.restore(in);
+        if (isInherited) { // A child's workload begins empty, like its model.
+            appliedHash = 0;
+            machine = cluster.newStateMachine();
+        }
     }
 
     @Override
     public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
         long capturedHash = in.readLong();
+        KeyCounts nextCounts = counts == null ? null : counts.newEmpty();
+        if (nextCounts != null && nextCounts.read(in)) {
+            return Optional.empty();
+        }
         return machine.prepareRestore(in).map(replace -> () -> {
+            counts = nextCounts;
             appliedHash = capturedHash;
             replace.run();
             cluster.snapshotCounters().prepared++;

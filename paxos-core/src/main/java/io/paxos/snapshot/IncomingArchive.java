@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncomingArchive {
 
+    /** Bounds the section with the group's range, which an archive can have in place of the tables. */
+    private static final int RANGE_BYTES_MAX = 32;
+
     /** A small store records its progress this often, because it too can take long on a slow link. */
     private static final int PROGRESS_STEPS_MIN = 16;
 
@@ -114,6 +117,8 @@ final class IncomingArchive {
             if (chunks.stateBytes() - recordedBytes >= forceEveryBytes && !unpacker.isInsideHeader()) {
                 recordProgress(chunks);
             }
+        } else if (chunks.kind() == SnapshotLayout.KIND_SESSIONS && chunks.payloadLength() <= RANGE_BYTES_MAX) {
+            return; // The store holds the group's range too.
         } else if (!chunks.isAtEnd()) {
             throw mismatch("it is an archive, but has sessions");
         } else if (!chunks.id(meta).equals(id)) {

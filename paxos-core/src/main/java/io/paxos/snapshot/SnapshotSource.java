@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import java.util.function.Consumer;
+import io.paxos.model.Value;
 import io.paxos.model.Internal;
 import io.paxos.storage.Storage;
 import java.io.Closeable;
@@ -66,21 +68,35 @@ public final class SnapshotSource implements Closeable {
      * @param progress receives the number of bytes read so far
      */
     public void verify(LongConsumer progress) throws SnapshotException {
-        read(null, progress);
+        read(chunk -> {}, progress);
     }
 
     /** Like {@link #verify}, and appends the content of each verified chunk to the copy. */
     public void copyTo(SnapshotCopy copy, LongConsumer progress) throws SnapshotException {
-        read(copy, progress);
+        read(copy::appendChunk, progress);
     }
 
-    private void read(@Nullable SnapshotCopy copy, LongConsumer progress) throws SnapshotException {
+    /**
+     * Like {@link #verify}, and passes on what the library has written besides the state.
+     *
+     * @param tables receives the first chunk of the tables, if there are any
+     * @param log receives the value of each log entry
+     */
+    public void scan(Consumer<byte[]> tables, Consumer<Value> log, LongConsumer progress) throws SnapshotException {
+        read(new ContentScan(tables, log)::accept, progress);
+    }
+
+    private interface ChunkVisitor {
+        void visit(ChunkReader chunk) throws SnapshotException;
+    }
+
+    private void read(ChunkVisitor visitor, LongConsumer progress) throws SnapshotException {
         ChunkReader chunks = new ChunkReader(file);
         chunks.readHeader();
         while (!chunks.isAtEnd()) {
             chunks.requireNext(bytes);
-            if (copy != null && !chunks.isAtEnd()) {
-                copy.appendChunk(chunks);
+            if (!chunks.isAtEnd()) {
+                visitor.visit(chunks);
             }
             progress.accept(chunks.position());
         }

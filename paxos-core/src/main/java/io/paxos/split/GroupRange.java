@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.split;
 
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import io.paxos.model.range.AllowedRange;
 import java.nio.ByteBuffer;
 import io.paxos.model.CorruptValueException;
@@ -25,6 +27,12 @@ public record GroupRange(long version, HashSlotRange owned, int pausedCount, boo
 
     /** The size of the encoding. */
     public static final int BYTES = Long.BYTES + 3 * Short.BYTES + 1;
+
+    /** The size of the section that precedes the tables of a snapshot or a store. */
+    public static final int SECTION_BYTES = Integer.BYTES + BYTES;
+
+    /** Begins that section. Earlier releases refuse it as an unknown version of the session table. */
+    private static final int SECTION_MARKER = -4;
 
     public GroupRange {
         AllowedRange.require("range version", version, 0, Long.MAX_VALUE);
@@ -95,5 +103,16 @@ public record GroupRange(long version, HashSlotRange owned, int pausedCount, boo
         } catch (IllegalArgumentException malformed) {
             throw new CorruptValueException("group range: " + malformed.getMessage());
         }
+    }
+
+    public byte[] encodeSection() {
+        return ByteBuffer.allocate(SECTION_BYTES).putInt(SECTION_MARKER).put(encode()).array();
+    }
+
+    /** Returns the range in the section at the start of encoded tables, or null. Throws like {@link #decode}. */
+    public static @Nullable GroupRange ofTables(byte[] tables) {
+        return tables.length >= SECTION_BYTES && ByteBuffer.wrap(tables).getInt() == SECTION_MARKER
+                ? decode(Arrays.copyOfRange(tables, Integer.BYTES, SECTION_BYTES))
+                : null;
     }
 }

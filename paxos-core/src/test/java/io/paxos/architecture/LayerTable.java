@@ -45,8 +45,8 @@ final class LayerTable {
         MAY_USE.put("hostlog", Set.of("storage"));
         MAY_USE.put("journal", Set.of("model", "storage", "hostlog"));
         MAY_USE.put("snapshot", Set.of("model", "storage"));
-        MAY_USE.put("backup", Set.of("model", "storage", "journal", "snapshot"));
         MAY_USE.put("split", Set.of("model"));
+        MAY_USE.put("backup", Set.of("model", "storage", "journal", "snapshot", "split", "placement"));
         MAY_USE.put("session", Set.of("model", "split"));
         MAY_USE.put("transport", Set.of("model", "message"));
         MAY_USE.put("event", Set.of("model", "storage"));

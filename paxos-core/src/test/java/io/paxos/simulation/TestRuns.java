@@ -52,7 +52,8 @@ public final class TestRuns {
             case "plain" -> plain;
             case "stores" -> plain.with(options.withFaults(options.faults().with(FaultClass.STORES_ON_DISK)));
             case "hosts" -> plain.withHosts();
-            default -> throw new IllegalArgumentException(kind + " is none of plain, stores and hosts");
+            case "splits" -> plain.withSplittingHosts();
+            default -> throw new IllegalArgumentException(kind + " is none of plain, stores, hosts and splits");
         };
     }
 

@@ -84,9 +84,9 @@ final class StoredPrefixes {
         return logOf(member).highestPrefix;
     }
 
-    /** Returns the chosen prefix after a start. A restored log begins at a high slot, with no votes below it. */
+    /** Returns the chosen prefix after a start. A restored or forked log begins late, with no votes before. */
     static long chosenAfter(TraceEvent.Started started, long prefix) {
         long floor = started.remembered().floor();
-        return prefix == 0 && floor > Integer.MAX_VALUE ? floor : prefix;
+        return prefix == 0 ? floor : prefix;
     }
 }

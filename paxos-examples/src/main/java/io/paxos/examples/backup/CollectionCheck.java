@@ -42,10 +42,11 @@ record CollectionCheck(Path directory, BackupConsole console) {
             BackupCollection.requireSameCluster(intact.get(0), backup);
         }
         requireComplete(collection, intact, unusable);
+        BackupCollection.requireChildren(intact);
         List<Instant> times =
                 intact.stream().map(CollectionCheck::writtenAt).sorted().toList();
         console.printResult(directory + " is intact, and holds all "
-                + intact.get(0).name().hashSlotGroups()
+                + intact.stream().filter(each -> each.hashSlots().count() > 0).count()
                 + " groups of cluster " + intact.get(0).name().cluster() + ". Written between " + times.get(0) + " and "
                 + times.get(times.size() - 1) + ".");
     }

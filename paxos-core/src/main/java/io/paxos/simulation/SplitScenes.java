@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.ArrayList;
+import java.util.function.BooleanSupplier;
+import io.paxos.session.client.CommandOutcome;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import io.paxos.split.GroupRange;
+import io.paxos.placement.GroupRecord;
+import java.util.stream.IntStream;
+import java.util.List;
+import io.paxos.model.NodeId;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.paxos.placement.Placement;
+import io.paxos.placement.PlacementPlanner;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import io.paxos.placement.Plan;
+import java.util.function.BiPredicate;
+
+/**
+ * Adds splits to a {@link HostRun}: operators who split and cancel, crashes at the steps of a split, and the
+ * {@link KeyedClients}. After the faults, it checks three properties:
+ *
+ * <ul>
+ *   <li>{@code SplitsSucceed}: a further split succeeds, and all keys answer afterwards.
+ *   <li>{@code GroupsFollowTheirRanges}: each replica has the range that the placement has decided.
+ *   <li>{@code GroupsHoldTheirKeys}: each replica has the whole state of its keys, and none of other keys.
+ * </ul>
+ */
+final class SplitScenes {
+
+    private static final int CHILDREN_MAX = 3;
+    private static final int SETTLE_ELECTION_TIMEOUTS = 40;
+
+    private final HostCluster cluster;
+    private final KeyHistories histories;
+    private final KeyedClients clients;
+    private final FaultScheduler faults;
+    private final SplittableRandom random;
+    private final Consumer<Function<PlacementPlanner, Plan>> operator;
+    private final long timeoutMillis;
+
+    /** @param operator plans on a random host, and submits the plan */
+    SplitScenes(HostCluster cluster, KeyHistories histories, Consumer<Function<PlacementPlanner, Plan>> operator) {
+        this.cluster = cluster;
+        this.histories = histories;
+        this.operator = operator;
+        this.clients = new KeyedClients(cluster, histories);
+        this.faults = new FaultScheduler(cluster.scheduler());
+        this.random = faults.random();
+        this.timeoutMillis = cluster.config().electionTimeoutMaxMillis();
+    }
+
+    void begin() {
+        clients.run();
+        faults.repeat(timeoutMillis, () -> split(CHILDREN_MAX));
+        cluster.checks().addPlacementListener(this::disturbCuts);
+    }
+
+    void endFaults() {
+        faults.end();
+    }
+
+    private Placement latest() {
+        return cluster.checks().latest();
+    }
+
+    private long children() {
+        return latest().groups().values().stream()
+                .filter(group -> group.lineage().origin() != null)
+                .count();
+    }
+
+    /** The boundary lies at a key or just after it, so that keys move, and the edges are tested. */
+    private void split(long childrenMax) {
+        int hashSlot = KeyedCommand.hashSlotOf(random.nextInt(KeyedCommand.KEYS));
+        int boundary = hashSlot + (random.nextInt(4) == 0 ? 1 : 0);
+        latest().groups().values().stream()
+                .filter(group -> children() < childrenMax && group.hashSlots().contains(hashSlot))
+                .forEach(parent -> operator.accept(planner -> planner.splitGroup(parent.number(), boundary)));
+    }
+
+    /** A cut lasts only milliseconds, so random faults would rarely hit it. */
+    private void disturbCuts(Placement previous, Placement next) {
+        for (GroupRecord parent : next.groups().values()) {
+            GroupRecord before = previous.groups().get(parent.number());
+            if (faults.hasEnded() || before == null || before.lineage().version() == parent.lineage().version()) {
+                continue;
+            }
+            SimulatedHost host = cluster.host(faults.oneOf(parent.target()));
+            SimulatedHostProcess process = host.process();
+            if (process != null && faults.oneIn(2)) {
+                process.freezeAt(faults.oneIn(2) ? previous : next);
+            }
+            if (faults.oneIn(3)) {
+                faults.runWithin(
+                        timeoutMillis / 8 + 1, () -> operator.accept(planner -> planner.cancelSplit(parent.number())));
+            }
+            if (cluster.config().has(FaultClass.POWER_LOSS) && faults.oneIn(3)) {
+                faults.runWithin(timeoutMillis / 8 + 1, () -> {
+                    host.placementNode().crash(random.nextBoolean());
+                    host.placementNode().start();
+                });
+            }
+        }
+    }
+
+    /** Splits once more, and then checks the final state. */
+    void finish(BiPredicate<Integer, BooleanSupplier> await, Runnable reachTargets) {
+        long before = latest().groups().values().stream()
+                .filter(group -> group.originOfLog() != null)
+                .count();
+        BooleanSupplier hasSplit = () -> children() > before
+                && latest().groups().values().stream().noneMatch(GroupRecord::isUnborn);
+        for (int i = 0; i < SETTLE_ELECTION_TIMEOUTS && !await.test(1, hasSplit); i++) {
+            split(before + 1);
+        }
+        require(hasSplit.getAsBoolean(), "SplitsSucceed", () -> "no split succeeds: " + latest().groups().values());
+        reachTargets.run();
+        clients.stop();
+        require(await.test(SETTLE_ELECTION_TIMEOUTS, clients::isDone), "SplitsSucceed", () -> "a command stays open");
+        requireAnswers(await);
+        var unused = await.test(SETTLE_ELECTION_TIMEOUTS, () -> wrongState() == null);
+        WrongState wrong = wrongState();
+        if (wrong != null) {
+            require(false, wrong.property, wrong::explanation);
+        }
+    }
+
+    private void requireAnswers(BiPredicate<Integer, BooleanSupplier> await) {
+        SimulatedHostProcess sender = cluster.host(latest().servingHosts().get(0).node()).process();
+        if (sender == null || cluster.processes().stream().anyMatch(each -> each.transport().isOld())) {
+            return; // A host with an older version does not relay.
+        }
+        List<CommandOutcome> outcomes = new ArrayList<>();
+        IntStream.range(0, KeyedCommand.KEYS).forEach(key -> clients.submit(sender, key, outcomes::add));
+        require(
+                await.test(SETTLE_ELECTION_TIMEOUTS, clients::isDone)
+                        && outcomes.stream().allMatch(CommandOutcome.Applied.class::isInstance),
+                "SplitsSucceed",
+                () -> "after all faults, the keys answer with " + outcomes);
+    }
+
+    private record WrongState(String property, String explanation) {}
+
+    private @Nullable WrongState wrongState() {
+        for (SimulatedGroup<?, ?, ?> group : cluster.checks().groups()) {
+            GroupRecord known = latest().groups().get(group.group());
+            if (known == null || group.isRetired()) {
+                continue;
+            }
+            for (NodeId host : known.voters()) {
+                SimulatedProcess replica = group.cluster().node(host).process();
+                String subject = host + " has group " + group.group() + " with ";
+                GroupRange range = replica == null ? null : replica.ranges().range();
+                if (replica == null || !Objects.equals(range, known.range())) {
+                    return new WrongState("GroupsFollowTheirRanges", subject + range + " instead of " + known.range());
+                }
+                for (int key = 0; key < KeyedCommand.KEYS; key++) {
+                    int wanted = known.hashSlots().contains(KeyedCommand.hashSlotOf(key)) ? histories.countOf(key) : 0;
+                    if (replica.countOf(key) != wanted) {
+                        return new WrongState(
+                            "GroupsHoldTheirKeys", subject + replica.countOf(key) + " of " + wanted + " for key " + key
+                        );
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    private void require(boolean condition, String property, Supplier<String> explanation) {
+        if (!condition && cluster.checks().violation() == null) {
+            cluster.checks().report(property, explanation.get());
+        }
+    }
+}
