@@ -135,7 +135,8 @@ public final class ClusterLayout {
                 wait += ", and waits for capacity: " + capacityWaits.get(group.number());
             }
             work.add("group " + group.number() + " moves from " + layout.voters() + " to " + group.target() + wait);
-        } else if (group.isUnborn() || (group.originOfLog() != null && layout.leader().isEmpty())) {
+        } else if (group.isUnborn()
+                || (group.originOfLog() != null && layout.leader().isEmpty())) {
             work.add(GroupSplits.describeWait(group));
         } else if (layout.state() == GroupLayout.State.FOUNDING) {
             work.add("group " + group.number() + " waits for its first start on " + group.unreportedHosts());

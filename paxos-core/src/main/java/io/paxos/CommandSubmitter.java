@@ -19,7 +19,11 @@ final class CommandSubmitter {
     private final OutcomeMapper outcomeMapper;
     private final CommandValidator validator;
 
-    CommandSubmitter(NodeConfiguration configuration, NodeRuntime runtime, OutcomeMapper outcomeMapper, CommandValidator validator) {
+    CommandSubmitter(
+            NodeConfiguration configuration,
+            NodeRuntime runtime,
+            OutcomeMapper outcomeMapper,
+            CommandValidator validator) {
         this.configuration = configuration;
         this.runtime = runtime;
         this.outcomeMapper = outcomeMapper;

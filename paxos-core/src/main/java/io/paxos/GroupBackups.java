@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.util.ArrayList;
 import io.paxos.backup.BackupCollection;
 import io.paxos.backup.BackupCollection.GroupBackup;
 import io.paxos.backup.HostBackupWriter;
@@ -13,6 +12,7 @@ import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,14 +2,13 @@
 package io.paxos;
 
 import io.paxos.backup.BackupFile;
-import io.paxos.model.HashSlotRange;
-import java.util.Optional;
 import io.paxos.host.ReplicaDirectories;
 import io.paxos.host.RestoredDirectory;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Founding;
 import io.paxos.model.GroupName;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.placement.Capacities;
@@ -29,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -181,8 +181,9 @@ record GroupRestore(
 
     /** Only a backup states its hash slots. For a directory, the restored replica refuses the keys that it lacks. */
     private void requireHashSlots(Path source, HashSlotRange owned) throws IOException {
-        HashSlotRange held =
-                Files.isRegularFile(source) ? BackupFile.verify(source, warning -> {}).afterSplits() : null;
+        HashSlotRange held = Files.isRegularFile(source)
+                ? BackupFile.verify(source, warning -> {}).afterSplits()
+                : null;
         if (held != null && (owned.count() == 0 || !held.encloses(owned))) {
             throw new IllegalArgumentException("the source holds the hash slots " + held + ", but group " + group
                     + " owns " + owned + "; restore all groups of a split cluster together");

@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.model.range.AllowedRange;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import io.paxos.placement.GroupRecord;
 import io.paxos.model.HashSlots;
-import io.paxos.placement.Lineage;
-import java.util.List;
 import io.paxos.model.NodeId;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.OptionalInt;
+import io.paxos.model.range.AllowedRange;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Lineage;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.Plan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Orders splits, and waits for their outcome. The hosts finish a stored split even if this caller ends. */
 record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
@@ -39,7 +39,8 @@ record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
             if (owners.isEmpty()) {
                 throw new IllegalArgumentException("no group owns hash slots, so none can split");
             }
-            int largest = Collections.max(owners, Comparator.comparingInt(group -> group.hashSlots().count()))
+            int largest = Collections.max(owners, Comparator.comparingInt(group -> group.hashSlots()
+                            .count()))
                     .number();
             awaitUnmoved(largest, timeout);
             children.add(splitOnce(largest, OptionalInt.empty(), timeout));

@@ -2,15 +2,15 @@
 package io.paxos;
 
 import io.paxos.callback.CallbackDispatcher;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.time.Duration;
 import io.paxos.model.HashSlots;
-import java.util.List;
 import io.paxos.model.NodeId;
-import java.util.Optional;
 import io.paxos.runtime.RelayThread;
 import io.paxos.runtime.RetryTimer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -86,7 +86,8 @@ record HashSlotLog(HostRelay relay, int hashSlot, int firstOwner, Supplier<Clust
     @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         CompletableFuture<ReadResult<byte[]>> answer = new CompletableFuture<>();
-        long timeoutMillis = NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+        long timeoutMillis =
+                NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
         attempt(level, query.clone(), RelayThread.nowMillis() + timeoutMillis, answer);
         return answer;
     }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.placement.GroupRecord;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.host.HostedNode;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.range.AllowedRange;
+import io.paxos.placement.GroupRecord;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.relay.Relay;
 import io.paxos.relay.RelayCall;

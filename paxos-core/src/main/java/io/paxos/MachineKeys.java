@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.apply.RangeKeeper;
 import io.paxos.model.ClusterId;
 import io.paxos.model.GroupName;
-import io.paxos.split.GroupRange;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import io.paxos.placement.KeyRanges;
+import io.paxos.split.GroupRange;
 import java.util.List;
-import io.paxos.apply.RangeKeeper;
 
 /** Checks the keys of a replica's commands and queries. Thread-safe. */
 final class MachineKeys {

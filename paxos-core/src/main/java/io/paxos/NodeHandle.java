@@ -2,7 +2,6 @@
 package io.paxos;
 
 import io.paxos.apply.Fork;
-import io.paxos.split.GroupRange;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
 import io.paxos.host.HostCore;
@@ -10,6 +9,7 @@ import io.paxos.host.HostedNode;
 import io.paxos.model.NodeId;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.session.client.CommandOutcome;
+import io.paxos.split.GroupRange;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.util.OptionalInt;
 import io.paxos.driver.MembersView;
 import io.paxos.model.ClusterId;
 import io.paxos.model.HashSlots;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -143,7 +143,8 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @throws IllegalArgumentException if it has no keys, or they have different hash slots
      */
     public ReplicatedLog forCommand(byte[] command) {
-        int hashSlot = MachineKeys.hashSlotOf(MachineKeys.of(runtime.relayMachineOf(1).latest(), command));
+        int hashSlot =
+                MachineKeys.hashSlotOf(MachineKeys.of(runtime.relayMachineOf(1).latest(), command));
         if (hashSlot < 0) {
             throw new IllegalArgumentException(
                     "the command has no keys; implement KeyedStateMachine, or name its group with forKey or log");

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import io.paxos.callback.WatchDelivery;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -11,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Watches a query through the relay. After each answer, it asks a replica to wait for a different one. */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 import io.paxos.snapshot.StoreArchive;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the reasons why a split would fail, before it pauses any key. */
 final class SplitObstacles {

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.model.HashSlotRange;
-import java.util.List;
 import io.paxos.apply.Application;
 import io.paxos.apply.CapturedState;
 import io.paxos.apply.EventOverflowException;
 import io.paxos.model.Entry;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.emitted.EmittedEvents;
 import io.paxos.model.emitted.EventOverflow;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.model.HashSlotRange;
-import java.util.List;
 import io.paxos.model.Entry;
+import io.paxos.model.HashSlotRange;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.split.GroupRange;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
@@ -13,6 +12,7 @@ import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotWriter;
 import io.paxos.snapshot.StoreArchive;
 import io.paxos.snapshot.WriteThrottle;
+import io.paxos.split.GroupRange;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
@@ -279,7 +279,8 @@ public final class DiskState {
             requireSpace(directory.usableBytes(), directory.toString(), store.estimateBytes());
         })) {
             requireSpace(directory.usableBytes(), directory.toString(), checkpoint.bytes());
-            try (SnapshotWriter writer = files.store().create(meta, rangeSectionOf(flush.base()), untilStop(throttle))) {
+            try (SnapshotWriter writer =
+                    files.store().create(meta, rangeSectionOf(flush.base()), untilStop(throttle))) {
                 checkpoint.packTo(writer.state());
                 return writer.finish();
             }

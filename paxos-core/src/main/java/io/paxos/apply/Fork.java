@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.storage.Storage;
-import io.paxos.storage.DirectoryTree;
 import io.paxos.model.Founding;
-import java.io.IOException;
-import java.util.List;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.WriteThrottle;
+import io.paxos.storage.DirectoryTree;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.util.List;
 
 /**
  * A replica's state at the end of the slot in which a split cut its range. The host writes it into the child's

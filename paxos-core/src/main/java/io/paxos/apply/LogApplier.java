@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.split.GroupRange;
 import io.paxos.event.EventLog;
 import io.paxos.event.EventRecord;
 import io.paxos.model.Ballot;
@@ -27,6 +26,7 @@ import io.paxos.session.SessionResult.Status;
 import io.paxos.session.SessionTable;
 import io.paxos.snapshot.OldLogFilter;
 import io.paxos.snapshot.SnapshotReader;
+import io.paxos.split.GroupRange;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.ArrayList;

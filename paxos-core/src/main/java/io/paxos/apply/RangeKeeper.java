@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
+import io.paxos.model.Position;
 import io.paxos.split.GroupRange;
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import io.paxos.model.Position;
 
 /**
  * Keeps a replica's state within the hash slots of its group. Applies range steps, and holds the {@link Fork} of a cut

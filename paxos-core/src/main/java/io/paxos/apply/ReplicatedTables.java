@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import java.util.Arrays;
-import io.paxos.model.CorruptValueException;
-import io.paxos.split.GroupRange;
 import io.paxos.model.Command;
+import io.paxos.model.CorruptValueException;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionTable;
+import io.paxos.split.GroupRange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.split.GroupRange;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import io.paxos.event.EventRecord;
 import io.paxos.model.Batch;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Proposal;
 import io.paxos.session.SessionTable;
+import io.paxos.split.GroupRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commits the results of applied slots with the state, and returns them when the log is replayed. The state machine

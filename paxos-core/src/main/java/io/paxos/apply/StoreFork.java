@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.storage.Storage;
-import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
-import io.paxos.storage.DirectoryTree;
 import io.paxos.model.Founding;
-import java.io.IOException;
-import java.util.List;
+import io.paxos.storage.DirectoryTree;
+import io.paxos.storage.Storage;
 import io.paxos.storage.StorageFile;
 import io.paxos.storage.StorageIo;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.zip.CRC32C;
 
 /**
  * The files of a forked store, on their way from the parent's directory into the child's.

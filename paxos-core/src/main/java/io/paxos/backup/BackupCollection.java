@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
-import java.util.Collection;
-import io.paxos.model.HashSlotRange;
-import io.paxos.placement.KeyRanges;
-import java.util.Map;
-import java.util.Objects;
 import io.paxos.model.GroupName;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
+import io.paxos.placement.KeyRanges;
 import io.paxos.snapshot.SnapshotMeta;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.StringJoiner;

@@ -4,7 +4,6 @@ package io.paxos.backup;
 import io.paxos.model.ClusterId;
 import io.paxos.model.GroupName;
 import io.paxos.model.HashSlotRange;
-import java.util.function.LongConsumer;
 import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotSource;
@@ -18,6 +17,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,8 @@ public final class BackupFile {
             new Signature(0, "5245444953", "it is a dump of Redis, which has another format"));
 
     /** The header and the length of a backup whose checksums are right. */
-    public record Intact(SnapshotMeta header, long bytes, @Nullable HashSlotRange afterSplits) {}
+    public record Intact(
+            SnapshotMeta header, long bytes, @Nullable HashSlotRange afterSplits) {}
 
     private BackupFile() {}
 

@@ -4,14 +4,14 @@ package io.paxos.backup;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.CorruptValueException;
-import io.paxos.split.GroupRange;
 import io.paxos.model.HashSlotRange;
-import java.io.IOException;
-import io.paxos.snapshot.LogGap;
-import org.jspecify.annotations.Nullable;
-import io.paxos.snapshot.SnapshotSource;
 import io.paxos.model.Value;
+import io.paxos.snapshot.LogGap;
+import io.paxos.snapshot.SnapshotSource;
+import io.paxos.split.GroupRange;
+import java.io.IOException;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the hash slots that a group's backup holds, from its tables and the range steps in its log. */
 final class BackupRange {

@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
-import io.paxos.split.GroupRange;
-import io.paxos.model.SessionId;
 import io.paxos.journal.JournalException;
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.RestoreDirectory;
 import io.paxos.journal.SurvivingLog;
+import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Command;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -17,12 +15,14 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
+import io.paxos.model.SessionId;
 import io.paxos.snapshot.DivergenceMarker;
 import io.paxos.snapshot.SnapshotCopy;
 import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.snapshot.StoreArchive;
+import io.paxos.split.GroupRange;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.FileStatus;
 import io.paxos.storage.Storage;

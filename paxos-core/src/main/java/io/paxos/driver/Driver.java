@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
-import io.paxos.split.GroupRange;
 import io.paxos.apply.AppliedReport;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.CommandStatus;
@@ -23,6 +22,7 @@ import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.session.client.CommandOutcome;
+import io.paxos.split.GroupRange;
 import io.paxos.transport.CopyRefusal;
 import java.util.List;
 import java.util.SplittableRandom;

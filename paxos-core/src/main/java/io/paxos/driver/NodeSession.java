@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
-import io.paxos.split.GroupRange;
 import io.paxos.apply.AppliedReport;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.MemberTableCodec;
@@ -14,6 +13,7 @@ import io.paxos.model.SessionId;
 import io.paxos.protocol.Backlog;
 import io.paxos.session.SessionResult;
 import io.paxos.session.client.RetryBackoff;
+import io.paxos.split.GroupRange;
 import java.util.List;
 
 /**

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
-import java.util.concurrent.CompletableFuture;
-import io.paxos.driver.DriverStatus;
 import io.paxos.apply.Fork;
-import io.paxos.model.Founding;
-import io.paxos.split.GroupRange;
-import io.paxos.placement.GroupRecord;
+import io.paxos.driver.DriverStatus;
 import io.paxos.journal.JournalInspection;
-import io.paxos.placement.Lineage;
+import io.paxos.model.Founding;
 import io.paxos.model.NodeId;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Lineage;
 import io.paxos.placement.Placement;
 import io.paxos.placement.ReplicaRecord;
 import io.paxos.placement.Report;
+import io.paxos.split.GroupRange;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out this host's part of splits. Only the agent's thread uses it.
@@ -125,7 +125,9 @@ final class HostSplits {
     /** Returns the child's origin if its directory on this host is missing or may still take a fork. */
     private Lineage.@Nullable Origin originAwaitedBy(int child, Placement placement) {
         GroupRecord group = placement.groups().get(child);
-        if (group == null || group.lineage().origin() == null || !group.replicas().containsKey(self)) {
+        if (group == null
+                || group.lineage().origin() == null
+                || !group.replicas().containsKey(self)) {
             return null;
         }
         LocalReplica replica = replicas.get(child);
@@ -199,7 +201,9 @@ final class HostSplits {
         boolean isCurrent = directory != null && directory.assignment() == replica.assignment();
         JournalInspection.Owner owner = directory != null && isCurrent ? directory.owner() : null;
         if (directory != null && owner != null && directory.forkSlot() > 0) {
-            return Objects.requireNonNull(group.lineage().origin()).forkedHosts().contains(self)
+            return Objects.requireNonNull(group.lineage().origin())
+                            .forkedHosts()
+                            .contains(self)
                     ? null
                     : new Report.Forked(assignment, owner.member().incarnation(), directory.forkSlot());
         }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.host;
 
-import io.paxos.storage.DirectoryTree;
 import io.paxos.hostlog.HostLog;
+import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;

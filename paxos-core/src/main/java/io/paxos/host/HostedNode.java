@@ -2,10 +2,10 @@
 package io.paxos.host;
 
 import io.paxos.apply.Fork;
-import io.paxos.split.GroupRange;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
 import io.paxos.model.NodeId;
+import io.paxos.split.GroupRange;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,6 @@
 package io.paxos.host;
 
 import io.paxos.apply.Fork;
-import io.paxos.placement.Lineage;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembersView;
 import io.paxos.model.Founding;
@@ -11,6 +10,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.HostRecord;
+import io.paxos.placement.Lineage;
 import io.paxos.placement.Placement;
 import io.paxos.placement.ReplicaRecord;
 import java.util.List;

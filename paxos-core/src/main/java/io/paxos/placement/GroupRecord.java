@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
-import io.paxos.split.GroupRange;
-import io.paxos.model.HashSlotRange;
 import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.range.AllowedRange;
+import io.paxos.split.GroupRange;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;

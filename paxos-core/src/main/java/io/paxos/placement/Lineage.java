@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
-import io.paxos.model.range.AllowedRange;
-import java.util.Collections;
 import io.paxos.model.Founding;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
-import org.jspecify.annotations.Nullable;
 import io.paxos.model.Slots;
+import io.paxos.model.range.AllowedRange;
+import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What splits have done to a group.
@@ -22,7 +22,11 @@ import java.util.TreeSet;
  * @param origin null unless a split has created the group
  */
 public record Lineage(
-        long version, int child, int pausedCount, String failure, @Nullable Origin origin) {
+        long version,
+        int child,
+        int pausedCount,
+        String failure,
+        @Nullable Origin origin) {
 
     /** The lineage of a group that has never taken part in a split. */
     public static final Lineage NONE = new Lineage(0, 0, 0, "", null);

@@ -93,7 +93,9 @@ public record Placement(
         return groups.values().stream()
                 .filter(group -> {
                     Lineage.Origin origin = group.lineage().origin();
-                    return origin != null && origin.parent() == parent && origin.hashSlots().first() == boundary;
+                    return origin != null
+                            && origin.parent() == parent
+                            && origin.hashSlots().first() == boundary;
                 })
                 .findFirst()
                 .orElse(null);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
-import io.paxos.model.HashSlotRange;
-import java.util.List;
 import io.paxos.model.CorruptValueException;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.Incarnation;
 import java.nio.BufferUnderflowException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -55,7 +55,9 @@ public final class PlacementCodec {
             }
             if (hasSplits) {
                 out.flag(plan.isLarge());
-                out.list(plan.splits(), order -> out.u32(order.parent()).u32(order.child()).u32(order.boundary()));
+                out.list(
+                        plan.splits(),
+                        order -> out.u32(order.parent()).u32(order.child()).u32(order.boundary()));
             }
         } else {
             out.u8(LEVEL)

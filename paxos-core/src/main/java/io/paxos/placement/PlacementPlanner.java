@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
-import java.util.SortedMap;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -221,7 +221,8 @@ public final class PlacementPlanner {
 
     private int freeGroupNumber() {
         int number = settings.groups() + 1;
-        while (placement.groups().containsKey(number) || placement.deletedGroups().contains(number)) {
+        while (placement.groups().containsKey(number)
+                || placement.deletedGroups().contains(number)) {
             number++;
         }
         return number;

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
-import io.paxos.model.HashSlotRange;
-import java.util.TreeSet;
 import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

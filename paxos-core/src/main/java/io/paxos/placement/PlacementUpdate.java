@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
-import io.paxos.model.HashSlotRange;
-import java.util.Set;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
@@ -14,6 +13,7 @@ import io.paxos.placement.GroupRecord.Phase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

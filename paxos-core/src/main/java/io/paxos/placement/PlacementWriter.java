@@ -125,7 +125,9 @@ final class PlacementWriter {
     PlacementWriter lineage(Lineage lineage) {
         u64(lineage.version()).u32(lineage.child()).u32(lineage.pausedCount()).text(lineage.failure());
         return optional(lineage.origin(), origin -> {
-            u32(origin.parent()).u32(origin.hashSlots().first()).u32(origin.hashSlots().count());
+            u32(origin.parent())
+                    .u32(origin.hashSlots().first())
+                    .u32(origin.hashSlots().count());
             u64(origin.cutVersion()).optional(origin.founding(), this::founding);
             list(origin.forkedHosts(), this::node).u64(origin.slot());
         });

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
-import io.paxos.model.range.AllowedRange;
-import io.paxos.model.Slots;
 import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import io.paxos.model.Slots;
+import io.paxos.model.range.AllowedRange;
 import java.util.SortedMap;
 
 /** A fact that a host reports. It names its assignment, founding or order, and is ignored if that is outdated. */

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
-import java.util.Collections;
 import io.paxos.model.Founding;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord.Phase;
+import io.paxos.placement.Lineage.Origin;
+import java.util.Collections;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.paxos.placement.Lineage.Origin;
-import io.paxos.placement.GroupRecord.Phase;
 
 /**
  * Applies the steps of splits to the groups of a {@link PlacementUpdate}. Only the placement founds or cancels a child,
@@ -79,7 +79,8 @@ record SplitUpdate(SortedMap<Integer, GroupRecord> groups, long revision) {
     private void shrink(GroupRecord parent, Origin ofChild) {
         HashSlotRange before = parent.hashSlots();
         put(parent.withRange(
-                new HashSlotRange(before.first(), before.count() - ofChild.hashSlots().count()),
+                new HashSlotRange(
+                        before.first(), before.count() - ofChild.hashSlots().count()),
                 new Lineage(revision, 0, 0, "", parent.lineage().origin())));
     }
 
@@ -111,7 +112,12 @@ record SplitUpdate(SortedMap<Integer, GroupRecord> groups, long revision) {
         int pausedCount = planned.hashSlots().count();
         put(parent.withRange(
                 parent.hashSlots(),
-                new Lineage(revision, child.number(), pausedCount, "", parent.lineage().origin())));
+                new Lineage(
+                        revision,
+                        child.number(),
+                        pausedCount,
+                        "",
+                        parent.lineage().origin())));
     }
 
     /** Records a fork, and founds the child once a majority has one. Returns false if the report is outdated. */

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.relay;
 
-import io.paxos.placement.KeyRanges;
-import io.paxos.session.client.KeyRouter;
 import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
+import io.paxos.placement.KeyRanges;
 import io.paxos.placement.Placement;
 import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.KeyRouter;
 import io.paxos.session.client.OutcomeQuery;
 import io.paxos.session.client.PendingCommand;
 import java.util.ArrayDeque;
@@ -154,9 +154,8 @@ public final class Relay {
             if (ranges == null || placement.revision() != revision) {
                 revision = placement.revision();
                 ranges = new KeyRanges<>(
-                        placement.groups().values(),
-                        group -> group.hashSlots().first(),
-                        group -> group.hashSlots().count());
+                        placement.groups().values(), group -> group.hashSlots().first(), group -> group.hashSlots()
+                                .count());
             }
             GroupRecord owner = ranges.ownerOf(hashSlot);
             return owner == null ? 0 : owner.number();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.split.GroupRange;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.NodeAddress;
 import io.paxos.driver.DriverStatus;
@@ -15,6 +14,7 @@ import io.paxos.protocol.ReplicaStatus;
 import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
+import io.paxos.split.GroupRange;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

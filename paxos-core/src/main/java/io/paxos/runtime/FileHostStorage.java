@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.snapshot.StoreArchive;
 import io.paxos.host.HostStorage;
 import io.paxos.host.ReplicaDirectory;
 import io.paxos.hostlog.HostLog;
+import io.paxos.snapshot.StoreArchive;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.FileStorage;
 import io.paxos.storage.FileTree;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.apply.RangeKeeper;
 import io.paxos.apply.NodeAddress;
+import io.paxos.apply.RangeKeeper;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
 import io.paxos.driver.Driver;

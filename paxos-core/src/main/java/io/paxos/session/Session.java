@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session;
 
-import org.jspecify.annotations.Nullable;
 import io.paxos.model.SessionId;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The mutable state of one session in the {@link SessionTable}. Its <em>owner</em> is the node or client that submits

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session;
 
-import java.util.Collections;
-import java.util.Objects;
 import io.paxos.model.Command;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -11,10 +9,12 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -155,11 +155,11 @@ public final class SessionTable {
         if (session.isAbsent() || session.closed || command.boot() > session.boot) {
             return Verdict.NOT_OPEN;
         }
-        if (command.boot() < session.boot) {
-            return Verdict.CLOSED;
-        }
         if (session.isFenced()) {
             return Verdict.FENCED;
+        }
+        if (command.boot() < session.boot) {
+            return Verdict.CLOSED;
         }
         session.activeMillis = agreedMillis;
         acknowledge(session, command.acknowledgedBelow());

@@ -88,7 +88,12 @@ final class HostCluster {
         }
     }
 
-    HostCluster(VirtualTimeScheduler scheduler, SimulationOptions options, RunConfig config, boolean splits, GroupFactory groups) {
+    HostCluster(
+            VirtualTimeScheduler scheduler,
+            SimulationOptions options,
+            RunConfig config,
+            boolean splits,
+            GroupFactory groups) {
         this.scheduler = scheduler;
         this.options = options;
         this.config = config;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.simulation.property.SessionsInOrder;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.check.Verdict;
 import io.paxos.simulation.property.ClientsSeeOneOrder;
 import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.property.Property;
+import io.paxos.simulation.property.SessionsInOrder;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
@@ -72,14 +72,15 @@ final class HostRun<S, I, O> {
         this.budget = budget;
         this.scheduler = new VirtualTimeScheduler(seed);
         this.config = new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"), overrides);
-        this.cluster = new HostCluster(scheduler, options, config, overrides.splits(), (hosts, name, founding, restored) -> {
-            List<Property> checked =
-                    new ArrayList<>(properties.apply(hosts.checks().groups().size()));
-            checked.removeIf(property -> restored != null && property instanceof ClientsSeeOneOrder);
-            // That property knows only the workload's commands. KeyHistories checks the order instead.
-            checked.removeIf(property -> overrides.splits() && property instanceof SessionsInOrder);
-            return new SimulatedGroup<>(hosts, name, founding, restored, workload, new Judges(checked));
-        });
+        this.cluster =
+                new HostCluster(scheduler, options, config, overrides.splits(), (hosts, name, founding, restored) -> {
+                    List<Property> checked = new ArrayList<>(
+                            properties.apply(hosts.checks().groups().size()));
+                    checked.removeIf(property -> restored != null && property instanceof ClientsSeeOneOrder);
+                    // That property knows only the workload's commands. KeyHistories checks the order instead.
+                    checked.removeIf(property -> overrides.splits() && property instanceof SessionsInOrder);
+                    return new SimulatedGroup<>(hosts, name, founding, restored, workload, new Judges(checked));
+                });
         this.operator = new HostOperator(cluster);
         KeyHistories histories = cluster.keyHistories();
         this.splits = histories == null ? null : new SplitScenes(cluster, histories, operator::plan);

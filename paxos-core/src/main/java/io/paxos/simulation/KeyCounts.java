@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.nio.ByteBuffer;
 import io.paxos.model.ClusterId;
-import java.io.DataInput;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
+import java.io.DataInput;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /** The state of the {@link KeyedCommand}s in one replica. */
 final class KeyCounts {
@@ -31,7 +31,9 @@ final class KeyCounts {
     /** Returns the new count. */
     byte[] apply(KeyedCommand command, Entry entry) {
         histories.onApplied(group, command, counts[command.key()], entry);
-        return ByteBuffer.allocate(Integer.BYTES).putInt(++counts[command.key()]).array();
+        return ByteBuffer.allocate(Integer.BYTES)
+                .putInt(++counts[command.key()])
+                .array();
     }
 
     void retain(HashSlotRange range) {

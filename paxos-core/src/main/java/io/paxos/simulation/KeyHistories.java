@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.model.ClusterId;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.session.client.CommandOutcome;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.nio.ByteBuffer;
-import io.paxos.model.ClusterId;
-import io.paxos.session.client.CommandOutcome;
-import io.paxos.model.Entry;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Map;
-import io.paxos.model.Position;
 import java.util.TreeMap;
-import java.util.function.IntConsumer;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /**
  * Checks the {@link KeyedCommand}s of all groups together. A key's count shows which commands precede a command or a

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.ArrayList;
 import io.paxos.model.Command;
-import io.paxos.session.client.CommandOutcome;
-import java.util.function.Consumer;
-import io.paxos.placement.GroupRecord;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.paxos.placement.Placement;
 import io.paxos.model.SessionId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Placement;
 import io.paxos.session.SessionOpening;
+import io.paxos.session.client.CommandOutcome;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Uses keys while groups split. Each process of a host is a sender, which pipelines commands through its relay. Readers
@@ -44,7 +44,8 @@ final class KeyedClients {
         this.random = hosts.scheduler().independentRandom("keyed clients");
         this.timeoutMillis = hosts.config().electionTimeoutMaxMillis();
         this.repeatedKey = random.nextInt(KeyedCommand.KEYS);
-        random.ints(2, 0, hosts.hosts().size()).forEach(index -> sendingHosts.add(hosts.hosts().get(index)));
+        random.ints(2, 0, hosts.hosts().size())
+                .forEach(index -> sendingHosts.add(hosts.hosts().get(index)));
     }
 
     /** The clients are busy only around splits, because each command makes a seed slower. */
@@ -96,7 +97,8 @@ final class KeyedClients {
         SimulatedGroup<?, ?, ?> group = drawOwner(key);
         SimulatedProcess replica = group == null ? null : drawReplica(group);
         if (group != null && replica != null) {
-            replica.readKey(key, timeoutMillis, histories.beginRead(key, group.cluster().name()));
+            replica.readKey(
+                    key, timeoutMillis, histories.beginRead(key, group.cluster().name()));
         }
     }
 
@@ -111,7 +113,8 @@ final class KeyedClients {
         if (replica == null) {
             return;
         }
-        byte[] opening = SessionOpening.at(0, 1, 1, SessionOpening.TIMEOUT_MILLIS_MAX).encode();
+        byte[] opening =
+                SessionOpening.at(0, 1, 1, SessionOpening.TIMEOUT_MILLIS_MAX).encode();
         List<Command> commands = new ArrayList<>();
         commands.add(
                 random.nextBoolean()

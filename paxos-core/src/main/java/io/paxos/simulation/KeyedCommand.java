@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.nio.ByteBuffer;
 import io.paxos.model.HashSlots;
-import org.jspecify.annotations.Nullable;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command that counts its key up, in a run with splits. It shares the logs with the workload's commands, which have
@@ -30,7 +30,10 @@ record KeyedCommand(int number, int sender, int key) {
     byte[] toPayload() {
         return OperationPayload.of(
                 -number,
-                ByteBuffer.allocate(2 * Integer.BYTES).putInt(sender).putInt(key).array());
+                ByteBuffer.allocate(2 * Integer.BYTES)
+                        .putInt(sender)
+                        .putInt(key)
+                        .array());
     }
 
     static byte[] bytesOf(int key) {

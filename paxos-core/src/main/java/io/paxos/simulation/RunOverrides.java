@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 record RunOverrides(
         @Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults, boolean hosts, boolean splits) {
 
-
     static final RunOverrides NONE = new RunOverrides(null, false, false, false);
 
     RunOverrides(@Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults, boolean hosts) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.placement.GroupRecord;
-import io.paxos.placement.Lineage;
 import io.paxos.backup.RestoredSlots;
 import io.paxos.message.Frame;
 import io.paxos.model.Ballot;
@@ -10,6 +8,8 @@ import io.paxos.model.Founding;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Lineage;
 import io.paxos.simulation.check.Verdict;
 import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.trace.Trace;
@@ -84,7 +84,8 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
         clients.relayThrough(relayedClients);
         this.reads = new SimulatedReads<>(
                 cluster, workload, clients.historyBuilder(), hosts.scheduler().newRandom());
-        boolean isBusy = origin == null && (number <= BUSY_GROUPS || number > hosts.settings().groups());
+        boolean isBusy = origin == null
+                && (number <= BUSY_GROUPS || number > hosts.settings().groups());
         this.logReaders = new SimulatedLogReaders(cluster, isBusy && beginsEmpty);
         clients.setSlotListener(reads::onAcknowledged);
         clients.start();

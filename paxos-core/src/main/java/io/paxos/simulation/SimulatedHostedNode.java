@@ -2,7 +2,6 @@
 package io.paxos.simulation;
 
 import io.paxos.apply.Fork;
-import io.paxos.split.GroupRange;
 import io.paxos.driver.ChangeOutcome;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
@@ -12,6 +11,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.split.GroupRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

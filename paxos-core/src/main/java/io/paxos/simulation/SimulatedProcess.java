@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.nio.ByteBuffer;
-import io.paxos.apply.RangeKeeper;
-import java.util.function.UnaryOperator;
-import java.util.function.IntConsumer;
 import io.paxos.StateMachine;
 import io.paxos.apply.Application;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.NodeAddress;
+import io.paxos.apply.RangeKeeper;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
 import io.paxos.apply.SnapshotReadRequest;
@@ -56,6 +53,7 @@ import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
 import io.paxos.transport.Introduction;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -64,6 +62,8 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**

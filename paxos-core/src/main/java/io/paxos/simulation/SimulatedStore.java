@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.model.HashSlotRange;
-import java.io.UncheckedIOException;
 import io.paxos.apply.DiskApplication;
 import io.paxos.model.Entry;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotStore;
@@ -16,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

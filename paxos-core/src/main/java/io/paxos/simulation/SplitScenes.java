@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.ArrayList;
-import java.util.function.BooleanSupplier;
-import io.paxos.session.client.CommandOutcome;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import io.paxos.split.GroupRange;
-import io.paxos.placement.GroupRecord;
-import java.util.stream.IntStream;
-import java.util.List;
 import io.paxos.model.NodeId;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
+import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementPlanner;
-import java.util.SplittableRandom;
-import java.util.function.Supplier;
 import io.paxos.placement.Plan;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.split.GroupRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds splits to a {@link HostRun}: operators who split and cancel, crashes at the steps of a split, and the
@@ -87,7 +87,9 @@ final class SplitScenes {
     private void disturbCuts(Placement previous, Placement next) {
         for (GroupRecord parent : next.groups().values()) {
             GroupRecord before = previous.groups().get(parent.number());
-            if (faults.hasEnded() || before == null || before.lineage().version() == parent.lineage().version()) {
+            if (faults.hasEnded()
+                    || before == null
+                    || before.lineage().version() == parent.lineage().version()) {
                 continue;
             }
             SimulatedHost host = cluster.host(faults.oneOf(parent.target()));
@@ -113,12 +115,15 @@ final class SplitScenes {
         long before = latest().groups().values().stream()
                 .filter(group -> group.originOfLog() != null)
                 .count();
-        BooleanSupplier hasSplit = () -> children() > before
-                && latest().groups().values().stream().noneMatch(GroupRecord::isUnborn);
+        BooleanSupplier hasSplit =
+                () -> children() > before && latest().groups().values().stream().noneMatch(GroupRecord::isUnborn);
         for (int i = 0; i < SETTLE_ELECTION_TIMEOUTS && !await.test(1, hasSplit); i++) {
             split(before + 1);
         }
-        require(hasSplit.getAsBoolean(), "SplitsSucceed", () -> "no split succeeds: " + latest().groups().values());
+        require(
+                hasSplit.getAsBoolean(),
+                "SplitsSucceed",
+                () -> "no split succeeds: " + latest().groups().values());
         reachTargets.run();
         clients.stop();
         require(await.test(SETTLE_ELECTION_TIMEOUTS, clients::isDone), "SplitsSucceed", () -> "a command stays open");
@@ -131,8 +136,11 @@ final class SplitScenes {
     }
 
     private void requireAnswers(BiPredicate<Integer, BooleanSupplier> await) {
-        SimulatedHostProcess sender = cluster.host(latest().servingHosts().get(0).node()).process();
-        if (sender == null || cluster.processes().stream().anyMatch(each -> each.transport().isOld())) {
+        SimulatedHostProcess sender =
+                cluster.host(latest().servingHosts().get(0).node()).process();
+        if (sender == null
+                || cluster.processes().stream()
+                        .anyMatch(each -> each.transport().isOld())) {
             return; // A host with an older version does not relay.
         }
         List<CommandOutcome> outcomes = new ArrayList<>();
@@ -163,8 +171,8 @@ final class SplitScenes {
                     int wanted = known.hashSlots().contains(KeyedCommand.hashSlotOf(key)) ? histories.countOf(key) : 0;
                     if (replica.countOf(key) != wanted) {
                         return new WrongState(
-                            "GroupsHoldTheirKeys", subject + replica.countOf(key) + " of " + wanted + " for key " + key
-                        );
+                                "GroupsHoldTheirKeys",
+                                subject + replica.countOf(key) + " of " + wanted + " for key " + key);
                     }
                 }
             }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.model.HashSlotRange;
-import java.util.Objects;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.apply.Application;
@@ -10,6 +8,7 @@ import io.paxos.apply.CapturedState;
 import io.paxos.apply.MemberTable;
 import io.paxos.apply.RestorePoint;
 import io.paxos.model.Entry;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.Position;
 import io.paxos.model.Proposal;
@@ -23,6 +22,7 @@ import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
-import java.util.Arrays;
+import io.paxos.model.Value;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.Consumer;
-import io.paxos.model.Value;
 
 /** Finds the start of the tables and the log entries in the chunks of a file. See {@link SnapshotSource#scan}. */
 final class ContentScan {

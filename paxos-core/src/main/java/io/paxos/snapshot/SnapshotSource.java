@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
-import java.util.function.Consumer;
-import io.paxos.model.Value;
 import io.paxos.model.Internal;
+import io.paxos.model.Value;
 import io.paxos.storage.Storage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot or a backup file, open for verifying or copying. It stays readable if a node deletes it. Not thread-safe.

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.split;
 
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
-import io.paxos.model.range.AllowedRange;
-import java.nio.ByteBuffer;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.HashSlotRange;
+import io.paxos.model.range.AllowedRange;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The hash slots of a group that has taken part in a split. A <em>range step</em> in the log sets them.
@@ -106,7 +106,10 @@ public record GroupRange(long version, HashSlotRange owned, int pausedCount, boo
     }
 
     public byte[] encodeSection() {
-        return ByteBuffer.allocate(SECTION_BYTES).putInt(SECTION_MARKER).put(encode()).array();
+        return ByteBuffer.allocate(SECTION_BYTES)
+                .putInt(SECTION_MARKER)
+                .put(encode())
+                .array();
     }
 
     /** Returns the range in the section at the start of encoded tables, or null. Throws like {@link #decode}. */

@@ -21,6 +21,7 @@ import io.paxos.model.NodeId;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
 import io.paxos.runtime.FileHostStorage;
+import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -174,6 +175,11 @@ class LocalReplicaTest {
         @Override
         public Storage directory(String name) {
             return files.directory(name);
+        }
+
+        @Override
+        public DirectoryTree storesIn(String name) {
+            return files.storesIn(name);
         }
 
         @Override

@@ -29,6 +29,9 @@ final class PlacementFuzzTest {
         return Stream.of(
                 GoldenFile.read("placement", "plan-v1.hex"),
                 GoldenFile.read("placement", "plan-v2.hex"),
+                GoldenFile.read("placement", "plan-v3.hex"),
+                GoldenFile.read("placement", "reports-split.hex"),
+                GoldenFile.read("placement", "snapshot-v3.hex"),
                 GoldenFile.read("placement", "reports-v1.hex"),
                 GoldenFile.read("placement", "snapshot-v1.hex"),
                 GoldenFile.read("placement", "identity-v2.hex"),

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session.client;
 
-import io.paxos.split.GroupRange;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.client.CommandOutcome.Reason;
 import io.paxos.session.client.CommandOutcome.Refused;
+import io.paxos.split.GroupRange;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

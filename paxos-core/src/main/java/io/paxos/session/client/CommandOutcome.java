@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session.client;
 
-import io.paxos.split.GroupRange;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.model.emitted.EventOverflow;
 import io.paxos.session.SessionResult;
+import io.paxos.split.GroupRange;
 import org.jspecify.annotations.Nullable;
 
 /** The outcome of a command. The API layer maps it to a public outcome or exception. */

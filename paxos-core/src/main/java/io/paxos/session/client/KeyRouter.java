@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session.client;
 
-import java.util.function.Consumer;
-import io.paxos.split.GroupRange;
 import io.paxos.model.HashSlots;
+import io.paxos.model.SessionId;
+import io.paxos.split.GroupRange;
 import java.util.LinkedHashMap;
 import java.util.List;
-import io.paxos.model.SessionId;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Passes one sender's commands to the sessions of their groups, and passes them on again when a split has refused them.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session.client;
 
-import io.paxos.split.GroupRange;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
+import io.paxos.split.GroupRange;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.function.Supplier;

@@ -42,6 +42,7 @@ final class Ledger {
         all.addAll(EventMutants.all());
         all.addAll(HostMutants.all());
         all.addAll(HostLogMutants.all());
+        all.addAll(SplitMutants.all());
         all.addAll(LearnerMutants.all());
         all.addAll(AddressMutants.all());
         all.addAll(SessionMutants.all());

@@ -81,6 +81,11 @@ record Mutant(
         return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.HOSTS);
     }
 
+    /** Returns a copy for a bug that needs splits of groups. */
+    Mutant inRunsWithSplits() {
+        return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.SPLITS);
+    }
+
     /** Whether a violation of that property shows the bug. */
     boolean isShownBy(String property) {
         return stalls || !OF_LIVENESS.contains(property);

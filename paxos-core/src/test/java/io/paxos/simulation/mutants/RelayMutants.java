@@ -15,7 +15,10 @@ final class RelayMutants {
                                 "C7",
                                 "commands after a rejected one reach the log with their old numbers")
                         .in("relay/ServedLink", "if (fence.isBlocked(sequence)) {", "if (sequence < 0) {")
-                        .in("relay/ServedLink", "fence.block(sequence), problem", "true, problem"),
+                        .in("relay/ServedLink", "fence.block(sequence), problem", "true, problem")
+                        .caughtBy(
+                                "io.paxos.relay.ServedLinkTest#commandsAfterARejectedOneWaitForTheNextAttachment",
+                                "fewer than one in 400 seeds has a renumbered command that the copy overtakes"),
                 Mutant.of("relay-accepts-duplicates", "C7", "a repeated chunk of a stream counts as new bytes")
                         .in("relay/RelayStream", "frame.offset() >= receivedOffset && ", "")
                         .in(

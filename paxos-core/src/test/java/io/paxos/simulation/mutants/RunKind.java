@@ -10,7 +10,8 @@ enum RunKind {
     CHANGING_MEMBERS,
     LOG_READERS,
     STORES,
-    HOSTS;
+    HOSTS,
+    SPLITS;
 
     SimulationOptions options() {
         return switch (this) {
@@ -18,7 +19,7 @@ enum RunKind {
             case CHANGING_MEMBERS -> TestRuns.CHANGING_MEMBERS;
             case LOG_READERS -> TestRuns.LOG_READERS;
             case STORES -> TestRuns.STORES;
-            case HOSTS -> TestRuns.HOSTS;
+            case HOSTS, SPLITS -> TestRuns.HOSTS;
         };
     }
 }

@@ -21,7 +21,13 @@ public final class SeedRunner implements BiFunction<Long, String, String[]> {
     public String[] apply(Long seed, String runKind) {
         RunKind kind = RunKind.valueOf(runKind);
         var simulation = Simulation.of(new KeyValueWorkload(4)).with(kind.options());
-        SimulationResult result = (kind == RunKind.HOSTS ? simulation.withHosts() : simulation).run(seed);
+        var ofKind =
+                switch (kind) {
+                    case HOSTS -> simulation.withHosts();
+                    case SPLITS -> simulation.withSplittingHosts();
+                    default -> simulation;
+                };
+        SimulationResult result = ofKind.run(seed);
         Judges.Violation violation = result.violation();
         return violation == null ? new String[0] : new String[] {violation.property(), violation.explanation()};
     }

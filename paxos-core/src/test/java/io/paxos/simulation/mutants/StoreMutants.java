@@ -75,7 +75,7 @@ final class StoreMutants {
                         .in("apply/StoreHead", "oldestBatch, 1, batchAfterBase)", "oldestBatch, 1, batchAfterBase + 1)")
                         .inRunsWithStores(),
                 Mutant.of("new-store-not-flushed", "R10", "an incomplete store gets the name current")
-                        .in(DIRECTORY, "tree.force(NEW);", "")
+                        .in(DIRECTORY, "tree.force(directory);", "")
                         .inRunsWithStores(),
                 Mutant.of("received-file-not-forced", "R10", "a power loss empties a file of a fetched store")
                         .in(

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.KeyedCounters.bytes;
+import static io.paxos.KeyedCounters.keyIn;
+import static io.paxos.KeyedCounters.numberOf;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.model.HashSlotRange;
+import io.paxos.testing.TestCluster;
+import io.paxos.testing.TestHostCluster;
+import io.paxos.testing.TestHostClusterBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class SplitRestoreTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final BackupListener LISTENER = new BackupListener() {};
+    private static final String LOW = keyIn(0, 8_192);
+    private static final String HIGH = keyIn(8_192, 12_288);
+    private static final String TOP = keyIn(12_288, 16_384);
+
+    private static TestHostClusterBuilder<KeyedCounters> oneHost() {
+        return TestHostCluster.builder(group -> new KeyedCounters()).hosts(1).groups(1);
+    }
+
+    private static long increment(PaxosHost<?> host, String key) {
+        return numberOf(host.forKey(key).submitAndWait(bytes(key), TIMEOUT));
+    }
+
+    private static Path backUp(TestHostCluster<?> hosts, String name) throws IOException, InterruptedException {
+        Path directory = hosts.directory(1).resolveSibling(name);
+        hosts.host(1).backup(directory);
+        return directory;
+    }
+
+    @Test
+    void aBackupFromBeforeTheSplitGivesTheParentOnlyItsOwnKeys() throws Exception {
+        List<Long> keysAtStart = Collections.synchronizedList(new ArrayList<>());
+        AtomicBoolean isRestoring = new AtomicBoolean();
+        IntFunction<KeyedCounters> machines = group -> new KeyedCounters() {
+            @Override
+            public void retain(HashSlotRange range) {
+                super.retain(range);
+                if (isRestoring.get()) {
+                    keysAtStart.add(numberOf(query(new byte[0])));
+                }
+            }
+        };
+        try (var hosts = TestHostCluster.builder(machines).hosts(1).groups(1).start()) {
+            PaxosHost<KeyedCounters> host = hosts.host(1);
+            increment(host, LOW);
+            increment(host, HIGH);
+            Path backups = backUp(hosts, "before");
+            host.splitGroup(1, TIMEOUT);
+            assertEquals(2, increment(host, HIGH));
+            assertEquals(1, numberOf(host.log(1).submitAndWait(bytes(""), TIMEOUT)));
+
+            isRestoring.set(true);
+            host.restoreGroup(1, backups, LISTENER, TIMEOUT);
+
+            assertEquals(2, increment(host, LOW));
+            assertEquals(List.of(1L), keysAtStart);
+            assertThrows(InvalidCommandException.class, () -> host.log(1).submitAndWait(bytes(HIGH), TIMEOUT));
+            assertEquals(3, increment(host, HIGH));
+        }
+    }
+
+    @Test
+    void aNewClusterRepeatsTheSplitsOfItsBackups() throws Exception {
+        try (var old = oneHost().start();
+                var next =
+                        oneHost().configure(builder -> builder.restoring(true)).build()) {
+            List.of(LOW, HIGH, TOP).forEach(key -> increment(old.host(1), key));
+            old.host(1).splitGroup(1, TIMEOUT);
+            old.host(1).splitGroup(2, TIMEOUT);
+            List.of(LOW, HIGH, TOP).forEach(key -> increment(old.host(1), key));
+            old.host(1).log(2).submitAndWait(bytes(""), TIMEOUT); // waits until the parent has ended its split
+            Path backups = backUp(old, "all");
+            assertEquals(List.of(1, 2, 3), Backup.verifyGroups(backups).coveredGroups());
+            PaxosHost<KeyedCounters> host = next.start(1);
+            next.await("the group is stopped", () -> host.layout().group(1).isPresent());
+
+            String alone = assertThrows(
+                            IllegalArgumentException.class, () -> host.restoreGroup(1, backups, LISTENER, TIMEOUT))
+                    .getMessage();
+            assertTrue(alone.startsWith("the source holds the hash slots 0-8191, but group 1 owns 0-16383"), alone);
+            Path third = backups.resolve("group-3-n1.backup");
+            Path aside = Files.move(third, backups.resolveSibling("aside"));
+            assertEquals(
+                    "no backup holds the hash slots from 12288 on, which a split has taken from group 2;"
+                            + " back up the new group too",
+                    assertThrows(IOException.class, () -> Backup.verifyGroups(backups))
+                            .getMessage());
+            assertThrows(IllegalArgumentException.class, () -> host.restoreStoppedGroups(backups, LISTENER, TIMEOUT));
+            Files.move(aside, third);
+
+            assertEquals(
+                    Set.of(1, 2, 3),
+                    host.restoreStoppedGroups(backups, LISTENER, TIMEOUT).keySet());
+
+            assertEquals(
+                    List.of(1, 2, 3),
+                    Stream.of(LOW, HIGH, TOP).map(host::groupOf).toList());
+            List.of(LOW, HIGH, TOP).forEach(key -> assertEquals(3, increment(host, key)));
+            assertEquals(4, host.splitGroup(1, TIMEOUT));
+        }
+    }
+
+    @Test
+    void aClusterWithOneLogBecomesGroupOneAndThenSplits() throws Exception {
+        try (var old = TestCluster.builder(KeyedCounters::new).voters(1).start();
+                var hosts =
+                        oneHost().configure(builder -> builder.restoring(true)).build()) {
+            old.leader().submitAndWait(bytes(LOW + " " + HIGH), TIMEOUT);
+            PaxosHost<KeyedCounters> host = hosts.start(1);
+            Path backup = hosts.directory(1).resolveSibling("one-log");
+            old.leader().backup(backup);
+            hosts.await("the group is stopped", () -> host.layout().group(1).isPresent());
+
+            host.restoreGroup(1, backup, LISTENER, TIMEOUT);
+            host.splitGroup(1, TIMEOUT);
+
+            assertEquals(2, increment(host, LOW));
+            assertEquals(2, increment(host, HIGH));
+        }
+    }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.relay;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
+import io.paxos.model.SessionId;
+import io.paxos.relay.RelayMessage.Rejected;
+import io.paxos.relay.RelayMessage.Submit;
+import io.paxos.session.SessionReceiver;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ServedLinkTest {
+
+    private static final SessionId SESSION = new SessionId(0, 7);
+    private static final byte INVALID = 1;
+
+    private final List<Long> forwarded = new ArrayList<>();
+    private final List<RelayMessage> answers = new ArrayList<>();
+    private final ServedLink link = new ServedLink(1, new Replica(), runningAtOnce(), answers::add);
+
+    /** The sender gives the numbers from the rejected one on to other commands, so no old copy may reach the log. */
+    @Test
+    void commandsAfterARejectedOneWaitForTheNextAttachment() {
+        link.attach(SESSION);
+        link.submit(new Submit(1, List.of(command(2, 0), command(3, INVALID), command(4, 0)), List.of()));
+        link.submit(valid(5));
+
+        assertEquals(List.of(2L), forwarded);
+        assertEquals(List.of(new Rejected(1, SESSION, 3, true, "invalid")), answers);
+
+        link.attach(SESSION);
+        link.submit(valid(3, 4));
+
+        assertEquals(List.of(2L, 3L, 4L), forwarded);
+    }
+
+    @Test
+    void aRejectionStatesThatALaterCommandWasForwarded() {
+        link.attach(SESSION);
+        link.submit(valid(3));
+        link.submit(new Submit(1, List.of(command(2, INVALID)), List.of()));
+
+        assertEquals(List.of(new Rejected(1, SESSION, 2, false, "invalid")), answers);
+    }
+
+    private static Submit valid(long... sequences) {
+        return new Submit(
+                1, LongStream.of(sequences).mapToObj(each -> command(each, 0)).toList(), List.of());
+    }
+
+    private static Command command(long sequence, int payload) {
+        return new Command(Command.Kind.COMMAND, SESSION, 1, sequence, 0, new byte[] {(byte) payload});
+    }
+
+    /** A link uses only {@link RelayPorts#execute}. */
+    private static RelayPorts runningAtOnce() {
+        return (RelayPorts) Proxy.newProxyInstance(
+                RelayPorts.class.getClassLoader(), new Class<?>[] {RelayPorts.class}, (ports, method, arguments) -> {
+                    ((Runnable) arguments[0]).run();
+                    return null;
+                });
+    }
+
+    private final class Replica implements RelayTarget {
+        @Override
+        public FoundingId founding() {
+            return FoundingId.NONE;
+        }
+
+        @Override
+        public int commandBytesMax() {
+            return 1;
+        }
+
+        @Override
+        public int release() {
+            return 0;
+        }
+
+        @Override
+        public long agreedTimeMillis() {
+            return 0;
+        }
+
+        @Override
+        public void attach(SessionId session, SessionReceiver receiver) {}
+
+        @Override
+        public void detach(SessionId session, SessionReceiver receiver) {}
+
+        @Override
+        public CheckExecutor checks() {
+            return (bytes, check) -> {
+                check.run();
+                return true;
+            };
+        }
+
+        @Override
+        public @Nullable String validate(byte[] command, int requiredRelease) {
+            return command[0] == INVALID ? "invalid" : null;
+        }
+
+        @Override
+        public boolean submit(List<Command> commands) {
+            commands.forEach(command -> forwarded.add(command.sequence()));
+            return true;
+        }
+
+        @Override
+        public Runnable watchLeader(Runnable watcher) {
+            return () -> {};
+        }
+
+        @Override
+        public Runnable call(byte[] request, long timeoutMillis, Reply reply) {
+            throw new UnsupportedOperationException("a link makes no calls");
+        }
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.session;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.build.GoldenFile;
+import io.paxos.model.Command;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionResult.Status;
+import io.paxos.session.SessionTable.Fate;
+import io.paxos.session.SessionTable.Verdict;
+import io.paxos.split.GroupRange;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Commands that a split refuses. The sample is a table of level 5, which every later release must read. */
+class SessionRefusalTest {
+
+    private static final SessionId CLIENT = new SessionId(0, 7);
+    private static final SessionId NODE = new SessionId(1, 9);
+    private static final Position POSITION = new Position(3, 0);
+    private static final byte[] RANGE = new GroupRange(5, HashSlotRange.ALL, 8_192, false).encode();
+
+    private SessionTable table = new SessionTable();
+
+    private Verdict judge(SessionId session, long sequence, long acknowledgedBelow) {
+        return table.judge(new Command(Command.Kind.COMMAND, session, 1, sequence, acknowledgedBelow, new byte[0]), 0);
+    }
+
+    private void open(SessionId session, long boot) {
+        byte[] opening = SessionOpening.at(0, 1, 2, 1_000).encode();
+        assertEquals(
+                Verdict.APPLY, table.judge(new Command(Command.Kind.SESSION_OPEN, session, boot, 1, 0, opening), 0));
+        table.applied(POSITION, new byte[0]);
+    }
+
+    private void apply(SessionId session, long sequence, long acknowledgedBelow) {
+        assertEquals(Verdict.APPLY, judge(session, sequence, acknowledgedBelow));
+        table.applied(POSITION, new byte[] {1});
+    }
+
+    private void refuse(SessionId session, long sequence) {
+        assertEquals(Verdict.APPLY, judge(session, sequence, 0));
+        table.refused(POSITION, RANGE);
+    }
+
+    private byte[] reload() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        table.writeTo(new DataOutputStream(bytes));
+        table = SessionTable.readFrom(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
+        return bytes.toByteArray();
+    }
+
+    private List<String> resultsOf(SessionId session) {
+        return table.resultsOf(session, 1).stream()
+                .map(result -> result.sequence() + " " + result.status())
+                .toList();
+    }
+
+    private List<Fate> fatesOfNode() {
+        return LongStream.rangeClosed(2, 5)
+                .mapToObj(each -> table.fateOf(NODE, 1, each))
+                .toList();
+    }
+
+    @Test
+    void aRefusalFencesAClientUntilItResumes() throws IOException {
+        open(CLIENT, 1);
+        apply(CLIENT, 2, 2);
+        refuse(CLIENT, 3);
+
+        assertArrayEquals(GoldenFile.read("split", "sessions-v5.hex"), reload());
+        assertEquals(Verdict.FENCED, judge(CLIENT, 3, 0));
+        assertEquals(Verdict.FENCED, judge(CLIENT, 4, 0));
+        assertEquals(Status.KEY_MOVED, table.fence().status());
+        assertEquals(3, table.nextSequence(CLIENT, 1));
+        assertEquals(List.of("2 APPLIED", "3 KEY_MOVED"), resultsOf(CLIENT));
+
+        assertEquals(Verdict.DUPLICATE, table.judge(SessionOpening.resumptionOf(CLIENT), 0));
+        apply(CLIENT, 3, 0);
+        assertEquals(Verdict.OUT_OF_RANGE, table.judge(SessionOpening.resumptionOf(CLIENT), 0));
+    }
+
+    @Test
+    void aNodeContinuesAndNeverLearnsThatARefusedCommandTookEffect() throws IOException {
+        open(NODE, 1);
+        refuse(NODE, 2);
+        apply(NODE, 3, 0);
+        refuse(NODE, 4);
+        apply(NODE, 5, 0);
+        assertEquals(List.of(Fate.NEVER, Fate.TOOK_EFFECT, Fate.NEVER, Fate.TOOK_EFFECT), fatesOfNode());
+
+        apply(NODE, 6, 6);
+        reload();
+        assertEquals(List.of(Fate.FORGOTTEN, Fate.FORGOTTEN, Fate.NEVER, Fate.TOOK_EFFECT), fatesOfNode());
+        assertEquals(List.of("4 KEY_MOVED", "6 APPLIED"), resultsOf(NODE));
+
+        open(NODE, 2);
+        reload();
+        assertEquals(List.of(Fate.FORGOTTEN, Fate.FORGOTTEN, Fate.FORGOTTEN, Fate.TOOK_EFFECT), fatesOfNode());
+    }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Splits groups under all faults. {@code -Dsimulation.seeds} sets the number of seeds of the long search. */
+class SplitSimulationTest {
+
+    private static final Simulation<?, ?, ?> SPLITS =
+            Simulation.of(new KeyValueWorkload(4)).withSplittingHosts();
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, 8);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void splitsKeepAllProperties(long seed) {
+        SimulationResult result = SPLITS.run(seed);
+
+        result.assertGood();
+        assertTrue(result.metrics().answered() > 0);
+    }
+
+    @Test
+    void aSeedIsReplayedExactly() {
+        Simulation<?, ?, ?> fewFaults = SPLITS.with(TestRuns.HOSTS);
+
+        assertEquals(
+                fewFaults.run(5).trace().fingerprint(), fewFaults.run(5).trace().fingerprint());
+    }
+
+    @Test
+    @Tag("thorough")
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
+    void manySeedsKeepAllProperties() {
+        LongStream.rangeClosed(1, Long.getLong("simulation.seeds", 500))
+                .parallel()
+                .forEach(seed -> SPLITS.run(seed).assertGood());
+    }
+}
