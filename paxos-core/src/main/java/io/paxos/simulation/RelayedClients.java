@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import java.util.List;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -114,6 +115,15 @@ final class RelayedClients {
 
     boolean drawsOverload() {
         return hosts.hasFaults() && random.nextInt(OVERLOADS_ONE_IN) == 0;
+    }
+
+    /** Lets copies of commands arrive after their split has ended, as a delayed message to the leader can. */
+    void maybeCopyLate(SimulatedProcess replica, List<Command> commands) {
+        GroupRecord known = hosts.checks().latest().groups().get(group);
+        if (hosts.hasFaults() && known != null && known.lineage().isSplitting()) {
+            long delayMicros = random.nextLong(1, 4_000 * hosts.config().electionTimeoutMaxMillis());
+            hosts.scheduler().after(delayMicros, () -> replica.submitForClients(commands));
+        }
     }
 
     /** Records that the command may reach the log. */

@@ -101,6 +101,7 @@ final class SimulatedRelayTarget implements RelayTarget {
         }
         commands.forEach(clients::onForwarded);
         process.submitForClients(commands);
+        clients.maybeCopyLate(process, commands);
         return true;
     }
 

@@ -40,6 +40,7 @@ final class SplitScenes {
     private final KeyedClients clients;
     private final FaultScheduler faults;
     private final SplittableRandom random;
+    private final SplittableRandom lateSteps;
     private final Consumer<Function<PlacementPlanner, Plan>> operator;
     private final long timeoutMillis;
 
@@ -51,6 +52,7 @@ final class SplitScenes {
         this.clients = new KeyedClients(cluster, histories);
         this.faults = new FaultScheduler(cluster.scheduler());
         this.random = faults.random();
+        this.lateSteps = cluster.scheduler().independentRandom("late range steps");
         this.timeoutMillis = cluster.config().electionTimeoutMaxMillis();
     }
 
@@ -92,6 +94,9 @@ final class SplitScenes {
                     || before.lineage().version() == parent.lineage().version()) {
                 continue;
             }
+            if (parent.lineage().pausedCount() > 0 && before.range() != null && lateSteps.nextBoolean()) {
+                repeatLate(parent, Objects.requireNonNull(before.range()));
+            }
             SimulatedHost host = cluster.host(faults.oneOf(parent.target()));
             SimulatedHostProcess process = host.process();
             if (process != null && faults.oneIn(2)) {
@@ -108,6 +113,16 @@ final class SplitScenes {
                 });
             }
         }
+    }
+
+    /** Submits the previous step after the cut, as a replica does whose command was delayed. */
+    private void repeatLate(GroupRecord parent, GroupRange previous) {
+        NodeId host = parent.target().get(lateSteps.nextInt(parent.target().size()));
+        cluster.scheduler().after(lateSteps.nextLong(1, 250 * timeoutMillis), () -> cluster.checks().groups().stream()
+                .filter(group -> group.group() == parent.number())
+                .map(group -> group.cluster().node(host).process())
+                .filter(Objects::nonNull)
+                .forEach(replica -> replica.enqueue(driver -> driver.submitRange(previous))));
     }
 
     /** Splits once more, and then checks the final state. */

@@ -66,6 +66,10 @@ final class SplitMutants {
                 Mutant.of("child-overtakes-parent", "C7", "a write to the child overtakes one to the parent")
                         .in(ROUTER, "group == 0 || isOpenElsewhere || ", "group == 0 || "),
                 Mutant.of("held-command-is-overtaken", "C7", "a new write overtakes one that waits for the split")
-                        .in(ROUTER, "heldLanes.add(routed.lane());", ""));
+                        .in(ROUTER, "heldLanes.add(routed.lane());", "")
+                        .caughtBy(
+                                "io.paxos.session.client.KeyRouterTest#"
+                                        + "aFenceDelaysOnlyThePausedKeysUntilTheRoutesChange",
+                                "the write must come within 5 ms after the routes have changed"));
     }
 }
