@@ -92,6 +92,7 @@ public final class KeyRouter {
     private int[] openCounts = new int[0];
     private int[] openGroups = new int[0];
 
+    private int sentCount;
     private long lastNumber;
     private long lastMillis;
     private long scanDueMillis;
@@ -124,6 +125,7 @@ public final class KeyRouter {
             return;
         }
         routed.group = group;
+        sentCount++;
         if (routed.isKeyed()) {
             openCounts[routed.hashSlot]++;
             openGroups[routed.hashSlot] = group;
@@ -151,6 +153,7 @@ public final class KeyRouter {
     }
 
     private void onOutcome(Routed routed, CommandOutcome outcome) {
+        sentCount--;
         if (routed.isKeyed()) {
             openCounts[routed.hashSlot]--;
         }
@@ -225,6 +228,11 @@ public final class KeyRouter {
     /** Returns whether a command waits in the router. */
     public boolean isHolding() {
         return !held.isEmpty();
+    }
+
+    /** Returns whether every command has its outcome. */
+    public boolean isIdle() {
+        return sentCount == 0 && held.isEmpty();
     }
 
     /** Refuses all held commands. */
