@@ -12,6 +12,7 @@ import io.paxos.placement.Capacities;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.HostRecord;
 import io.paxos.placement.KeyRanges;
+import io.paxos.placement.Lineage;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.placement.ZoneWarnings;
@@ -41,6 +42,7 @@ public final class ClusterLayout {
     private final Map<Integer, String> capacityWaits;
     private final List<NodeId> fullHosts;
     private final List<String> zoneWarnings;
+    private final boolean hasSplit;
 
     /** Computed on demand, because it can have a sentence for each group. */
     private volatile @Nullable List<String> pendingWork;
@@ -58,6 +60,8 @@ public final class ClusterLayout {
         this.capacityWaits = capacities.waitingGroups();
         this.fullHosts = capacities.fullHosts();
         this.zoneWarnings = List.copyOf(ZoneWarnings.of(placement));
+        this.hasSplit = placement.groups().values().stream()
+                .anyMatch(group -> group.lineage().version() > 0);
         if (settings == null || members == null) {
             workOfHosts.add("this host waits for the first plan, which needs all of the cluster's first hosts");
         } else {
@@ -172,6 +176,30 @@ public final class ClusterLayout {
 
     public Optional<GroupLayout> group(int number) {
         return Optional.ofNullable(groups.get(number));
+    }
+
+    /**
+     * Returns the group's <em>root</em>: its ancestor that no split has created. Any other group is its own root. A
+     * right in a root covers all of its descendants.
+     */
+    public int rootOf(int group) {
+        return rootOf(group, source);
+    }
+
+    static int rootOf(int group, Placement placement) {
+        GroupRecord record = placement.groups().get(group);
+        Lineage.Origin origin = record == null ? null : record.lineage().origin();
+        return origin == null ? group : rootOf(origin.parent(), placement);
+    }
+
+    /** Returns the split at which the group's current log began, if there is one. See {@link LogReader#origin}. */
+    public Optional<LogOrigin> originOf(int group) {
+        return LogOrigin.of(source.groups().get(group));
+    }
+
+    /** Returns whether a split has ever paused or moved hash slots. */
+    public boolean hasSplit() {
+        return hasSplit;
     }
 
     /** Returns the owner of one of the {@link HashSlots}. Empty if no group owns any. */

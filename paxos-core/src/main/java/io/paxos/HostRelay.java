@@ -18,12 +18,14 @@ import io.paxos.session.client.PendingCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Gives the {@link Relay} of a host its thread, its limits, and the executor of its futures. Thread-safe. */
 final class HostRelay implements RelayThread.Work {
@@ -70,7 +72,12 @@ final class HostRelay implements RelayThread.Work {
 
     /** See {@link ReplicatedGroups#groupNumbers}. */
     CompletableFuture<List<Integer>> groupNumbers() {
-        CompletableFuture<List<Integer>> numbers = new CompletableFuture<>(); // A derived future would wrap failures.
+        return listGroups(roots -> List.copyOf(roots.keySet()));
+    }
+
+    /** @param answer gets the root of each group, in ascending order of the groups */
+    <T> CompletableFuture<T> listGroups(Function<Map<Integer, Integer>, T> answer) {
+        CompletableFuture<T> numbers = new CompletableFuture<>(); // A derived future would wrap failures.
         var unused = host.placementNode
                 .read(ReadLevel.LINEARIZABLE, host::placement)
                 .whenComplete((read, thrown) -> {
@@ -80,10 +87,12 @@ final class HostRelay implements RelayThread.Work {
                         numbers.completeExceptionally(
                                 new NoLeaderException("the cluster has not planned its groups yet"));
                     } else {
-                        numbers.complete(read.value().groups().values().stream()
+                        Map<Integer, Integer> roots = new TreeMap<>();
+                        read.value().groups().values().stream()
                                 .filter(group -> !group.isUnborn())
                                 .map(GroupRecord::number)
-                                .toList());
+                                .forEach(group -> roots.put(group, ClusterLayout.rootOf(group, read.value())));
+                        numbers.complete(answer.apply(roots));
                     }
                 });
         return numbers;

@@ -270,8 +270,9 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
                 .build();
         Storage files = directory.replicas().directory(start.directory(), ofReplica.directWrites());
         NodeRuntime started = NodeStarter.startReplica(ofReplica, files, parts, placementNode::diskFreeBytes, threads);
-        return new NodeHandle<>(
-                new HostedGroup<>(start.group(), new PaxosNode(ofReplica, started, true), stateMachine));
+        PaxosNode node = new PaxosNode(ofReplica, started, true);
+        node.logReader.useOrigin(() -> relay.log(start.group()).reader().origin());
+        return new NodeHandle<>(new HostedGroup<>(start.group(), node, stateMachine));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -59,6 +60,16 @@ public interface LogReader {
             }
         });
         return checked;
+    }
+
+    /**
+     * Returns the split at which this log began. To get the entries of a key in order, read the parent's log up to the
+     * origin's slot, and then this log from {@link LogOrigin#first}. The log inherits the holds of its parent.
+     *
+     * @return empty if no split has created the group, or if it was restored afterwards
+     */
+    default CompletableFuture<Optional<LogOrigin>> origin() {
+        return CompletableFuture.completedFuture(Optional.empty());
     }
 
     /**

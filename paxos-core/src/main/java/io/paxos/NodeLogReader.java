@@ -21,12 +21,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +54,9 @@ final class NodeLogReader implements LogReader {
 
     /** The calls of {@link #hold} that wait for {@link #checkEnd}. A later call with the same name replaces one. */
     private final Map<HoldName, CompletableFuture<HoldResult>> uncheckedHolds = new ConcurrentHashMap<>();
+
+    /** Only the placement knows the origin, so a host supplies it for its replicas. */
+    private volatile Supplier<CompletableFuture<Optional<LogOrigin>>> origin = LogReader.super::origin;
 
     NodeLogReader(PaxosNode node, NodeRuntime runtime, OutcomeMapper outcomeMapper) {
         this.node = node;
@@ -106,6 +111,15 @@ final class NodeLogReader implements LogReader {
         CompletableFuture<FoundingId> id = new CompletableFuture<>();
         completeLogId(id);
         return id;
+    }
+
+    void useOrigin(Supplier<CompletableFuture<Optional<LogOrigin>>> ofGroup) {
+        origin = ofGroup;
+    }
+
+    @Override
+    public CompletableFuture<Optional<LogOrigin>> origin() {
+        return origin.get();
     }
 
     /** A node that can find the end of the log has adopted the id, but may not have published it yet. */

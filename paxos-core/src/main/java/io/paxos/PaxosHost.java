@@ -175,6 +175,11 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
         return runtime.relay.groupNumbers();
     }
 
+    @Override
+    public CompletableFuture<Map<Integer, Integer>> groupRoots() {
+        return runtime.relay.listGroups(roots -> roots);
+    }
+
     /** Returns the replicas that run here, in ascending order. */
     public List<HostedGroup<M>> groups() {
         return runtime.groups();

@@ -59,7 +59,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     private final CommandSubmitter submitter;
     final MachineKeys keys;
     final CommandValidator validator;
-    private final LogReader logReader;
+    final NodeLogReader logReader;
     private final NodeClientGateway gateway;
     private final StatusSource statusSource;
     private final Semaphore watchCapacity = new Semaphore(NodeWatch.WATCHES_MAX);

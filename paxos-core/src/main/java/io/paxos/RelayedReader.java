@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -101,6 +102,13 @@ final class RelayedReader implements LogReader {
             id.complete(boundLog());
         }
         return id;
+    }
+
+    @Override
+    public CompletableFuture<Optional<LogOrigin>> origin() {
+        CompletableFuture<Optional<LogOrigin>> origin = new CompletableFuture<>();
+        then(logId(), origin, id -> origin.complete(LogOrigin.of(log.record())));
+        return origin;
     }
 
     private static <T> void then(CompletableFuture<T> step, CompletableFuture<?> result, Consumer<T> next) {

@@ -3,7 +3,9 @@ package io.paxos;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * Reaches each group of a cluster with groups, wherever its replicas run. {@link PaxosHost} implements this interface
@@ -34,4 +36,10 @@ public interface ReplicatedGroups {
      * @return fails with a {@link PaxosException} if group 0 has no quorum
      */
     CompletableFuture<List<Integer>> groupNumbers();
+
+    /** Like {@link #groupNumbers}, and maps each group to its {@linkplain ClusterLayout#rootOf root}. */
+    default CompletableFuture<Map<Integer, Integer>> groupRoots() {
+        return groupNumbers()
+                .thenApply(numbers -> numbers.stream().collect(Collectors.toMap(group -> group, group -> group)));
+    }
 }

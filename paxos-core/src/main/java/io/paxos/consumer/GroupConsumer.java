@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,12 +48,17 @@ final class GroupConsumer {
     private static final int IDLE_READS_PER_HOLD = 10;
 
     /** The state of one attempt. A reader stays with one log, so the attempt checks the id only once. */
-    private record LogCursor(LogReader reader, ConsumerPosition position) {}
+    private record LogCursor(LogReader reader, ConsumerPosition position) {
+        LogCursor at(Position next) {
+            return new LogCursor(reader, new ConsumerPosition(position.log(), next));
+        }
+    }
 
     private final ConsumerContext context;
     private final int group;
     private final String label;
     private final Supplier<LogReader> readers;
+    private final LogStart start;
     private final BiConsumer<GroupConsumer, Throwable> onPermanentFailure;
     private final ConsumerProgress progress;
     private final PositionWaiters waiters = new PositionWaiters();
@@ -71,6 +77,7 @@ final class GroupConsumer {
     private boolean isEnded;
 
     /**
+     * @param parents returns the consumer of another group, or null if there is none
      * @param warnsOfMissedHolds false if the reader uses only one node, so that the others need no hold
      * @param onPermanentFailure no step is in progress afterwards
      */
@@ -78,12 +85,14 @@ final class GroupConsumer {
             ConsumerContext context,
             int group,
             Supplier<LogReader> readers,
+            IntFunction<@Nullable GroupConsumer> parents,
             boolean warnsOfMissedHolds,
             BiConsumer<GroupConsumer, Throwable> onPermanentFailure) {
         this.context = context;
         this.group = group;
         this.label = group == 0 ? context.name : context.name + ", group " + group;
         this.readers = readers;
+        this.start = new LogStart(context, parents, () -> isEnded);
         this.needsHoldWarning = warnsOfMissedHolds;
         this.onPermanentFailure = onPermanentFailure;
         this.progress = new ConsumerProgress(group, context.threads);
@@ -116,11 +125,10 @@ final class GroupConsumer {
         if (failure != null) {
             onPermanentFailure.accept(this, failure);
         } else {
-            context.ask(this::openCursor, unlessEnded(cursor -> hold(cursor, true)), unlessEnded(this::onReadFailed));
+            context.ask(this::openCursor, unlessEnded(this::onOpened), unlessEnded(this::onReadFailed));
         }
     }
 
-    /** Without a stored position, only the start of the history skips nothing. */
     private CompletableFuture<LogCursor> openCursor() {
         LogReader reader = readers.get();
         Optional<ConsumerPosition> known = stored;
@@ -131,6 +139,16 @@ final class GroupConsumer {
             }
             return new LogCursor(reader, known.orElse(new ConsumerPosition(id, Position.FIRST)));
         });
+    }
+
+    /** Without a stored position, only the start of the log skips nothing. */
+    private void onOpened(LogCursor cursor) {
+        if (stored.isPresent()) {
+            hold(cursor, true);
+        } else {
+            start.find(
+                    cursor.reader, unlessEnded(first -> hold(cursor.at(first), true)), unlessEnded(this::onReadFailed));
+        }
     }
 
     private void hold(LogCursor cursor, boolean mayBeBehind) {
@@ -198,7 +216,7 @@ final class GroupConsumer {
     }
 
     private void store(LogCursor cursor, LogPage page) {
-        LogCursor advanced = new LogCursor(cursor.reader, new ConsumerPosition(cursor.position.log(), page.next()));
+        LogCursor advanced = cursor.at(page.next());
         Optional<ConsumerPosition> previous = stored;
         boolean isTrusted = hasStoredPosition;
         boolean isBehind = page.next().slot() <= page.appliedSlot();
@@ -306,8 +324,15 @@ final class GroupConsumer {
         waiters.fail(failure);
     }
 
+    boolean isStoppedByParent() {
+        return stored.isEmpty() && start.stoppedParent() != 0;
+    }
+
     /** Describes a permanent failure for the log. */
     String describeStop(Throwable failure) {
+        if (isStoppedByParent()) {
+            return "until group " + start.stoppedParent() + " continues, from which it was split";
+        }
         return stored.map(position -> "at " + position).orElse("without a stored position") + ": " + failure
                 + (isGap(failure) ? ". To accept the gap, store a position of the current log" : "");
     }

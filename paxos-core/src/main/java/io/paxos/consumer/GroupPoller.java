@@ -4,11 +4,10 @@ package io.paxos.consumer;
 import io.paxos.LogReader;
 import io.paxos.ReplicatedGroups;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -83,16 +82,19 @@ final class GroupPoller {
         waiting.clear();
         isListing = true;
         requests++;
-        context.ask(groups::groupNumbers, numbers -> onList(numbers, served), failure -> onFailure(failure, served));
+        context.ask(groups::groupRoots, roots -> onList(roots, served), failure -> onFailure(failure, served));
     }
 
-    private void onList(List<Integer> numbers, List<ListRequest> served) {
-        Set<Integer> listed = new HashSet<>(numbers);
+    private void onList(Map<Integer, Integer> roots, List<ListRequest> served) {
         List.copyOf(consumers.keySet()).stream()
-                .filter(group -> !listed.contains(group))
+                .filter(group -> !roots.containsKey(group))
                 .forEach(this::remove);
-        numbers.stream()
-                .filter(group -> !consumers.containsKey(group) && selection.test(group))
+        new TreeSet<>(roots.values())
+                .stream()
+                        .filter(root -> !consumers.containsKey(root) && selection.test(root))
+                        .forEach(this::add);
+        roots.keySet().stream()
+                .filter(group -> !consumers.containsKey(group) && consumers.containsKey(roots.get(group)))
                 .forEach(this::add);
         problem = null;
         served.forEach(request -> request.action.run());
@@ -124,8 +126,8 @@ final class GroupPoller {
     }
 
     private void add(int group) {
-        GroupConsumer consumer =
-                new GroupConsumer(context, group, () -> groups.log(group).reader(), true, this::onGroupFailed);
+        GroupConsumer consumer = new GroupConsumer(
+                context, group, () -> groups.log(group).reader(), consumers::get, true, this::onGroupFailed);
         consumers.put(group, consumer);
         consumer.start();
     }
@@ -157,8 +159,9 @@ final class GroupPoller {
     private void stop(GroupConsumer consumer, Throwable failure) {
         ConsumerStatus status = consumer.status();
         if (!status.isStopped()) {
+            boolean hasRemedy = GroupConsumer.isGap(failure) || consumer.isStoppedByParent();
             String description = consumer.describeStop(failure)
-                    + (GroupConsumer.isGap(failure) ? "" : ". To omit this group, pass a selection to ofGroups");
+                    + (hasRemedy ? "" : ". To omit this group, pass a selection to ofGroups");
             LOG.error("{}, group {}: the consumer has stopped {}", context.name, status.group(), description);
         }
         consumer.onStopped(failure);

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>The consumer continues at the stored position, and keeps the unread log with a {@linkplain LogReader#hold hold} of
  * its name. It retries transient failures, and all failures of the store.
  *
- * <p><b>It never skips an entry.</b> Without a stored position, it begins at {@link Position#FIRST}. At a gap it stops
+ * <p><b>It never skips an entry.</b> Without a stored position, it begins where the log began. At a gap it stops
  * with a {@link LogTrimmedException}, or with an {@link OtherLogException} after a restore. To begin later, or to
  * accept a gap, store a {@link ConsumerPosition} yourself.
  *
@@ -93,6 +93,9 @@ public final class LogConsumer implements AutoCloseable {
      * Like {@link #ofLog(String, ReplicatedLog, PageStore)}, for all groups. A new group is found within about two
      * seconds. A deleted group ends, and its unread entries are deleted with it.
      *
+     * <p>The order also holds per key across a split. The consumer stores the parent's entries up to the
+     * {@linkplain LogReader#origin origin} of the child, before it reads the child.
+     *
      * <p>A failed group does not delay the others, unless 8 calls of the store are blocked. A gap stops only its group,
      * which {@link #status} and the log then report. That group checks its stored position again every five seconds.
      *
@@ -110,7 +113,8 @@ public final class LogConsumer implements AutoCloseable {
      * others are not read, held, reported or awaited.
      *
      * @param selection is asked for each group without a consumer, about every two seconds. It must not block. A group
-     *     stays selected until it is deleted. An exception ends the consumer
+     *     stays selected until it is deleted. The child of a split is selected exactly if its parent is, and its own
+     *     number is never asked. An exception ends the consumer
      */
     public static LogConsumer ofGroups(String name, ReplicatedGroups groups, IntPredicate selection, PageStore store) {
         Objects.requireNonNull(selection, "selection");
@@ -125,6 +129,7 @@ public final class LogConsumer implements AutoCloseable {
                 context,
                 0,
                 readers,
+                parent -> null,
                 warnsOfMissedHolds,
                 (stopped, failure) -> end(failure, stopped.describeStop(failure)));
         consumers.put(0, only);

@@ -353,7 +353,7 @@ final class LocalReplica {
             startTimeouts = BUSY_TIMEOUTS_MAX;
             Lineage.Origin origin =
                     Objects.requireNonNull(placement.groups().get(group)).originOfLog();
-            begin(() -> work.adopt(current, founding, origin == null ? 0 : origin.slot()));
+            begin(() -> work.adopt(current, founding, origin));
         } else if (step == ReplicaStep.RUN && hasTurn()) {
             contactsVersion = log == null ? 0 : log.settled().version();
             if (log != null

@@ -8,7 +8,9 @@ import io.paxos.model.Founding;
 import io.paxos.model.GroupName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
+import io.paxos.node.InheritedHolds;
 import io.paxos.node.NodeStart;
+import io.paxos.placement.Lineage;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
@@ -140,9 +142,23 @@ public final class ReplicaDirectories {
         storage.force();
     }
 
-    /** Stores the founding in a directory that it names. The log begins after the floor. */
-    void adopt(ReplicaDirectory directory, Founding founding, long floor) throws IOException {
-        journals.adopt(logIn(directory), founding, floor);
+    /** Stores the founding in a directory that it names. After a split, the log begins after the origin's slot. */
+    void adopt(ReplicaDirectory directory, Founding founding, Lineage.@Nullable Origin origin) throws IOException {
+        if (origin != null) {
+            inheritHolds(directory, origin);
+        }
+        journals.adopt(logIn(directory), founding, origin == null ? 0 : origin.slot());
+    }
+
+    /** A replica without a fork gets the holds too. It retains the log that follows the state that it fetches. */
+    private void inheritHolds(ReplicaDirectory child, Lineage.Origin origin) throws IOException {
+        for (String name : storage.list()) {
+            if (ReplicaDirectory.named(name)
+                    .filter(found -> found.group() == origin.parent())
+                    .isPresent()) {
+                InheritedHolds.copy(storage.directory(name), storage.directory(child.name()), origin.slot() + 1);
+            }
+        }
     }
 
     /** Stores the parent's state in a directory that has not joined its group. */

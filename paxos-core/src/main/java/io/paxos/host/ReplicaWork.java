@@ -10,6 +10,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Lineage;
 import io.paxos.placement.Placement;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
@@ -47,8 +48,8 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
         return attempt(wanted, () -> directories.publish(source, wanted));
     }
 
-    Result adopt(ReplicaDirectory directory, Founding founding, long floor) {
-        return attempt(directory, () -> directories.adopt(directory, founding, floor));
+    Result adopt(ReplicaDirectory directory, Founding founding, Lineage.@Nullable Origin origin) {
+        return attempt(directory, () -> directories.adopt(directory, founding, origin));
     }
 
     Result writeFork(ReplicaDirectory directory, Fork fork, Founding founding) {

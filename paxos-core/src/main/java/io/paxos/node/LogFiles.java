@@ -32,7 +32,7 @@ final class LogFiles {
     static final String HOLDS_FILE = "log-holds";
 
     /** Exceeds the size of the largest index. */
-    private static final int FILE_BYTES_MAX = 16 << 20;
+    static final int FILE_BYTES_MAX = 16 << 20;
 
     private final Storage storage;
     private final LogRetention retention;
