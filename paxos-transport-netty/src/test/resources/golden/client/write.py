@@ -83,7 +83,18 @@ PAGE_WITH_EVENTS = ("page_with_events", u64(9) + u8(1) + position(1001, 0) + u64
                     + position(1000, 2) + u64(123_456) + SESSION + u32(2**32 - 2) + data(b"added") + data(b"")
                     + data(b"add 5") + u64(0) + u64(0) + u32(0))
 
-for kind, (name, body) in [*MESSAGES.items(), (24, PAGE_WITH_EVENTS)]:
+ROUTES_WITH_CHILDREN = ("routes_with_children", u64(43) + u64(0) + u32(0) + u32(2)
+                        + u32(2**32 - 3) + u32(1) + u32(2) + u64(1000)
+                        + u64(3) + u64(-4) + u16(8_192) + u16(4_096) + u32(1) + u32(2) + u32(0)
+                        + u32(2**32 - 4) + u32(1) + u32(0) + u64(0)
+                        + u64(0) + u64(0) + u16(12_288) + u16(4_096) + u32(0) + u32(0))
+
+RESULTS_WITH_FENCE = ("results_with_fence", SESSION + u32(1) + u64(44) + u8(7) + position(0, 0)
+                      + data(u64(43) + u16(0) + u16(8_192) + u16(4_096) + u8(0)))
+
+VARIANTS = [(24, PAGE_WITH_EVENTS), (29, ROUTES_WITH_CHILDREN), (8, RESULTS_WITH_FENCE)]
+
+for kind, (name, body) in [*MESSAGES.items(), *VARIANTS]:
     header = b"\xf1PXA" + u16(1) + u16(kind) + u32(20 + len(body)) + u32(crc32c(body))
     header += u32(crc32c(header))
     with open(name + ".hex", "w", encoding="ascii") as out:

@@ -23,6 +23,7 @@ public interface GroupGuard {
      *
      * <p>If it throws, the endpoint logs the exception and closes the connection. The client then tries again.
      *
+     * @param group never the child of a split. A child has the rights of its parent, so a split changes no user's keys
      * @return the right in the group, or empty for none. The client gets at most the right of its login
      */
     Optional<ClientRight> check(ClientLogin login, int group);

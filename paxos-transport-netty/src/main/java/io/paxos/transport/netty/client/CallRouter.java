@@ -3,10 +3,12 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.Outcome.Reason;
 import io.paxos.model.NodeId;
+import io.paxos.session.client.CommandOutcome;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Routes;
 import io.paxos.transport.netty.client.wire.GroupRoute;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallRouter {
     private static final String HAS_GROUPS = "this cluster has groups; call forKey or group";
+    private static final String LACKS_KEYS = "the call has no keys with a common hash slot, and " + HAS_GROUPS;
 
     /** Limits the ticks of idle groups. With 10,000 groups, each still gets two a second. */
     private static final int IDLE_TICKS_PER_MILLI = 20;
@@ -50,6 +53,7 @@ final class CallRouter {
     private final BooleanSupplier isRootReady;
     private final RouteLoader routes;
     private final RouteQueries queries;
+    private final GroupCalls groupCalls;
     private final Map<Integer, InFlightLimiter> limiters = new ConcurrentHashMap<>();
     private final Map<Integer, GroupClient> groups = new ConcurrentHashMap<>();
     private final ArrayDeque<GroupClient> changedGroups = new ArrayDeque<>();
@@ -71,6 +75,7 @@ final class CallRouter {
         this.root = new LogClient(settings, links, rootLimiter, completer, hosts::describe);
         this.routes = new RouteLoader(hosts, settings.nowMillis());
         this.queries = new RouteQueries(routes, hosts, rootLimiter, completer);
+        this.groupCalls = new GroupCalls(settings, routes, this::use);
         this.isRootReady = () -> hasGroups() ? routes.table() != null : root.isLeaderKnown();
     }
 
@@ -83,6 +88,16 @@ final class CallRouter {
 
     boolean hasGroups() {
         return mode == Mode.GROUPS;
+    }
+
+    boolean hasOneLog() {
+        return mode == Mode.ONE_LOG;
+    }
+
+    /** Returns the routes, or null if they are unknown. */
+    @Nullable
+    RouteTable table() {
+        return routes.table();
     }
 
     /**
@@ -99,7 +114,7 @@ final class CallRouter {
     }
 
     /** Returns the target's group, or 0 if it has none or it is unknown. */
-    private int groupOf(CallTarget target) {
+    int groupOf(CallTarget target) {
         if (target instanceof CallTarget.NumberedGroup group) {
             return group.number();
         }
@@ -168,8 +183,7 @@ final class CallRouter {
     }
 
     private boolean routeToGroup(RoutedCall call) {
-        RouteTable table = routes.table();
-        if (table == null) {
+        if (routes.table() == null) {
             return false;
         }
         int number = groupOf(call.target());
@@ -177,11 +191,17 @@ final class CallRouter {
             deny(call, RouteTable.NO_KEYS);
             return true;
         }
+        return groupCalls.offer(call, number);
+    }
+
+    /** Returns the client of a group that is about to get a call, or null if the routes lack the group. */
+    private @Nullable LogClient use(int number) {
         GroupClient group = groups.get(number);
         if (group == null) {
-            GroupRoute route = table.group(number);
-            if (route == null) {
-                return false;
+            RouteTable table = routes.table();
+            GroupRoute route = table == null ? null : table.group(number);
+            if (table == null || route == null) {
+                return null;
             }
             group = new GroupClient(route, settings, hosts, limiterOf(number), completer, routes::reloadSoon);
             if (table.groupCount() > RENEWED_GROUPS_MAX) {
@@ -189,9 +209,8 @@ final class CallRouter {
             }
             groups.put(number, group);
         }
-        group.log().offer(call);
         markChanged(group);
-        return true;
+        return group.log();
     }
 
     /** Fails a call that no repetition would help. */
@@ -253,12 +272,16 @@ final class CallRouter {
         if (denials.ofLogin() != null) {
             denyParked(denials.ofLogin());
         }
-        if (isClosing && parked.stream().noneMatch(next -> next.call.request() instanceof Call.Submission)) {
+        groupCalls.flush(nowMillis);
+        if (isClosing
+                && groupCalls.isIdle()
+                && parked.stream().noneMatch(next -> next.call.request() instanceof Call.Submission)) {
             root.close();
             groups.values().forEach(group -> group.log().close());
             groups.values().forEach(this::markChanged);
         }
-        root.flush(hasGroups() ? denials.withLog(HAS_GROUPS) : denials, nowMillis);
+        root.flush(
+                hasGroups() ? denials.withLog(settings.keys() == null ? HAS_GROUPS : LACKS_KEYS) : denials, nowMillis);
         root.completeReadyWaiters(denials, isRootReady, nowMillis);
         if (haveConnectionsChanged && hasGroups()) {
             haveConnectionsChanged = false;
@@ -287,7 +310,7 @@ final class CallRouter {
     }
 
     boolean isBusy() {
-        return root.isBusy() || !parked.isEmpty() || !busyGroups.isEmpty();
+        return root.isBusy() || !parked.isEmpty() || !busyGroups.isEmpty() || groupCalls.isHolding();
     }
 
     boolean isAnyLeaderKnown() {
@@ -312,6 +335,7 @@ final class CallRouter {
     void abandon() {
         root.abandon();
         groups.values().forEach(group -> group.log().abandon());
+        groupCalls.refuseHeld(CommandOutcome.Reason.CLOSED, Call.CLOSED_TEXT);
         parked.forEach(next -> refuseAsClosed(next.call));
         parked.clear();
         queries.abandon();
@@ -340,6 +364,7 @@ final class CallRouter {
         mode = Mode.UNKNOWN;
         routes.reset();
         hosts.setHosts(List.of());
+        groupCalls.refuseHeld(CommandOutcome.Reason.NO_LEADER, change + " while the command waited for a split");
         root.onLogReplaced(change);
         groups.values().forEach(group -> group.onLogReplaced(change));
     }
@@ -363,26 +388,36 @@ final class CallRouter {
 
     void onRoutes(Routes answer) {
         haveConnectionsChanged = true;
+        boolean isSameCluster = routes.table() != null;
         RouteTable next = routes.onRoutes(answer);
         if (next != null) {
             hosts.setHosts(next.hosts());
-            Map.copyOf(groups).forEach((number, group) -> follow(number, group, next.group(number)));
+            List<RoutedCall> moved = new ArrayList<>();
+            for (int number : List.copyOf(groups.keySet())) {
+                moved.addAll(follow(number, next.group(number), isSameCluster));
+            }
+            moved.forEach(this::offer);
             sweepParked(each -> route(each.call));
         }
         RouteTable table = routes.table();
         if (answer.confirmation() != 0 && table != null && table.revision() >= answer.revision()) {
             sweepParked(each -> denyIfOlder(each, answer.confirmation()));
             queries.onConfirmed(answer.confirmation(), table);
+            routes.onConfirmed(answer.confirmation());
         }
     }
 
-    private void follow(int number, GroupClient group, @Nullable GroupRoute route) {
-        if (route == null || !group.hasSameKeys(route)) {
+    /** Returns the calls that a split has taken from the group. In another cluster, other keys mean another group. */
+    private List<RoutedCall> follow(int number, @Nullable GroupRoute route, boolean isSameCluster) {
+        GroupClient group = Objects.requireNonNull(groups.get(number));
+        boolean hasSameKeys = route != null && route.hashSlots().equals(group.hashSlots());
+        if (route == null || !(hasSameKeys || isSameCluster)) {
             delete(number);
-        } else {
-            group.follow(route);
-            markChanged(group);
+            return List.of();
         }
+        group.follow(route);
+        markChanged(group);
+        return hasSameKeys ? List.of() : group.log().takeOutside(route.hashSlots());
     }
 
     private void delete(int number) {

@@ -3,10 +3,12 @@ package io.paxos.transport.netty.client;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.paxos.LogOrigin;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.client.wire.GroupRoute;
 import io.paxos.transport.netty.client.wire.HandshakeExecutor;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
@@ -144,6 +146,21 @@ final class ClientLoop implements NodeConnection.Owner {
         for (QueuedCall next = submittedRequests.poll(); next != null; next = submittedRequests.poll()) {
             calls.refuseAsClosed(next);
         }
+    }
+
+    boolean hasOneLog() {
+        return calls.hasOneLog();
+    }
+
+    /** Returns the target's group, or 0 if it has none or it is unknown. */
+    int groupOf(CallTarget target) {
+        return calls.groupOf(target);
+    }
+
+    Optional<LogOrigin> originOf(int group) {
+        return Optional.ofNullable(calls.table())
+                .map(table -> table.group(group))
+                .map(GroupRoute::origin);
     }
 
     Optional<NodeId> leader(CallTarget target) {

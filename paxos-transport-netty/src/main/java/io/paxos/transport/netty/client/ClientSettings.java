@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls null for plain TCP
  * @param login null if the client does not log in
  * @param executor null to use the client's own threads
+ * @param keys null unless the client finds the group of a call by itself
  * @param commandBytesMax maximum total size of the commands in flight; the builder's {@code inFlightBytesMax}
  */
 record ClientSettings(
@@ -34,6 +35,7 @@ record ClientSettings(
         Sockets sockets,
         HostAddresses.Resolver resolver,
         @Nullable Executor executor,
+        @Nullable KeyFunctions keys,
         int commandsMax,
         int commandBytesMax,
         int readsMax,

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.client;
 
 import io.paxos.model.FoundingId;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Joined;
@@ -73,9 +74,8 @@ final class GroupClient {
 
     // ---- routes -----------------------------------------------------------------------------------------------------
 
-    /** Returns whether the group owns the same keys in the new route. It may not in another cluster. */
-    boolean hasSameKeys(GroupRoute next) {
-        return next.firstHashSlot() == route.firstHashSlot() && next.hashSlotCount() == route.hashSlotCount();
+    HashSlotRange hashSlots() {
+        return route.hashSlots();
     }
 
     void follow(GroupRoute next) {

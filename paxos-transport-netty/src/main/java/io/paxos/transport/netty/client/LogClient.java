@@ -3,9 +3,11 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.ClientSession;
 import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.PendingCommand;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
@@ -13,6 +15,7 @@ import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
 import io.paxos.transport.netty.client.wire.FramePacker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -124,6 +127,23 @@ final class LogClient implements RemoteReads.Port {
         } else {
             watches.update(((Call.WatchUpdate) request).watch());
         }
+    }
+
+    void submit(PendingCommand command) {
+        session.submit(command);
+    }
+
+    /** Removes and returns the reads and watches whose keys a split has given to another group. */
+    List<RoutedCall> takeOutside(HashSlotRange owned) {
+        List<RoutedCall> taken = new ArrayList<>();
+        reads.takeOutside(owned, settings.nowMillis()).forEach(read -> taken.add(routed(read.key(), read)));
+        watches.takeOutside(owned).forEach(watch -> taken.add(routed(watch.key(), new Call.WatchUpdate(watch))));
+        return taken;
+    }
+
+    private RoutedCall routed(@Nullable FollowedKey key, Call call) {
+        return new RoutedCall(
+                new CallTarget.HashSlot(Objects.requireNonNull(key).hashSlot()), limiter, call);
     }
 
     void tick(long nowMillis) {

@@ -21,6 +21,7 @@ import io.paxos.transport.netty.connect.SettingRange;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +57,7 @@ import org.slf4j.LoggerFactory;
  * change.
  *
  * <p>In a cluster with groups, use {@link #forKey(byte[])} or {@link #group}. This client then refuses commands and
- * reads of its own.
+ * reads of its own, unless it has {@link PaxosClientBuilder#keys(Function)}.
  *
  * <p>Thread-safe: share one client in the whole application. Futures complete on the
  * {@link PaxosClientBuilder#executor}. Their callbacks may block, and may call the client. A timeout outside the range
@@ -111,6 +112,8 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     /**
      * Returns a client for the group that owns the key; see {@link HashSlots}. In a cluster with one log, it uses that
      * log. Never blocks, and is cheap enough for each call. {@link #group} describes the result.
+     *
+     * <p>Its commands, queries and watches follow the key through a split. Commands of one hash slot keep their order.
      */
     @Override
     public PaxosClient forKey(byte[] key) {
@@ -129,7 +132,8 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      *
      * <p>All clients of a group share one session, which follows the group's moves. Order and the limits for calls in
      * flight hold per group. After a restore of the group, its commands in flight are unknown. If the group does not
-     * exist, commands are refused as {@code INVALID}, and other calls fail.
+     * exist, commands are refused as {@code INVALID}, and other calls fail. The same holds for a key that a split has
+     * given to another group.
      *
      * @param number from 1 to 1,000,000
      */
@@ -154,9 +158,14 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         return queryRoutes(true, RouteTable::groupNumbers);
     }
 
+    @Override
+    public CompletableFuture<Map<Integer, Integer>> groupRoots() {
+        return queryRoutes(true, RouteTable::groupRoots);
+    }
+
     /**
-     * Returns the number of the group that owns the key. The answer never changes, so it needs no quorum. The client
-     * asks a host only until it knows the groups.
+     * Returns the number of the group that owns the key. Only a split changes the answer, so it needs no quorum.
+     * The client answers from its routes, which it reloads twice a second.
      *
      * @return fails like {@link #groupNumbers}, and also permanently if no group owns keys
      */
@@ -179,6 +188,13 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         long deadlineMillis = loop.nowMillis() + settings.timeoutMillis();
         loop.submit(CallTarget.ONLY_LOG, limiter, new RouteQuery<>(needsConfirmation, answer, deadlineMillis, future));
         return future;
+    }
+
+    private CallTarget targetOf(byte[] request, boolean isQuery) {
+        KeyFunctions keys = settings.keys();
+        return keys == null || !(target instanceof CallTarget.OnlyLog) || loop.hasOneLog()
+                ? target
+                : keys.targetOf(request, isQuery);
     }
 
     // ---- commands ---------------------------------------------------------------------------------------------------
@@ -220,11 +236,12 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
-        InFlightLimiter limiter = loop.limiter(target);
+        CallTarget log = targetOf(command, false);
+        InFlightLimiter limiter = loop.limiter(log);
         if (!limiter.reserveCommand(command.length)) {
             return CompletableFuture.completedFuture(RemoteOutcomes.tooManyCommands());
         }
-        return enqueue(limiter, command, loop.nowMillis() + timeoutMillis);
+        return enqueue(log, limiter, command, loop.nowMillis() + timeoutMillis);
     }
 
     /**
@@ -240,20 +257,22 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
             return refusal;
         }
         prepareToWait();
-        InFlightLimiter limiter = loop.limiter(target);
+        CallTarget log = targetOf(command, false);
+        InFlightLimiter limiter = loop.limiter(log);
         if (!limiter.reserveCommand(command.length, timeout.toNanos())) {
             return RemoteOutcomes.tooManyCommands();
         }
         try {
-            return enqueue(limiter, command, deadlineMillis).get();
+            return enqueue(log, limiter, command, deadlineMillis).get();
         } catch (ExecutionException impossible) {
             throw new IllegalStateException("the future of a command failed unexpectedly", impossible);
         }
     }
 
-    private CompletableFuture<Outcome> enqueue(InFlightLimiter limiter, byte[] command, long deadlineMillis) {
+    private CompletableFuture<Outcome> enqueue(
+            CallTarget log, InFlightLimiter limiter, byte[] command, long deadlineMillis) {
         CommandCompletion completion = loop.newCompletion(limiter, command.length);
-        loop.submit(target, limiter, new Call.Submission(command.clone(), deadlineMillis, completion));
+        loop.submit(log, limiter, new Call.Submission(command.clone(), deadlineMillis, completion));
         return completion.future();
     }
 
@@ -348,12 +367,14 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         CommandCompletion completion = loop.newCompletion(limiter, 0);
         long deadlineMillis = loop.nowMillis() + timeoutMillis;
         var query = new OutcomeQuery(token.session(), token.boot(), token.sequence(), deadlineMillis, completion);
-        loop.submit(target, limiter, new Call.Lookup(query));
+        // The token's session identifies its group, so any hash slot serves.
+        boolean hasKeys = settings.keys() != null && target instanceof CallTarget.OnlyLog;
+        loop.submit(hasKeys ? new CallTarget.HashSlot(0) : target, limiter, new Call.Lookup(query));
         return completion.future();
     }
 
-    private void submitUnlimited(Call request) {
-        loop.submit(target, loop.limiter(target), request);
+    private void submitUnlimited(CallTarget log, Call request) {
+        loop.submit(log, loop.limiter(log), request);
     }
 
     private static long requireTimeout(Duration timeout) {
@@ -390,11 +411,12 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         Objects.requireNonNull(level, "level");
         Objects.requireNonNull(query, "query");
         long timeoutMillis = requireTimeout(timeout);
-        InFlightLimiter limiter = loop.limiter(target);
+        CallTarget log = targetOf(query, true);
+        InFlightLimiter limiter = loop.limiter(log);
         if (loop.isSaturated() || !limiter.reserveRead()) {
             return CompletableFuture.failedFuture(tooManyReads());
         }
-        return enqueueRead(limiter, level, query, loop.nowMillis() + timeoutMillis);
+        return enqueueRead(log, limiter, level, query, loop.nowMillis() + timeoutMillis);
     }
 
     /**
@@ -414,12 +436,13 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
             throw tooManyReads();
         }
         prepareToWait();
-        InFlightLimiter limiter = loop.limiter(target);
+        CallTarget log = targetOf(query, true);
+        InFlightLimiter limiter = loop.limiter(log);
         if (!limiter.reserveRead(timeout.toNanos())) {
             throw tooManyReads();
         }
         try {
-            return enqueueRead(limiter, level, query, deadlineMillis).get();
+            return enqueueRead(log, limiter, level, query, deadlineMillis).get();
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof RemoteReadException refused) {
                 throw refused;
@@ -445,7 +468,8 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      */
     @Override
     public QueryWatch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        Consumer<QueryWatch> report = changed -> submitUnlimited(new Call.WatchUpdate(changed));
+        CallTarget log = targetOf(query, true);
+        Consumer<QueryWatch> report = changed -> submitUnlimited(log, new Call.WatchUpdate(changed));
         QueryWatch watch = new QueryWatch(query.clone(), Objects.requireNonNull(listener, "listener"), report);
         report.accept(watch);
         return watch;
@@ -461,13 +485,14 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      *
      * <p>A reader never follows the client to another log, as after a restore. Once it has failed with an
      * {@link io.paxos.OtherLogException}, this method returns a new reader. That one has no holds.
+     * After a split, the client of a key also returns a new reader, and the earlier one stays with its group.
      *
      * <p>Each call counts towards {@link PaxosClientBuilder#inFlightReadsMax}. At most 12 reads wait at each node.
      * Further reads alternate with them, and can see an entry some seconds late.
      */
     @Override
     public LogReader reader() {
-        return reader.updateAndGet(current -> current.hasMetOtherLog() ? newReader() : current);
+        return reader.updateAndGet(current -> current.isOutdated() ? newReader() : current);
     }
 
     private RemoteReadException tooManyReads() {
@@ -479,9 +504,9 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     }
 
     private CompletableFuture<ReadResult<byte[]>> enqueueRead(
-            InFlightLimiter limiter, ReadLevel level, byte[] query, long deadlineMillis) {
+            CallTarget log, InFlightLimiter limiter, ReadLevel level, byte[] query, long deadlineMillis) {
         CompletableFuture<ReadResult<byte[]>> future = new CompletableFuture<>();
-        loop.submit(target, limiter, new PendingRead(level, query.clone(), deadlineMillis, future));
+        loop.submit(log, limiter, new PendingRead(level, query.clone(), deadlineMillis, future));
         return future;
     }
 
@@ -502,7 +527,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     public void awaitReady(Duration timeout) {
         ReadyWaiter waiter = new ReadyWaiter(loop.nowMillis() + requireTimeout(timeout), new CompletableFuture<>());
         prepareToWait();
-        submitUnlimited(waiter);
+        submitUnlimited(target, waiter);
         waiter.await();
     }
 

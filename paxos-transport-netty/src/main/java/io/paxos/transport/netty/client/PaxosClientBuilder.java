@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class PaxosClientBuilder {
     private Sockets sockets;
     private HostAddresses.Resolver resolver = InetAddress::getAllByName;
     private @Nullable Executor executor;
+    private @Nullable KeyFunctions keys;
     private int inFlightCommandsMax = 4_096;
     private int inFlightBytesMax = 16 << 20;
     private int inFlightReadsMax = 4_096;
@@ -125,6 +127,24 @@ public final class PaxosClientBuilder {
      */
     public PaxosClientBuilder login(String user, String password) {
         login = new ClientMessage.Login(user, password.getBytes(StandardCharsets.UTF_8));
+        return this;
+    }
+
+    /**
+     * Lets the client find the group of each command, query and watch, as if the caller had used
+     * {@link PaxosClient#forKey(byte[])}. In a cluster with groups, the client refuses a call whose keys are missing or
+     * have different hash slots. A cluster with one log needs no keys.
+     *
+     * @param keys the same function as {@link io.paxos.KeyedStateMachine#keys}. It runs on the caller's thread, and its
+     *     exceptions reach the caller
+     */
+    public PaxosClientBuilder keys(Function<byte[], List<byte[]>> keys) {
+        return keys(keys, keys);
+    }
+
+    /** Like {@link #keys(Function)}, for queries that are encoded differently from commands. */
+    public PaxosClientBuilder keys(Function<byte[], List<byte[]>> ofCommand, Function<byte[], List<byte[]>> ofQuery) {
+        this.keys = new KeyFunctions(ofCommand, ofQuery);
         return this;
     }
 
@@ -295,6 +315,7 @@ public final class PaxosClientBuilder {
                 sockets,
                 resolver,
                 executor,
+                keys,
                 inFlightCommandsMax,
                 inFlightBytesMax,
                 inFlightReadsMax,

@@ -24,6 +24,9 @@ final class PendingRead implements Call, Runnable {
     private final byte[] query;
     private final long deadlineMillis;
     private final CompletableFuture<ReadResult<byte[]>> future;
+    /** Null unless the read follows its key through a split. */
+    private @Nullable FollowedKey key;
+
     private boolean sent;
     private int node = NodeSelector.NONE;
     private long sentMillis;
@@ -49,6 +52,19 @@ final class PendingRead implements Call, Runnable {
     @Override
     public long deadlineMillis() {
         return deadlineMillis;
+    }
+
+    @Nullable
+    FollowedKey key() {
+        return key;
+    }
+
+    /** Begins at the current owner of the key, and forgets the attempts at an earlier one. */
+    void follow(FollowedKey followed) {
+        key = followed;
+        sent = false;
+        lastFailedNode = NodeSelector.NONE;
+        notBeforeMillis = Long.MIN_VALUE;
     }
 
     boolean wasSent() {

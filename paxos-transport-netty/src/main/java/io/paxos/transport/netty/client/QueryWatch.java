@@ -15,6 +15,9 @@ public final class QueryWatch implements Watch, AutoCloseable {
     private final WatchDelivery<ReadResult<byte[]>> delivery;
     private volatile boolean connected;
 
+    /** Null unless the watch follows its key through a split. Only the event loop uses it. */
+    private @Nullable FollowedKey key;
+
     QueryWatch(byte[] query, Consumer<ReadResult<byte[]>> listener, Consumer<QueryWatch> onClose) {
         this.query = query;
         this.delivery = new WatchDelivery<>(ReadResult::value, listener, () -> onClose.accept(this));
@@ -46,6 +49,15 @@ public final class QueryWatch implements Watch, AutoCloseable {
 
     byte[] query() {
         return query;
+    }
+
+    @Nullable
+    FollowedKey key() {
+        return key;
+    }
+
+    void follow(FollowedKey followed) {
+        key = followed;
     }
 
     boolean isClosed() {

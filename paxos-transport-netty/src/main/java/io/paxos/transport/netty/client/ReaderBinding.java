@@ -17,6 +17,9 @@ final class ReaderBinding {
     @Nullable
     Epoch epoch;
 
+    /** The group of the reader's first call, or 0. A position would skip entries in the child of a split. */
+    volatile int group;
+
     /** Whether a call has reported another log. Only then may a new reader replace this one. */
     volatile boolean hasMetOtherLog;
 }

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.HoldResult;
 import io.paxos.LogFollowers;
+import io.paxos.LogOrigin;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.model.Entry;
@@ -12,6 +13,7 @@ import io.paxos.model.Position;
 import io.paxos.transport.netty.connect.SettingRange;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
@@ -45,9 +47,11 @@ final class RemoteLogReader implements LogReader {
         this.tooManyReads = tooManyReads;
     }
 
-    /** Returns whether a call has failed with an {@link io.paxos.OtherLogException}. */
-    boolean hasMetOtherLog() {
-        return binding.hasMetOtherLog;
+    /** Returns whether a call has failed with an {@link io.paxos.OtherLogException}, or its key has another group. */
+    boolean isOutdated() {
+        int first = binding.group;
+        int owner = loop.groupOf(target);
+        return binding.hasMetOtherLog || (first != 0 && owner != 0 && owner != first);
     }
 
     @Override
@@ -56,6 +60,19 @@ final class RemoteLogReader implements LogReader {
                 new LogCall.Identify(binding, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
         submit(call);
         return call.future();
+    }
+
+    @Override
+    public CompletableFuture<Optional<LogOrigin>> origin() {
+        CompletableFuture<Optional<LogOrigin>> origin = new CompletableFuture<>(); // A derived one would wrap failures.
+        var unused = logId().whenComplete((id, thrown) -> {
+            if (thrown == null) {
+                origin.complete(loop.originOf(binding.group));
+            } else {
+                origin.completeExceptionally(thrown);
+            }
+        });
+        return origin;
     }
 
     @Override

@@ -17,7 +17,7 @@ public final class RemoteReadException extends PaxosException {
         this(
                 reason == null ? ReadRefusal.FAILED : reason,
                 reason + ": " + detail,
-                reason != ReadRefusal.TOO_LARGE && reason != ReadRefusal.THREW);
+                reason != ReadRefusal.TOO_LARGE && reason != ReadRefusal.THREW && reason != ReadRefusal.KEY_MOVED);
     }
 
     private RemoteReadException(ReadRefusal reason, String message, boolean isTransient) {
@@ -42,7 +42,10 @@ public final class RemoteReadException extends PaxosException {
         return false;
     }
 
-    /** Returns false if the query is too large, the state machine has thrown, or the log or a right is missing. */
+    /**
+     * Returns false if the query is too large, the state machine has thrown, or the log or a right is missing. Also
+     * returns false if a key of the query belongs to another group.
+     */
     @Override
     public boolean isTransient() {
         return isTransient;

@@ -2,7 +2,7 @@
 package io.paxos.transport.netty.client;
 
 import io.paxos.ReadLevel;
-import io.paxos.ReadRefusal;
+import io.paxos.model.HashSlotRange;
 import io.paxos.session.client.RetryBudget;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
@@ -37,6 +37,9 @@ final class RemoteReads {
 
     /** Maximum number of consecutive reads that go to one node. */
     static final int GROUP_MAX = 64;
+
+    /** The pause after a split has refused a read. Newer routes end it early. */
+    private static final int SPLIT_PAUSE_MILLIS = 50;
 
     private static final int NONE = NodeSelector.NONE;
 
@@ -115,10 +118,10 @@ final class RemoteReads {
             return;
         }
         nodes.get(read.node()).readsInFlight--;
-        ReadRefusal refusal = answer.status().refusal();
-        boolean retryable = refusal != null && refusal != ReadRefusal.THREW && refusal != ReadRefusal.TOO_LARGE;
+        ReadStatus status = answer.status();
+        boolean retryable = status != ReadStatus.ANSWERED && FollowedKey.mayRepeat(read.key(), status);
         if (retryable && nowMillis < read.deadlineMillis()) {
-            read.onAttemptFailed(answer, nowMillis + pauseMillis);
+            read.onAttemptFailed(answer, nowMillis + (status.isOfSplit() ? SPLIT_PAUSE_MILLIS : pauseMillis));
             waiting.add(read);
             return;
         }
@@ -230,6 +233,15 @@ final class RemoteReads {
             read.onAttemptFailed(null, nowMillis);
             waiting.add(read);
         });
+    }
+
+    /** Removes and returns the reads that follow a key outside the range. */
+    List<PendingRead> takeOutside(HashSlotRange owned, long nowMillis) {
+        Predicate<PendingRead> hasLeft = read -> FollowedKey.hasLeft(read.key(), owned);
+        requeue(hasLeft, nowMillis);
+        List<PendingRead> taken = waiting.stream().filter(hasLeft).toList();
+        waiting.removeIf(hasLeft);
+        return taken;
     }
 
     /** Completes all reads with this answer. */

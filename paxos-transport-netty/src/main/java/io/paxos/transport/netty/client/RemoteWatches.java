@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
+import io.paxos.model.HashSlotRange;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
@@ -84,6 +85,15 @@ final class RemoteWatches {
         if (state != null) {
             withdraw(state);
         }
+    }
+
+    /** Removes and returns the watches that follow a key outside the range. */
+    List<QueryWatch> takeOutside(HashSlotRange owned) {
+        List<QueryWatch> taken = stateByWatch.keySet().stream()
+                .filter(watch -> FollowedKey.hasLeft(watch.key(), owned))
+                .toList();
+        taken.forEach(this::remove);
+        return taken;
     }
 
     void failAll(RemoteReadException failure) {
@@ -173,7 +183,7 @@ final class RemoteWatches {
             return;
         }
         ReadRefusal refusal = answer.status().refusal();
-        if (refusal == ReadRefusal.THREW || refusal == ReadRefusal.TOO_LARGE) {
+        if (refusal != null && !FollowedKey.mayRepeat(state.watch.key(), answer.status())) {
             fail(state.watch, PendingRead.failureOf(answer));
         } else if (refusal != null || answer.slot() < state.slot) {
             // The node refused, or its state is older than that of the previous answer. Subscribe again in both cases.

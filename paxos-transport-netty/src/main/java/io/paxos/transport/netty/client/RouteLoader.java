@@ -23,6 +23,11 @@ final class RouteLoader {
 
     private long confirmationDueMillis = Long.MIN_VALUE;
 
+    /** The id of the latest such request whose answer the table contains. */
+    private long confirmed;
+
+    private boolean isConfirmationWanted;
+
     RouteLoader(HostConnections hosts, long nowMillis) {
         this.hosts = hosts;
         this.lastAskedMillis = nowMillis - POLL_MILLIS;
@@ -55,6 +60,17 @@ final class RouteLoader {
         return lastConfirmation;
     }
 
+    /** Returns whether a later request than the given one has confirmed the routes. Otherwise sends one soon. */
+    boolean confirmAfter(long request) {
+        isConfirmationWanted |= confirmed <= request;
+        return confirmed > request;
+    }
+
+    /** Records that the table contains the answer to this request. */
+    void onConfirmed(long request) {
+        confirmed = Math.max(confirmed, request);
+    }
+
     /**
      * Sends the requests that are due.
      *
@@ -64,7 +80,8 @@ final class RouteLoader {
         RouteTable known = table;
         int pauseMillis = isUrgent || known == null ? PAUSE_MILLIS_MIN : POLL_MILLIS;
         boolean isPollDue = nowMillis - lastAskedMillis >= pauseMillis;
-        boolean isConfirmationDue = needsConfirmation && known != null && nowMillis >= confirmationDueMillis;
+        boolean isConfirmationDue =
+                (needsConfirmation || isConfirmationWanted) && known != null && nowMillis >= confirmationDueMillis;
         NodeConnection host = isPollDue || isConfirmationDue ? hosts.nextOpen() : null;
         if (host == null) {
             return;
@@ -76,6 +93,7 @@ final class RouteLoader {
             host.send(new RoutesWanted(revision, 0));
         }
         if (isConfirmationDue) {
+            isConfirmationWanted = false;
             confirmationDueMillis = nowMillis + POLL_MILLIS;
             host.send(new RoutesWanted(revision, ++lastConfirmation));
         }

@@ -8,6 +8,7 @@ import io.paxos.transport.netty.client.wire.HostRoute;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One revision of the {@link Routes}, indexed by group and by hash slot. Immutable. */
@@ -46,6 +47,10 @@ final class RouteTable {
     /** Returns the numbers of the groups in ascending order. */
     List<Integer> groupNumbers() {
         return groups.keySet().stream().sorted().toList();
+    }
+
+    Map<Integer, Integer> groupRoots() {
+        return groups.values().stream().collect(Collectors.toMap(GroupRoute::number, GroupRoute::root));
     }
 
     /** Returns the number of the group that owns the hash slot, or 0. */

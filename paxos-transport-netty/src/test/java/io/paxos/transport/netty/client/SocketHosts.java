@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import io.paxos.KeyedStateMachine;
+import io.paxos.NodeBuilder;
 import io.paxos.PaxosHost;
 import io.paxos.Snapshot;
-import io.paxos.StateMachine;
 import io.paxos.model.Entry;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.testing.TestHostCluster;
@@ -14,6 +17,7 @@ import io.paxos.transport.netty.Ports;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,9 +25,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -45,6 +53,9 @@ final class SocketHosts implements AutoCloseable {
     /** Ends a {@link #HANG}. */
     final CompletableFuture<Void> release = new CompletableFuture<>();
 
+    /** Each further write of a snapshot or a fork takes one of these futures, waits for it, and fails with it. */
+    final Queue<CompletableFuture<Void>> snapshotGates = new ConcurrentLinkedQueue<>();
+
     final TestHostCluster<Sum> cluster;
 
     private final Map<Integer, NettyClientEndpoint> endpoints = new ConcurrentHashMap<>();
@@ -54,8 +65,10 @@ final class SocketHosts implements AutoCloseable {
     private int clientPort;
     private Consumer<NettyClientEndpointBuilder> endpointSettings = builder -> {};
 
-    final class Sum implements StateMachine {
+    /** A command from {@link #keyed} counts for its key instead. It emits the count, and returns it. */
+    final class Sum implements KeyedStateMachine {
         private final int group;
+        private final Map<String, Long> counts = new TreeMap<>();
         private long sum;
 
         Sum(int group) {
@@ -64,6 +77,11 @@ final class SocketHosts implements AutoCloseable {
 
         @Override
         public byte[] apply(Entry entry) {
+            if (!keysOf(entry.command()).isEmpty()) {
+                byte[] count = bytesOf(counts.merge(keyOf(entry.command()), 1L, Long::sum));
+                entry.emit(count);
+                return count;
+            }
             long amount = numberOf(entry.command());
             if (amount == HANG) {
                 release.join();
@@ -76,31 +94,58 @@ final class SocketHosts implements AutoCloseable {
 
         @Override
         public byte[] query(byte[] query) {
-            return bytesOf(answer(group, sum));
+            return bytesOf(keysOf(query).isEmpty() ? answer(group, sum) : counts.getOrDefault(keyOf(query), 0L));
+        }
+
+        @Override
+        public List<byte[]> keys(byte[] command) {
+            return keysOf(command);
+        }
+
+        @Override
+        public void retain(HashSlotRange range) {
+            counts.keySet().removeIf(key -> !range.contains(HashSlots.of(key)));
         }
 
         @Override
         public Snapshot snapshot() {
             long captured = sum;
-            return out -> out.writeLong(captured);
+            Map<String, Long> capturedCounts = new TreeMap<>(counts);
+            return out -> {
+                Optional.ofNullable(snapshotGates.poll()).ifPresent(CompletableFuture::join);
+                out.writeLong(captured);
+                out.writeInt(capturedCounts.size());
+                for (Map.Entry<String, Long> count : capturedCounts.entrySet()) {
+                    out.writeUTF(count.getKey());
+                    out.writeLong(count.getValue());
+                }
+            };
         }
 
         @Override
         public void restore(DataInput in) throws IOException {
             sum = in.readLong();
+            counts.clear();
+            for (int left = in.readInt(); left > 0; left--) {
+                counts.put(in.readUTF(), in.readLong());
+            }
         }
     }
 
     SocketHosts(Path root, int firstHosts, int groups, int replicas) {
+        this(root, firstHosts, groups, replicas, replica -> {});
+    }
+
+    SocketHosts(Path root, int firstHosts, int groups, int replicas, Consumer<NodeBuilder> settings) {
         this.firstHosts = firstHosts;
         this.cluster = TestHostCluster.builder(Sum::new)
                 .hosts(firstHosts)
                 .groups(groups)
                 .directory(root)
-                .configure(
-                        host -> host.replicas(replicas).eachReplica(replica -> replica.heartbeat(Duration.ofMillis(20))
+                .configure(host -> host.replicas(replicas)
+                        .eachReplica(replica -> settings.accept(replica.heartbeat(Duration.ofMillis(20))
                                 .electionTimeout(Duration.ofMillis(200), Duration.ofMillis(300))
-                                .diskResignAfter(Duration.ofSeconds(5))))
+                                .diskResignAfter(Duration.ofSeconds(5)))))
                 .build();
     }
 
@@ -114,6 +159,30 @@ final class SocketHosts implements AutoCloseable {
 
     static long numberOf(byte[] bytes) {
         return ByteBuffer.wrap(bytes).getLong();
+    }
+
+    /** Returns a command or a query for the key. */
+    static byte[] keyed(String key) {
+        return ("the key " + key).getBytes(StandardCharsets.US_ASCII);
+    }
+
+    static String keyOf(byte[] command) {
+        return new String(command, Long.BYTES, command.length - Long.BYTES, StandardCharsets.US_ASCII);
+    }
+
+    static List<byte[]> keysOf(byte[] command) {
+        return command.length > Long.BYTES
+                ? List.of(Arrays.copyOfRange(command, Long.BYTES, command.length))
+                : List.of();
+    }
+
+    /** Returns a key whose hash slot lies in the range. */
+    static String keyIn(int firstHashSlot, int count) {
+        return IntStream.iterate(0, number -> number + 1)
+                .mapToObj(number -> "k" + number)
+                .filter(key -> new HashSlotRange(firstHashSlot, count).contains(HashSlots.of(key)))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Adds 1, and returns the result. */

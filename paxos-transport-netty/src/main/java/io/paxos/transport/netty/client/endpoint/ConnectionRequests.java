@@ -19,6 +19,11 @@ interface ConnectionRequests {
     /** Continues the deferred reads, watches and fetches, if the client can receive their answers. */
     void resume();
 
+    /** Returns whether the client's protocol version is too old, because a split has begun. */
+    default boolean isOutdated() {
+        return false;
+    }
+
     /** Called before the endpoint sends the client away. */
     default void beforeClosing() {}
 

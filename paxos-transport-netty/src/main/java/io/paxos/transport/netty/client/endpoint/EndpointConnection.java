@@ -251,6 +251,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         } else if (endpoint.hasGroups() && endpoint.gateway().founding().isNone()) {
             // Without the id, the client could mix the routes of two clusters.
             refuse(ctx, Reason.CLOSING, endpoint.gateway().node() + " has not founded or joined its cluster yet");
+        } else if (requests.isOutdated()) {
+            refuseAsOutdated();
         } else if (!endpoint.admit(this)) {
             String text = "the node has reached connectionsMax, which is "
                     + endpoint.limits().connectionsMax();
@@ -298,6 +300,13 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         warn(RateLimitedLog.Kind.REFUSED, "refused client '" + clientName + "' from " + remote + ": " + refusal.text());
         boolean isUnknownToClient = refusal.reason() == Reason.LOGIN && version < ClientCodec.VERSION_WITH_LOGIN;
         refuse(ctx, isUnknownToClient ? Reason.VERSION : refusal.reason(), refusal.text());
+    }
+
+    /** Closes the connection of a client that does not expect the hash slots of a group to change. */
+    void refuseAsOutdated() {
+        String text = "this cluster splits its groups, which needs protocol version " + ClientCodec.VERSION_WITH_SPLITS
+                + ", but the client has version " + version + "; upgrade the client";
+        refuseClient(context, new ClientMessage.Refusal(Reason.VERSION, text));
     }
 
     /** Lets the guard check the client again. Any thread may call this. */
@@ -451,7 +460,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private void sendUpdates(ChannelHandlerContext ctx) {
         try {
             ResponsePacker answers = new ResponsePacker(
-                    frames, clientFrameBytesMax, endpoint.gateway().agreedTimeMillis());
+                    frames, version, clientFrameBytesMax, endpoint.gateway().agreedTimeMillis());
             boolean hasResults = updates.drain(update -> {
                 if (state == State.SERVING) {
                     requests.pack(update, answers);
@@ -460,6 +469,9 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             if (state == State.SERVING) {
                 answers.finish();
                 flushAnswers(ctx, hasResults);
+            }
+            if (answers.hasOmittedSplit()) { // A replica can apply a split before the host's layout shows it.
+                refuseAsOutdated();
             }
         } finally {
             updates.releaseDrained();

@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -72,14 +71,13 @@ public final class EndpointGuard {
         return run(() -> Objects.requireNonNull(guard.check(login), "the guard returned null"));
     }
 
-    /** Like {@link #check}, for the right in each of these groups. */
-    CompletableFuture<Map<Integer, Optional<ClientRight>>> checkGroups(ClientLogin login, Set<Integer> groups) {
+    /** Like {@link #check}, for the right in each of these groups. It is the right in the group's root. */
+    CompletableFuture<Map<Integer, Optional<ClientRight>>> checkGroups(ClientLogin login, Map<Integer, Integer> roots) {
         GroupGuard asked = Objects.requireNonNull(groupGuard);
         return run(() -> {
             Map<Integer, Optional<ClientRight>> rights = new HashMap<>();
-            for (int group : groups) {
-                rights.put(group, Objects.requireNonNull(asked.check(login, group), "the group guard returned null"));
-            }
+            roots.forEach((group, root) -> rights.put(
+                    group, Objects.requireNonNull(asked.check(login, root), "the group guard returned null")));
             return rights;
         });
     }

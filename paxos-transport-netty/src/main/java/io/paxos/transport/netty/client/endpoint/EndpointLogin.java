@@ -162,12 +162,20 @@ final class EndpointLogin {
         }
     }
 
-    /** Returns whether the right in the group is known. Otherwise asks the guard, and runs the action afterwards. */
-    boolean checkGroup(int group, Runnable onKnown) {
+    boolean checksGroups() {
+        return groups != null;
+    }
+
+    /**
+     * Returns whether the right in the group is known. Otherwise asks the guard, and runs the action afterwards.
+     *
+     * @param root the group for which the guard is asked; see {@link io.paxos.ClusterLayout#rootOf}
+     */
+    boolean checkGroup(int group, int root, Runnable onKnown) {
         if (groups == null || groups.knows(group)) {
             return true;
         }
-        groups.request(group, onKnown);
+        groups.request(group, root, onKnown);
         return false;
     }
 
@@ -202,6 +210,6 @@ final class EndpointLogin {
         Optional<ClientRight> inGroup = groups.rightIn(group);
         return inGroup.isPresent() && inGroup.get().includes(needed)
                 ? null
-                : GroupDenial.text(userName(), group, inGroup, request, needed);
+                : GroupDenial.text(userName(), groups.rootOf(group), inGroup, request, needed);
     }
 }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,9 @@ final class GroupVerdicts {
     private final Runnable onChanged;
     private final Consumer<Throwable> onFailed;
     private final Map<Integer, Optional<ClientRight>> rights = new HashMap<>();
+
+    /** The root of each group that has a verdict or waits for one. */
+    private final Map<Integer, Integer> roots = new HashMap<>();
 
     /** The latest action for each group without a verdict. The host's replicas bound its size. */
     private final Map<Integer, Runnable> waiting = new HashMap<>();
@@ -54,8 +58,14 @@ final class GroupVerdicts {
         return rights.getOrDefault(group, Optional.empty());
     }
 
+    /** Returns the group whose right holds in this one. */
+    int rootOf(int group) {
+        return roots.getOrDefault(group, group);
+    }
+
     /** Asks for an unknown right. The action runs once it is known, and replaces an earlier action for the group. */
-    void request(int group, Runnable action) {
+    void request(int group, int root, Runnable action) {
+        roots.put(group, root);
         waiting.put(group, action);
         checkIfDue();
     }
@@ -63,6 +73,9 @@ final class GroupVerdicts {
     /** Drops a verdict, because the group's number may later belong to another tenant. */
     void forget(int group) {
         rights.remove(group);
+        if (!waiting.containsKey(group)) {
+            roots.remove(group);
+        }
     }
 
     /** Asks for the unknown rights, and for those that may be out of date. */
@@ -80,7 +93,8 @@ final class GroupVerdicts {
         if (groups.isEmpty()) {
             return;
         }
-        CompletableFuture<Map<Integer, Optional<ClientRight>>> check = guard.checkGroups(login, groups);
+        Map<Integer, Integer> asked = groups.stream().collect(Collectors.toMap(group -> group, this::rootOf));
+        CompletableFuture<Map<Integer, Optional<ClientRight>>> check = guard.checkGroups(login, asked);
         pendingCheck = check;
         check.whenComplete((verdicts, failure) -> EventLoops.executeUnlessShutDown(channel.eventLoop(), () -> {
             if (!channel.isActive() || check.isCancelled()) {

@@ -96,9 +96,16 @@ final class HostRequests implements ConnectionRequests {
     }
 
     @Override
+    public boolean isOutdated() {
+        return routes.isOutdated();
+    }
+
+    @Override
     public void serve(ClientMessage message) {
         JoinedGroup group = current;
-        if (message instanceof Group next) {
+        if (isOutdated()) {
+            connection.refuseAsOutdated();
+        } else if (message instanceof Group next) {
             currentNumber = next.number();
             current = groups.get(currentNumber);
         } else if (message instanceof RoutesWanted wanted) {
@@ -133,7 +140,12 @@ final class HostRequests implements ConnectionRequests {
             return;
         }
         if (group == null) {
-            if (!connection.login().checkGroup(number, () -> resumeJoin(number, founding))) {
+            int root = connection.login().checksGroups() ? host.rootOf(number, founding) : number;
+            if (root == 0) {
+                connection.send(number, new NotHosted(founding));
+                return;
+            }
+            if (!connection.login().checkGroup(number, root, () -> resumeJoin(number, founding))) {
                 return;
             }
             NodeChannel node = new NodeChannel(connection, number, replica);

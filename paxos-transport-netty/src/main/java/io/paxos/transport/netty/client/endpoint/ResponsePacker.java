@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client.endpoint;
 import io.paxos.ReadRefusal;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionResult;
+import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientFields;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
@@ -25,12 +26,15 @@ final class ResponsePacker {
     private final OutgoingFrames frames;
     private final int frameBytesMax;
     private final int bodyBytesMax;
+    private final boolean knowsSplits;
     private int group;
     private long agreedTimeMillis;
     private List<ReadAnswer> reads = new ArrayList<>();
     private long readBytes;
+    private boolean hasOmittedSplit;
 
-    ResponsePacker(OutgoingFrames frames, int frameBytesMax, long agreedTimeMillis) {
+    ResponsePacker(OutgoingFrames frames, int version, int frameBytesMax, long agreedTimeMillis) {
+        this.knowsSplits = version >= ClientCodec.VERSION_WITH_SPLITS;
         this.frames = frames;
         this.frameBytesMax = frameBytesMax;
         this.bodyBytesMax = FramePacker.bodyBytesMax(frameBytesMax);
@@ -53,7 +57,11 @@ final class ResponsePacker {
     void results(SessionId session, List<SessionResult> results) {
         List<SessionResult> fitting = new ArrayList<>(results.size());
         for (SessionResult result : results) {
-            fitting.add(replaceIfTooLarge(result));
+            if (knowsSplits || result.status() != SessionResult.Status.KEY_MOVED) {
+                fitting.add(replaceIfTooLarge(result));
+            } else {
+                hasOmittedSplit = true;
+            }
         }
         FramePacker.packResults(session, fitting, frameBytesMax, this::message);
     }
@@ -76,6 +84,10 @@ final class ResponsePacker {
     }
 
     void read(ReadAnswer answer) {
+        if (!knowsSplits && answer.status().isOfSplit()) {
+            hasOmittedSplit = true;
+            return;
+        }
         ReadAnswer fitting = replaceIfTooLarge(answer);
         long length = ClientFields.ANSWER_OVERHEAD_BYTES + (long) fitting.bytes().length;
         if (readBytes + length > bodyBytesMax) {
@@ -83,6 +95,11 @@ final class ResponsePacker {
         }
         reads.add(fitting);
         readBytes += length;
+    }
+
+    /** Returns whether a split has caused a refusal that the client's protocol version cannot express. */
+    boolean hasOmittedSplit() {
+        return hasOmittedSplit;
     }
 
     boolean fits(ReadAnswer answer) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client.endpoint;
 
+import io.paxos.transport.netty.client.wire.ClientCodec;
+import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.RoutesWanted;
 
 /**
@@ -36,7 +38,7 @@ final class RouteRequests {
     void answer() {
         if (isWanted) {
             isWanted = false;
-            connection.send(host.routes(clientRevision, 0));
+            send(0);
         }
         if (nextConfirmation != 0 && !isConfirming) {
             long id = nextConfirmation;
@@ -49,12 +51,25 @@ final class RouteRequests {
 
     void onConfirmation(Confirmation confirmation) {
         isConfirming = false;
-        connection.send(host.routes(clientRevision, confirmation.hasSucceeded ? confirmation.id : 0));
+        send(confirmation.hasSucceeded ? confirmation.id : 0);
         answer();
     }
 
     /** Sends the routes unasked, because the client may know no other host. */
     void beforeClosing() {
-        connection.send(host.routes(clientRevision, 0));
+        send(0);
+    }
+
+    /** An outdated client gets no routes, and is refused at its next request. */
+    private void send(long confirmation) {
+        ClientMessage.Routes routes = host.routes(clientRevision, confirmation);
+        if (!isOutdated()) {
+            connection.send(routes);
+        }
+    }
+
+    /** See {@link ConnectionRequests#isOutdated}. */
+    boolean isOutdated() {
+        return connection.version() < ClientCodec.VERSION_WITH_SPLITS && host.hasSplit();
     }
 }

@@ -6,6 +6,7 @@ import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.HostGateway;
 import io.paxos.HostLayout;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionUser;
@@ -113,7 +114,10 @@ final class ServedHost {
             cached = new CachedRoutes(
                     layout,
                     layout.hosts().stream().map(this::routeOf).toList(),
-                    layout.groups().stream().map(ServedHost::routeOf).toList());
+                    layout.groups().stream()
+                            .filter(group -> !isUnborn(group, layout))
+                            .map(group -> routeOf(group, layout))
+                            .toList());
             cachedRoutes = cached;
         }
         return new Routes(layout.revision(), confirmation, cached.hosts, cached.groups);
@@ -124,7 +128,12 @@ final class ServedHost {
         return new HostRoute(layout.node(), endpoint.addressOf(layout.node(), advertised));
     }
 
-    private static GroupRoute routeOf(GroupLayout group) {
+    /** The child of a split in progress may vanish, and its number may then be used again. */
+    private static boolean isUnborn(GroupLayout group, ClusterLayout layout) {
+        return group.state() == GroupLayout.State.FOUNDING && layout.rootOf(group.number()) != group.number();
+    }
+
+    private static GroupRoute routeOf(GroupLayout group, ClusterLayout layout) {
         List<NodeId> learners = group.replicas().stream()
                 .filter(node -> !group.founding().isNone() && !group.voters().contains(node))
                 .toList();
@@ -134,7 +143,22 @@ final class ServedHost {
                 group.firstHashSlot(),
                 group.hashSlotCount(),
                 group.voters(),
-                learners);
+                learners,
+                layout.rootOf(group.number()),
+                layout.originOf(group.number()).orElse(null));
+    }
+
+    /** Returns the group whose rights hold in this log. Returns 0 if this host's layout does not show the log yet. */
+    int rootOf(int group, FoundingId founding) {
+        ClusterLayout layout = host.layout();
+        boolean isKnown = layout.group(group)
+                .filter(known -> known.founding().equals(founding))
+                .isPresent();
+        return isKnown ? layout.rootOf(group) : 0;
+    }
+
+    boolean hasSplit() {
+        return host.layout().hasSplit();
     }
 
     /** Completes once {@link #routes} contains all changes that were complete before the call. */

@@ -53,6 +53,9 @@ public final class ClientCodec {
     /** The first protocol version whose pages carry events. */
     public static final int VERSION_WITH_EVENTS = 5;
 
+    /** The first protocol version whose clients follow a split. */
+    public static final int VERSION_WITH_SPLITS = 5;
+
     /** The newest protocol version. */
     public static final int VERSION_MAX = 5;
 

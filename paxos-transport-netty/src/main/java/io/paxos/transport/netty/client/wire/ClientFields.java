@@ -11,6 +11,7 @@ import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
+import io.paxos.split.GroupRange;
 import io.paxos.transport.netty.client.wire.ClientMessage.Coded;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
@@ -348,7 +349,11 @@ public final class ClientFields {
             if (status == SessionResult.Status.APPLIED && position == null) {
                 throw new MalformedFrameException("result: " + sequence + " is applied, but has no position");
             }
-            results.add(new SessionResult(sequence, status, position, readBytes(in)));
+            byte[] bytes = readBytes(in);
+            if (status == SessionResult.Status.KEY_MOVED) {
+                var unused = GroupRange.decode(bytes);
+            }
+            results.add(new SessionResult(sequence, status, position, bytes));
         }
         return results;
     }

@@ -395,7 +395,9 @@ public sealed interface ClientMessage {
         CLOSED(5, ReadRefusal.CLOSED),
         FAILED(6, ReadRefusal.FAILED),
         THREW(7, ReadRefusal.THREW),
-        TOO_LARGE(8, ReadRefusal.TOO_LARGE);
+        TOO_LARGE(8, ReadRefusal.TOO_LARGE),
+        KEY_PAUSED(12, ReadRefusal.KEY_PAUSED),
+        KEY_MOVED(13, ReadRefusal.KEY_MOVED);
 
         private final int code;
         private final @Nullable ReadRefusal refusal;
@@ -408,6 +410,11 @@ public sealed interface ClientMessage {
         @Override
         public int code() {
             return code;
+        }
+
+        /** Returns whether a split is the cause. Such a status requires protocol version 5. */
+        public boolean isOfSplit() {
+            return this == KEY_PAUSED || this == KEY_MOVED;
         }
 
         /** Returns why the read failed, or null if it was answered. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client.wire;
 
+import io.paxos.LogOrigin;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.client.wire.ClientMessage.Group;
@@ -16,12 +17,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the bodies of the messages about groups. */
 final class GroupFields {
     private static final int ID_BYTES = 16;
     private static final int HOST_BYTES_MIN = 4 + 2 + 2;
     private static final int GROUP_BYTES_MIN = 4 + ID_BYTES + 2 + 2 + 4 + 4;
+
+    /** The size of the root, the parent and the slot. A negated group number announces them. */
+    private static final int DESCENT_BYTES = 4 + 4 + 8;
 
     private GroupFields() {}
 
@@ -45,6 +50,7 @@ final class GroupFields {
             }
             for (GroupRoute group : routes.groups()) {
                 length += GROUP_BYTES_MIN
+                        + (group.isChild() ? DESCENT_BYTES : 0)
                         + 4L * (group.voters().size() + group.learners().size());
             }
             return length;
@@ -83,7 +89,13 @@ final class GroupFields {
     }
 
     private static void write(GroupRoute group, ByteBuffer out) {
-        out.putInt(group.number());
+        if (group.isChild()) {
+            LogOrigin origin = group.origin();
+            out.putInt(-group.number()).putInt(group.root());
+            out.putInt(origin == null ? 0 : origin.parent()).putLong(origin == null ? 0 : origin.slot());
+        } else {
+            out.putInt(group.number());
+        }
         write(group.founding(), out);
         out.putShort((short) group.firstHashSlot()).putShort((short) group.hashSlotCount());
         write(group.voters(), out);
@@ -123,13 +135,27 @@ final class GroupFields {
     }
 
     private static GroupRoute readGroupRoute(ByteBuffer in) {
+        int signed = in.getInt();
+        int root = signed < 0 ? in.getInt() : signed;
+        LogOrigin origin = signed < 0 ? readOrigin(in) : null;
+        if (root == -signed) {
+            throw new IllegalArgumentException("group: " + signed + " is neither a group nor the child of another");
+        }
         return new GroupRoute(
-                in.getInt(),
+                signed < 0 ? -signed : signed,
                 readId(in),
                 Short.toUnsignedInt(in.getShort()),
                 Short.toUnsignedInt(in.getShort()),
                 readNodes("voters", in),
-                readNodes("learners", in));
+                readNodes("learners", in),
+                root,
+                origin);
+    }
+
+    private static @Nullable LogOrigin readOrigin(ByteBuffer in) {
+        int parent = in.getInt();
+        long slot = in.getLong();
+        return parent == 0 && slot == 0 ? null : new LogOrigin(parent, slot);
     }
 
     private static List<NodeId> readNodes(String name, ByteBuffer in) {

@@ -97,6 +97,10 @@ public class ClientCodecTest {
         ClientMessage routes = ClientSamples.goldens().get("routes");
         assertMalformed(routes, 16, (long) Integer.MAX_VALUE << 32, "count of hosts: 2147483647");
         assertMalformed(routes, 69, 0x0001_4000_0000_0002L, "hash slots: 16384");
+        ClientMessage children = ClientSamples.goldens().get("routes_with_children");
+        assertMalformed(children, 24, -3L << 32 | 3, "neither a group nor the child of another");
+        assertMalformed(children, 36, 0L, "slot: 0");
+        assertMalformed(ClientSamples.goldens().get("results_with_fence"), 45, -1L, "group range");
         ClientMessage submit = ClientSamples.goldens().get("submit");
         assertMalformed(submit, 0, (long) Integer.MAX_VALUE << 32, "count of commands: 2147483647");
         assertMalformed(submit, 0, 0L, "count of commands: 0");

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client.wire;
 
+import io.paxos.LogOrigin;
 import io.paxos.ReadLevel;
 import io.paxos.model.Command;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
@@ -12,6 +14,7 @@ import io.paxos.model.SessionId;
 import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
+import io.paxos.split.GroupRange;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.client.wire.ClientMessage.LogStatus;
@@ -129,6 +132,28 @@ public final class ClientSamples {
                                         List.of(new NodeId(2), new NodeId(5)),
                                         List.of(new NodeId(6))),
                                 new GroupRoute(7, FoundingId.NONE, 0, 0, List.of(), List.of()))));
+        all.put(
+                "routes_with_children",
+                new ClientMessage.Routes(
+                        43,
+                        0,
+                        List.of(),
+                        List.of(
+                                new GroupRoute(
+                                        3,
+                                        log,
+                                        8_192,
+                                        4_096,
+                                        List.of(new NodeId(2)),
+                                        List.of(),
+                                        1,
+                                        new LogOrigin(2, 1_000)),
+                                new GroupRoute(4, FoundingId.NONE, 12_288, 4_096, List.of(), List.of(), 1, null))));
+        byte[] range = new GroupRange(43, new HashSlotRange(0, 8_192), 4_096, false).encode();
+        all.put(
+                "results_with_fence",
+                new ClientMessage.Results(
+                        SESSION, List.of(new SessionResult(44, SessionResult.Status.KEY_MOVED, null, range))));
         all.put("join", new ClientMessage.Join(log));
         all.put("joined", new ClientMessage.Joined(log, 1_024, 1 << 20, new NodeId(2)));
         all.put("not_hosted", new ClientMessage.NotHosted(log));

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class GroupFuzzTest {
 
     static Stream<byte[]> bodies() {
-        return Stream.of("group", "routes_wanted", "routes", "join", "joined", "not_hosted")
+        return Stream.of("group", "routes_wanted", "routes", "routes_with_children", "join", "joined", "not_hosted")
                 .map(name -> ClientCodec.encode(ClientSamples.goldens().get(name)))
                 .map(frame -> Arrays.copyOfRange(frame, ClientCodec.HEADER_BYTES, frame.length));
     }

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.KeyRouter;
+import io.paxos.session.client.PendingCommand;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes calls to the groups, so that they follow splits. Commands go through a {@link KeyRouter}. Reads and watches of
+ * a hash slot get a {@link FollowedKey}. A log reader stays with its first group. Runs on the event loop.
+ */
+final class GroupCalls implements KeyRouter.Port {
+    /** The pause before a refused command tries the same group again. Each attempt costs the group a session. */
+    private static final int RETRY_MILLIS = 250;
+
+    private final ClientSettings settings;
+    private final RouteLoader routes;
+    private final IntFunction<@Nullable LogClient> logs;
+    private final KeyRouter router = new KeyRouter(this, RETRY_MILLIS);
+
+    /** @param logs returns a group's client for a call, or null if the routes lack the group */
+    GroupCalls(ClientSettings settings, RouteLoader routes, IntFunction<@Nullable LogClient> logs) {
+        this.settings = settings;
+        this.routes = routes;
+        this.logs = logs;
+    }
+
+    /**
+     * Passes a call on. Returns false if the routes lack its group.
+     *
+     * @param owner the group of the call's target
+     */
+    boolean offer(RoutedCall call, int owner) {
+        int group = groupOf(call.request(), owner);
+        LogClient log = logs.apply(group);
+        if (log == null) {
+            return false;
+        }
+        if (call.target() instanceof CallTarget.HashSlot hashSlot) {
+            offerToOwner(call, hashSlot.number(), log);
+        } else if (call.request() instanceof Call.Submission command) {
+            router.submitToGroup(group, command, settings.nowMillis());
+        } else {
+            log.offer(call);
+        }
+        return true;
+    }
+
+    private int groupOf(Call request, int owner) {
+        if (request instanceof Call.Lookup lookup) {
+            return router.groupOf(lookup.query().session(), owner);
+        }
+        if (request instanceof LogCall call) {
+            ReaderBinding reader = call.reader();
+            reader.group = reader.group == 0 ? owner : reader.group;
+            return reader.group;
+        }
+        return owner;
+    }
+
+    private void offerToOwner(RoutedCall call, int hashSlot, LogClient log) {
+        if (call.request() instanceof Call.Submission command) {
+            router.submitToOwner(hashSlot, command, settings.nowMillis());
+            return;
+        }
+        if (call.request() instanceof PendingRead read) {
+            read.follow(new FollowedKey(hashSlot, routes));
+        } else if (call.request() instanceof Call.WatchUpdate update) {
+            update.watch().follow(new FollowedKey(hashSlot, routes));
+        }
+        log.offer(call);
+    }
+
+    /** Sends the commands that have waited for a split. Call it before the groups are flushed. */
+    void flush(long nowMillis) {
+        var unused = router.run(nowMillis);
+    }
+
+    /** Returns whether a command waits for a split. */
+    boolean isHolding() {
+        return router.isHolding();
+    }
+
+    /** Returns whether no command can need another session. */
+    boolean isIdle() {
+        return router.isIdle();
+    }
+
+    void refuseHeld(CommandOutcome.Reason reason, String text) {
+        router.refuseHeld(new CommandOutcome.Refused(reason, text));
+    }
+
+    @Override
+    public int ownerOf(int hashSlot) {
+        RouteTable table = routes.table();
+        return table == null ? 0 : table.ownerOf(hashSlot);
+    }
+
+    @Override
+    public void send(int group, PendingCommand command, long nowMillis) {
+        LogClient log = logs.apply(group);
+        if (log == null) {
+            command.complete(
+                    new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, "group " + group + " was deleted"));
+        } else {
+            log.submit(command);
+        }
+    }
+
+    @Override
+    public void requestRoutes() {
+        routes.reloadSoon();
+    }
+}

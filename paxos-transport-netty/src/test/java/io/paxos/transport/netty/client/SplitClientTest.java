@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import static io.paxos.transport.netty.client.SocketHosts.TIMEOUT;
+import static io.paxos.transport.netty.client.SocketHosts.keyIn;
+import static io.paxos.transport.netty.client.SocketHosts.keyed;
+import static io.paxos.transport.netty.client.SocketHosts.numberOf;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.CommandToken;
+import io.paxos.LogReader;
+import io.paxos.Outcome;
+import io.paxos.ReadLevel;
+import io.paxos.ReadRefusal;
+import io.paxos.model.FoundingId;
+import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.GroupGuard;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Remote clients use real hosts while their groups split. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SplitClientTest {
+    private static final String KEPT = keyIn(0, 4_096);
+    private static final String MOVED = keyIn(12_288, 4_096);
+
+    private final CompletableFuture<Void> forks = new CompletableFuture<>();
+
+    @TempDir
+    Path root;
+
+    private static long count(PaxosClient client, String key) {
+        return numberOf(client.query(ReadLevel.LINEARIZABLE, keyed(key)).join().value());
+    }
+
+    private static RemoteReadException failureOf(CompletableFuture<?> read) {
+        return assertInstanceOf(
+                RemoteReadException.class,
+                assertThrows(CompletionException.class, read::join).getCause());
+    }
+
+    /** Orders a split of group 1, and returns once it has paused {@link #MOVED}. It waits for {@link #forks}. */
+    private Future<Integer> pause(SocketHosts hosts, int replicas) {
+        hosts.snapshotGates.addAll(Collections.nCopies(replicas, forks));
+        var unused = hosts.release.thenRun(() -> forks.complete(null));
+        FutureTask<Integer> split = new FutureTask<>(() -> hosts.host(1).splitGroup(1, TIMEOUT));
+        new Thread(split, "split").start();
+        hosts.cluster.await("all replicas fork", hosts.snapshotGates::isEmpty);
+        return split;
+    }
+
+    @Test
+    void pipelinedCommandsTakeEffectOnceAndInOrderAcrossACancelledSplitAndThreeOthers() throws Exception {
+        try (SocketHosts hosts = new SocketHosts(root, 4, 1, 3).start()) {
+            PaxosClient client = hosts.connect(2, builder -> builder.keys(SocketHosts::keysOf));
+            KeyedLoad load = new KeyedLoad(key -> client.submit(keyed(key)));
+            load.awaitProgress(hosts);
+
+            Future<Integer> cancelled = pause(hosts, 3);
+            assertEquals(List.of(1), client.groupNumbers().join());
+            assertEquals(1, numberOf(client.submitAndWait(keyed(KEPT), TIMEOUT)));
+            assertTrue(hosts.host(1).cancelSplit(1, TIMEOUT).join());
+            assertThrows(ExecutionException.class, cancelled::get);
+            forks.complete(null);
+            load.awaitProgress(hosts);
+
+            for (int groups = 2; groups <= 4; groups++) {
+                assertEquals(List.of(groups), hosts.host(1).splitUntil(groups, TIMEOUT));
+                load.awaitProgress(hosts);
+            }
+
+            load.stop().forEach((key, count) -> assertEquals(count, count(client, key), key));
+            assertEquals(hosts.host(1).groupOf(MOVED), client.groupOf(MOVED).join());
+            Outcome keyless = client.execute(SocketHosts.bytesOf(1)).join();
+            assertEquals(
+                    "the call has no keys with a common hash slot, and this cluster has groups; call forKey or group",
+                    assertInstanceOf(Outcome.Refused.class, keyless).detail());
+        }
+    }
+
+    @Test
+    void callsOfAKeyFollowItAndThoseOfItsOldGroupAreRefused() throws Exception {
+        try (SocketHosts hosts = new SocketHosts(root, 1, 1, 1).start()) {
+            PaxosClient client = hosts.connect(1);
+            PaxosClient moved = client.forKey(MOVED);
+            AtomicLong watched = new AtomicLong();
+            QueryWatch following = moved.watch(keyed(MOVED), result -> watched.set(numberOf(result.value())));
+            QueryWatch staying = client.group(1).watch(keyed(MOVED), result -> {});
+            LogReader ofParent = moved.reader();
+            FoundingId parentLog = ofParent.logId().join();
+            moved.submitAndWait(keyed(MOVED), TIMEOUT);
+            hosts.cluster.await("the watch has begun", () -> watched.get() == 1);
+
+            Future<Integer> split = pause(hosts, 1);
+            var read = moved.query(ReadLevel.LINEARIZABLE, keyed(MOVED));
+            var misdirected = client.group(1).execute(keyed(MOVED));
+            PaxosClient closing = hosts.connect(1);
+            var last = closing.forKey(MOVED).submit(keyed(MOVED));
+            CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> closing.close(TIMEOUT));
+            RemoteReadException paused = failureOf(moved.query(ReadLevel.LOCAL, keyed(MOVED), Duration.ofSeconds(1)));
+            assertEquals(ReadRefusal.KEY_PAUSED, paused.reason());
+            assertTrue(paused.isTransient());
+            forks.complete(null);
+            assertEquals(2, split.get());
+
+            assertTrue(numberOf(read.join().value()) >= 1);
+            assertEquals(2, numberOf(last.join()));
+            closed.join();
+            hosts.cluster.await("the watch follows", () -> watched.get() == 2 && following.isConnected());
+            assertEquals(
+                    Outcome.Reason.INVALID,
+                    assertInstanceOf(Outcome.Refused.class, misdirected.join()).reason());
+            for (CompletableFuture<?> call : List.of(
+                    staying.ended(),
+                    client.group(1).query(ReadLevel.LINEARIZABLE, keyed(MOVED)),
+                    client.forKey(KEPT).query(ReadLevel.LINEARIZABLE, keyed(MOVED), Duration.ofDays(1)))) {
+                assertEquals(ReadRefusal.KEY_MOVED, failureOf(call).reason());
+                assertFalse(failureOf(call).isTransient());
+            }
+            assertEquals(parentLog, ofParent.logId().join());
+            assertEquals(
+                    client.group(2).reader().logId().join(),
+                    moved.reader().logId().join());
+        }
+    }
+
+    @Test
+    void askFindsTheGroupThatHasGotTheCommandBeforeTheSplit() throws Exception {
+        try (SocketHosts hosts = new SocketHosts(root, 1, 1, 1).start()) {
+            PaxosClient client = hosts.connect(1, builder -> builder.keys(SocketHosts::keysOf));
+            client.submitAndWait(keyed(MOVED), TIMEOUT);
+            var unused = client.group(1).submit(SocketHosts.bytesOf(SocketHosts.HANG));
+            Outcome late = client.executeAndWait(keyed(MOVED), Duration.ofMillis(500));
+            CommandToken token =
+                    assertInstanceOf(Outcome.Unknown.class, late).token().orElseThrow();
+            hosts.release.complete(null);
+
+            assertEquals(2, hosts.host(1).splitGroup(1, TIMEOUT));
+
+            assertEquals(3, numberOf(client.submitAndWait(keyed(MOVED), TIMEOUT)));
+            for (PaxosClient asked : List.of(client, client.forKey(MOVED))) {
+                assertEquals(2, numberOf(asked.ask(token, TIMEOUT).join().resultOrThrow()));
+            }
+        }
+    }
+
+    @Test
+    void queriesHaveTheirOwnKeysWhichMustShareAHashSlot() throws Exception {
+        try (SocketHosts hosts = new SocketHosts(root, 1, 2, 1).start()) {
+            List<byte[]> both = List.of(KEPT.getBytes(UTF_8), MOVED.getBytes(UTF_8));
+            PaxosClient client = hosts.connect(1, builder -> builder.keys(SocketHosts::keysOf, query -> both));
+
+            assertEquals(1, numberOf(client.submitAndWait(keyed(MOVED), TIMEOUT)));
+
+            RemoteReadException refused = failureOf(client.query(ReadLevel.LOCAL, keyed(MOVED)));
+            assertTrue(refused.getMessage().contains("no keys with a common hash slot"), refused.getMessage());
+            assertFalse(refused.isTransient());
+        }
+    }
+
+    @Test
+    void aClientOfVersionFourIsRefusedOnceASplitHasPausedKeys() throws Exception {
+        var hello = new ClientMessage.Hello(1, 4, 1 << 20, "", "old");
+        var refusal = new ClientMessage.Refusal(
+                ClientMessage.Reason.VERSION,
+                "this cluster splits its groups, which needs protocol version 5, but the client has version 4;"
+                        + " upgrade the client");
+        try (SocketHosts hosts = new SocketHosts(root, 1, 1, 1).start();
+                WireClient polling = new WireClient(hosts.endpoint(1).localAddress(), hello);
+                WireClient watching = new WireClient(hosts.endpoint(1).localAddress(), hello)) {
+            polling.expect(ClientMessage.Welcome.class);
+            watching.expect(ClientMessage.Welcome.class);
+            FoundingId log = hosts.host(1).log(1).reader().logId().join();
+            watching.send(new ClientMessage.Group(1), new ClientMessage.Join(log));
+            watching.expect(ClientMessage.Joined.class);
+            watching.send(new ClientMessage.Subscribe(-1, keyed(MOVED)));
+            watching.expect(ClientMessage.Answers.class);
+
+            Future<Integer> split = pause(hosts, 1);
+
+            assertEquals(refusal, watching.expect(ClientMessage.Refusal.class));
+            polling.send(new ClientMessage.RoutesWanted(0, 0));
+            assertEquals(refusal, polling.expect(ClientMessage.Refusal.class));
+            try (WireClient later = new WireClient(hosts.endpoint(1).localAddress(), hello)) {
+                assertEquals(refusal, later.expect(ClientMessage.Refusal.class));
+            }
+            forks.complete(null);
+            assertEquals(2, split.get());
+        }
+    }
+
+    @Test
+    void aChildHasTheRightsOfItsRootWhateverItsNumber() throws Exception {
+        GroupGuard tenants = (login, group) ->
+                Optional.of(ClientRight.WRITE).filter(right -> login.user().equals("ann") ? group == 2 : group != 2);
+        try (SocketHosts hosts = new SocketHosts(root, 1, 2, 1)
+                .start(endpoint -> endpoint.guard(login -> Optional.of(ClientRight.ADMIN), tenants))) {
+            PaxosClient ann = hosts.connect(1, builder -> builder.login("ann", "secret"));
+            PaxosClient bob = hosts.connect(1, builder -> builder.login("bob", "secret"));
+            String key = keyIn(15_000, 1_000);
+            ann.forKey(key).submitAndWait(keyed(key), TIMEOUT);
+
+            assertEquals(4, hosts.host(1).splitGroup(hosts.host(1).splitGroup(2, TIMEOUT), TIMEOUT));
+
+            assertEquals(2, numberOf(ann.forKey(key).submitAndWait(keyed(key), TIMEOUT)));
+            assertEquals(
+                    "NOPERM user 'bob' has no right in group 2, a read needs read",
+                    failureOf(bob.group(4).query(ReadLevel.LOCAL, keyed(key))).getMessage());
+            assertEquals(Map.of(1, 1, 2, 2, 3, 2, 4, 2), bob.groupRoots().join());
+        }
+    }
+}
