@@ -112,7 +112,9 @@ record HashSlotLog(HostRelay relay, int hashSlot, int firstOwner, Supplier<Clust
     private boolean hasMoved(byte[] query, Throwable thrown) {
         return thrown instanceof KeyMovedException moved
                 && (moved.isTransient()
-                        || MachineKeys.of(relay.host.relayMachineOf(firstOwner).latest(), query).stream()
+                        || MachineKeys.ofQuery(
+                                        relay.host.relayMachineOf(firstOwner).latest(), query)
+                                .stream()
                                 .allMatch(key -> HashSlots.of(key) == hashSlot));
     }
 

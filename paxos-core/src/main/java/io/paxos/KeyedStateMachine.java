@@ -30,6 +30,11 @@ public interface KeyedStateMachine extends StateMachine {
      */
     List<byte[]> keys(byte[] command);
 
+    /** Like {@link #keys}, which is the default. Override it if queries are encoded differently from commands. */
+    default List<byte[]> queryKeys(byte[] query) {
+        return keys(query);
+    }
+
     /**
      * Forgets all state outside the range. It runs like a command, at the same slot on all replicas, and an exception
      * stops the node. Disk space may be freed later, but the {@link #digest} and all answers must change at once.

@@ -29,8 +29,18 @@ final class MachineKeys {
 
     /** Returns the keys, or none if the machine has none or throws. */
     static List<byte[]> of(StateMachine machine, byte[] command) {
+        return of(machine, command, false);
+    }
+
+    static List<byte[]> ofQuery(StateMachine machine, byte[] query) {
+        return of(machine, query, true);
+    }
+
+    private static List<byte[]> of(StateMachine machine, byte[] bytes, boolean isQuery) {
         try {
-            return machine instanceof KeyedStateMachine keyed ? List.copyOf(keyed.keys(command)) : List.of();
+            return machine instanceof KeyedStateMachine keyed
+                    ? List.copyOf(isQuery ? keyed.queryKeys(bytes) : keyed.keys(bytes))
+                    : List.of();
         } catch (RuntimeException | AssertionError malformed) {
             return List.of();
         }
@@ -71,7 +81,7 @@ final class MachineKeys {
     /** Runs a query on the apply thread, unless a split has taken one of its keys. */
     byte[] query(byte[] query) {
         if (ranges.range() != null) {
-            requireServed(of(machine, query));
+            requireServed(ofQuery(machine, query));
         }
         byte[] answer = machine.query(query);
         if (answer == null) {

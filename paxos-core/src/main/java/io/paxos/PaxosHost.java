@@ -138,13 +138,16 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     }
 
     /**
-     * Returns {@link #forKey} of the {@linkplain KeyedStateMachine#keys keys} of a command or query.
+     * Returns {@link #forKey} of the {@linkplain KeyedStateMachine#keys keys} of a command.
      *
      * @throws IllegalArgumentException if it has no keys, or they have different hash slots
      */
     public ReplicatedLog forCommand(byte[] command) {
-        int hashSlot =
-                MachineKeys.hashSlotOf(MachineKeys.of(runtime.relayMachineOf(1).latest(), command));
+        return forKeys(MachineKeys.of(runtime.relayMachineOf(1).latest(), command));
+    }
+
+    private ReplicatedLog forKeys(List<byte[]> keys) {
+        int hashSlot = MachineKeys.hashSlotOf(keys);
         if (hashSlot < 0) {
             throw new IllegalArgumentException(
                     "the command has no keys; implement KeyedStateMachine, or name its group with forKey or log");
@@ -159,7 +162,8 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     /** Queries the group that owns the query's keys. See {@link #forCommand}. */
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
-        return forCommand(query).query(level, query);
+        return forKeys(MachineKeys.ofQuery(runtime.relayMachineOf(1).latest(), query))
+                .query(level, query);
     }
 
     private ReplicatedLog forHashSlot(int hashSlot) {
