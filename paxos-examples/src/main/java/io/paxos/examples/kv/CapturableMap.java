@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import java.util.function.Predicate;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -134,6 +135,28 @@ final class CapturableMap {
         });
     }
 
+    /**
+     * Removes the entries whose key fails the test, and passes each to the listener. It builds a new tree in one pass,
+     * which is faster than many removals.
+     */
+    void retain(Predicate<byte[]> isKept, BiConsumer<byte[], byte[]> onRemoved) {
+        List<MapNode> leaves = new ArrayList<>(List.of(new MapNode(true, generation)));
+        forEach((key, value) -> {
+            if (!isKept.test(key)) {
+                size--;
+                onRemoved.accept(key, value);
+                return;
+            }
+            MapNode last = leaves.get(leaves.size() - 1);
+            last.insert(last.count(), key, value);
+            if (last.count() == RESTORED_ENTRIES_MAX + ENTRIES_MIN) {
+                leaves.add(new MapNode(true, generation));
+                last.redistribute(leaves.get(leaves.size() - 1), RESTORED_ENTRIES_MAX);
+            }
+        });
+        root = rootOf(leaves);
+    }
+
     void clear() {
         root = new MapNode(true, generation);
         size = 0;
@@ -151,12 +174,16 @@ final class CapturableMap {
      * @throws IOException if the keys do not ascend or the source fails; the map is then unchanged
      */
     void restore(int entries, Source source) throws IOException {
-        List<MapNode> level = readLeaves(entries, source);
+        root = rootOf(readLeaves(entries, source));
+        size = entries;
+    }
+
+    private MapNode rootOf(List<MapNode> leaves) {
+        List<MapNode> level = leaves;
         while (level.size() > 1) {
             level = parentsOf(level);
         }
-        root = level.get(0);
-        size = entries;
+        return level.get(0);
     }
 
     private List<MapNode> readLeaves(int entries, Source source) throws IOException {

@@ -139,7 +139,7 @@ final class ClusterRequests {
                 }
                 logs.add(replica.log);
             }
-            return KeyEraser.erase(logs, channel.eventLoop());
+            return KeyEraser.eraseGroups(logs, channel.eventLoop());
         });
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.model.HashSlotRange;
 import io.paxos.Snapshot;
 import io.paxos.rocksdb.engine.RocksStore;
 import java.io.DataInput;
@@ -211,6 +212,11 @@ final class DiskKeyspace implements Keyspace {
         if (header.expiringKeys == 0) {
             header.nextDeadlineMillis = NEVER;
         }
+    }
+
+    @Override
+    public void retain(HashSlotRange range) {
+        throw new UnsupportedOperationException("a store on disk cannot split");
     }
 
     @Override

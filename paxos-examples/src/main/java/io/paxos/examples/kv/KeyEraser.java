@@ -26,19 +26,28 @@ final class KeyEraser {
     private static final byte[] ALL = {'*'};
 
     private final Iterator<KvLog> logs;
+    private final boolean areGroups;
     private final Executor eventLoop;
     private final CompletableFuture<byte[]> result = new CompletableFuture<>();
     private final ArrayDeque<byte[]> keys = new ArrayDeque<>();
     private long cursor;
     private boolean hasSubmitted;
 
-    private KeyEraser(List<KvLog> logs, Executor eventLoop) {
+    private KeyEraser(List<KvLog> logs, boolean areGroups, Executor eventLoop) {
+        this.areGroups = areGroups;
         this.logs = logs.iterator();
         this.eventLoop = eventLoop;
     }
 
     static CompletableFuture<byte[]> erase(List<KvLog> logs, Executor eventLoop) {
-        KeyEraser eraser = new KeyEraser(logs, eventLoop);
+        return start(new KeyEraser(logs, false, eventLoop));
+    }
+
+    static CompletableFuture<byte[]> eraseGroups(List<KvLog> logs, Executor eventLoop) {
+        return start(new KeyEraser(logs, true, eventLoop));
+    }
+
+    private static CompletableFuture<byte[]> start(KeyEraser eraser) {
         eraser.beginNextLog();
         return eraser.result;
     }
@@ -73,7 +82,7 @@ final class KeyEraser {
             result.complete(hasSubmitted ? RespReply.error("UNKNOWN some keys may remain, after: " + error) : reply);
             return;
         }
-        if (reply[0] == '*') {
+        if (reply[0] == '*' && reply[4] == '$') {
             parsePage(reply);
         }
         if (!keys.isEmpty()) {
@@ -111,6 +120,6 @@ final class KeyEraser {
             bytes += keys.element().length;
             batch.add(keys.remove());
         }
-        return new KvCommand(Operation.DEL, batch);
+        return areGroups ? KvCommand.eraseInGroup(batch) : new KvCommand(Operation.DEL, batch);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.model.HashSlotRange;
 import io.paxos.Snapshot;
 import java.io.DataInput;
 import java.io.IOException;
@@ -51,6 +52,12 @@ interface Keyspace {
 
     /** Removes the key. Returns whether it existed. */
     boolean remove(byte[] key);
+
+    /**
+     * Forgets the values, deadlines and watches of all keys outside the range. The counters change at once. Agreed time
+     * and the last ticket stay.
+     */
+    void retain(HashSlotRange range);
 
     /** Visits the keys in order until the visitor returns false. Returns whether it accepted all of them. */
     boolean visitKeysWhile(Predicate<byte[]> visitor);

@@ -210,6 +210,39 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
         return parts;
     }
 
+    /**
+     * Returns a command that deletes those of the keys that its group still has. The keys may have any hash slots. Its
+     * leading {@code TICK} marks it as a command for the whole group, and no Redis client can queue that operation.
+     */
+    static KvCommand eraseInGroup(List<byte[]> keys) {
+        return of(Operation.TRANSACTION, of(Operation.TICK).encode(), new KvCommand(Operation.DEL, keys).encode());
+    }
+
+    /** Returns the keys that decide which group executes this command. Returns none if it concerns a whole group. */
+    List<byte[]> keys() {
+        List<byte[]> keys = new ArrayList<>(1);
+        if (!operation.isTransaction()) {
+            for (int i = 0; i < arguments.size(); i++) {
+                if (operation.kindOf(i) == 'k') {
+                    keys.add(argument(i));
+                }
+            }
+        } else if (!erasesInGroup()) {
+            try {
+                parts().forEach(part -> keys.addAll(part.keys()));
+            } catch (CorruptCommandException e) {
+                return List.of(); // a corrupt transaction has no effect
+            }
+        }
+        return keys;
+    }
+
+    private boolean erasesInGroup() {
+        return arguments.size() == 2
+                && Operation.of(argument(0)) == Operation.TICK
+                && Operation.of(argument(1)) == Operation.DEL;
+    }
+
     /** Whether an encoded command may enlarge the store. */
     static boolean mayGrow(byte[] encoded) {
         Operation operation = Operation.of(encoded);

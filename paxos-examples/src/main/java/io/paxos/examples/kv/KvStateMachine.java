@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import java.util.List;
+import io.paxos.model.HashSlotRange;
 import io.paxos.Snapshot;
-import io.paxos.StateMachine;
+import io.paxos.KeyedStateMachine;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.Entry;
@@ -15,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The state machine of the store. It decodes a command, executes it and returns the reply in RESP2. A malformed command
  * changes nothing, and gets the same error reply on every node.
  */
-sealed class KvStateMachine implements StateMachine permits DiskKvStateMachine {
+sealed class KvStateMachine implements KeyedStateMachine permits DiskKvStateMachine {
 
     /**
      * Raise this number whenever the reply to a logged command changes. Release 1 has no {@link MatchBudget}. It
@@ -55,6 +57,20 @@ sealed class KvStateMachine implements StateMachine permits DiskKvStateMachine {
         if (Operation.isUnassigned(command)) {
             throw new IllegalArgumentException("operation " + command[1] + " is unknown to this version");
         }
+    }
+
+    @Override
+    public List<byte[]> keys(byte[] command) {
+        try {
+            return KvCommand.decode(command).keys();
+        } catch (CorruptCommandException e) {
+            return List.of(); // a corrupt command has no effect
+        }
+    }
+
+    @Override
+    public void retain(HashSlotRange range) {
+        keyspace.retain(range);
     }
 
     @Override

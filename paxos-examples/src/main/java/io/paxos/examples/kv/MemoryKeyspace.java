@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.model.HashSlotRange;
 import io.paxos.Snapshot;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
@@ -129,6 +130,21 @@ final class MemoryKeyspace implements Keyspace {
             }
         }
         return old != null;
+    }
+
+    @Override
+    public void retain(HashSlotRange range) {
+        values.retain(range::containsKey, (key, value) -> {
+            keyBytes -= key.length;
+            adjustBytes(-entryBytes(key, value));
+        });
+        deadlines.retain(range::containsKey, (key, deadline) -> adjustBytes(-entryBytes(key, deadline)));
+        byDeadline.removeIf(each -> !range.containsKey(each.key()));
+        nextDeadlineMillis = byDeadline.isEmpty() ? NEVER : byDeadline.first().rank();
+        if (byHash != null) {
+            byHash.removeIf(each -> !range.containsKey(each.key()));
+        }
+        watchedKeys.retain(range);
     }
 
     @Override

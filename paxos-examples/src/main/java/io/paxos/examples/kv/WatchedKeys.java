@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.model.HashSlotRange;
 import io.paxos.Snapshot;
 import java.io.DataInput;
 import java.io.IOException;
@@ -81,6 +82,14 @@ final class WatchedKeys {
             bytes -= Keyspace.entryBytes(key, ticket.length);
             listener.accept(key, null);
         }
+    }
+
+    /** Forgets the keys outside the range, and notifies the listener of each. */
+    void retain(HashSlotRange range) {
+        tickets.retain(range::containsKey, (key, ticket) -> {
+            bytes -= Keyspace.entryBytes(key, ticket.length);
+            listener.accept(key, null);
+        });
     }
 
     boolean isUnchanged(byte[] key, long ticket) {
