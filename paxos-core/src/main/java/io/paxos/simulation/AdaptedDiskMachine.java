@@ -2,9 +2,11 @@
 package io.paxos.simulation;
 
 import io.paxos.DiskStateMachine;
+import io.paxos.KeyedStateMachine;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
+import io.paxos.model.HashSlotRange;
 import io.paxos.typed.Codec;
 import java.io.DataInput;
 import java.io.IOException;
@@ -93,13 +95,22 @@ final class AdaptedDiskMachine implements StateMachine {
     /** Commits a full batch only before the next command, so that {@link #digest} meets open transactions. */
     @Override
     public byte[] apply(Entry entry) {
+        beginWrite();
+        return machine.apply(entry);
+    }
+
+    void retain(HashSlotRange range) {
+        beginWrite();
+        ((KeyedStateMachine) machine).retain(range);
+    }
+
+    private void beginWrite() {
         ensureOpen();
         if (uncommitted >= batchSize) {
             commit();
         }
         uncommitted++;
         checkpoint = NO_CHECKPOINT;
-        return machine.apply(entry);
     }
 
     @Override

@@ -56,6 +56,12 @@ final class ExpectedOutputs {
         return hasDigest;
     }
 
+    /** Names the last of this number of commands. */
+    String describeCommand(int applied) {
+        ScriptedCommand command = commands.get(applied - 1);
+        return "command " + command.number() + ", " + command.input();
+    }
+
     int commandCount() {
         return commands.size();
     }
@@ -64,7 +70,7 @@ final class ExpectedOutputs {
     @Nullable
     String applyNext(GuardedMachine machine, int applied) {
         ScriptedCommand command = commands.get(applied);
-        String name = "command " + command.number() + ", " + command.input() + ",";
+        String name = describeCommand(applied + 1) + ",";
         String difference = difference("the result of " + name, machine.apply(command), results.get(applied));
         return difference != null
                 ? difference

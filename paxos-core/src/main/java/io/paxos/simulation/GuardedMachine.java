@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.KeyedStateMachine;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.model.emitted.EmittedEvents;
@@ -75,6 +77,18 @@ final class GuardedMachine {
                 command.bytes().clone());
         lastEvents = entry.events();
         return MachineCallException.guard("apply", () -> "for " + command, () -> machine.apply(entry));
+    }
+
+    /** The machine must have keys. */
+    void retain(HashSlotRange range) {
+        guard("retain", () -> {
+            if (machine instanceof AdaptedDiskMachine adapter) {
+                adapter.retain(range);
+            } else {
+                ((KeyedStateMachine) machine).retain(range);
+            }
+            return range;
+        });
     }
 
     /** Returns the events of the last command, each after its length. */

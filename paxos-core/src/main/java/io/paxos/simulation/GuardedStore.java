@@ -2,6 +2,7 @@
 package io.paxos.simulation;
 
 import io.paxos.DiskStateMachine;
+import io.paxos.KeyedDiskStateMachine;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -66,6 +67,10 @@ final class GuardedStore {
 
     void checkpoint(Path emptyDirectory) {
         call("checkpoint", () -> machine.checkpoint(emptyDirectory));
+    }
+
+    void fork(Path emptyDirectory) {
+        call("fork", () -> ((KeyedDiskStateMachine) machine).fork(emptyDirectory));
     }
 
     /** Has no effect on a closed store. */

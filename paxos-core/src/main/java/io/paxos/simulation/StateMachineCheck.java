@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tests whether a state machine can be replicated. It works in any test framework, and in a plain {@code main}:
@@ -40,41 +39,6 @@ import org.jspecify.annotations.Nullable;
  * @param <M> the state machine
  */
 public final class StateMachineCheck<M extends StateMachine> {
-
-    /** The optional settings. They are modified only in a fresh copy, before it is passed to a new check. */
-    private static final class CheckSettings<M> {
-        Function<? super M, byte[]> digest = machine -> new byte[0];
-        SimulationOptions options = SimulationOptions.DEFAULT;
-        long firstSeed = 1;
-        int seedCount = 100;
-
-        @Nullable
-        Path reportDirectory;
-
-        boolean requiresEqualSnapshots = true;
-        boolean usesOtherJvms = true;
-        // Not a logger: many tests have no logging backend, and the warning would be lost.
-        Consumer<String> warnings = warning -> System.err.println("StateMachineCheck warning: " + warning);
-        Consumer<String> progress = line -> System.err.println("StateMachineCheck: " + line);
-        long searchMillisMax = 10_000;
-        RealTime clock = RealTime.SYSTEM;
-
-        CheckSettings<M> copy() {
-            CheckSettings<M> copy = new CheckSettings<>();
-            copy.digest = digest;
-            copy.options = options;
-            copy.firstSeed = firstSeed;
-            copy.seedCount = seedCount;
-            copy.reportDirectory = reportDirectory;
-            copy.requiresEqualSnapshots = requiresEqualSnapshots;
-            copy.usesOtherJvms = usesOtherJvms;
-            copy.warnings = warnings;
-            copy.progress = progress;
-            copy.searchMillisMax = searchMillisMax;
-            copy.clock = clock;
-            return copy;
-        }
-    }
 
     private final Workload<?, ?, ?> workload;
     private final CheckSettings<M> settings;
@@ -225,6 +189,9 @@ public final class StateMachineCheck<M extends StateMachine> {
             checkRestores(subject);
         }
         checkValidation(subject, false);
+        if (subject.stores().hasSeenKeyedMachine()) {
+            checkSplits(subject);
+        }
         checkClusters(subject);
     }
 
@@ -303,6 +270,18 @@ public final class StateMachineCheck<M extends StateMachine> {
     }
 
     /**
+     * Checks that a {@link io.paxos.KeyedStateMachine} can be split. {@link #assertGood} skips this for other machines.
+     *
+     * <p>No result may depend on a command of another hash slot. After {@code retain}, an instance must equal one that
+     * has received only the commands of its range. A store's {@code fork} must hold exactly the last commit.
+     *
+     * @throws AssertionError that names the command, or if the machine has no keys
+     */
+    public void assertSplits() {
+        checkSplits(newSubject());
+    }
+
+    /**
      * Simulates one cluster per seed, with crashes, partitions, lost messages, torn writes and drifting clocks. The
      * replicas must agree. The answers to commands and queries must be linearizable according to the workload's model.
      * A {@link DiskStateMachine} restarts from its checkpoints. Its real files meet no simulated faults.
@@ -377,6 +356,10 @@ public final class StateMachineCheck<M extends StateMachine> {
     private void checkValidation(CheckSubject<M> subject, boolean requiresValidate) {
         run(subject, "sending malformed commands", script -> new ValidationCheck(subject, script)
                 .run(requiresValidate));
+    }
+
+    private void checkSplits(CheckSubject<M> subject) {
+        run(subject, "splitting the state", script -> SplitCheck.run(subject, script));
     }
 
     private void checkClusters(CheckSubject<M> subject) {

@@ -27,6 +27,13 @@ enum StoreMistake {
             "copy from a snapshot or a read transaction of the store"),
     CHECKPOINT_SHARES_FILES(
             "checkpoint shares files with the store", "use no symbolic links, and hard links only to immutable files"),
+    FORK_MISSES_COMMITS("fork misses commits", "include the commits that are only in memory or in a write-ahead log"),
+    FORK_IS_INCOMPLETE("fork separates state and metadata", "copy the whole state and all metadata of the last commit"),
+    FORK_SHARES_FILES(
+            "fork shares files with the store", "use no symbolic links, and hard links only to immutable files"),
+    RETAIN_SKIPS_TRANSACTION(
+            "retain takes effect without a commit", "write into the open transaction, and free disk space later"),
+    RETAIN_IS_NOT_STORED("commit does not store the effect of retain", "store the range, or delete the rows"),
     SIDE_EFFECT(
             "flush or checkpoint changes the state",
             "they run on another thread, and must not touch the open transaction; query must change nothing either");

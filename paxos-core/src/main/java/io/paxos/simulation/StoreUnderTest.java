@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,10 @@ final class StoreUnderTest {
         return appliedAtCommit.size() - 1;
     }
 
+    String describeLastCommand() {
+        return expected.describeCommand(applied);
+    }
+
     int flushedCommit() {
         return flushedCommit;
     }
@@ -105,9 +110,7 @@ final class StoreUnderTest {
      * @param commitsContinue if false, an open transaction stays open, unless the call seems to wait for its commit
      */
     void runOnSnapshotThread(String method, Runnable action, boolean commitsContinue) {
-        BackgroundCall call = BackgroundCall.start("paxos-check-snapshot", action);
-        boolean hasEnded;
-        try {
+        runDuring(method, action, call -> {
             if (commitsContinue) {
                 // Pauses spread the commits over a slow call.
                 for (int i = 0; i < CONCURRENT_COMMITS_MAX && !call.awaitEnd(i / 8); i++) {
@@ -117,6 +120,19 @@ final class StoreUnderTest {
             } else if (!call.awaitEnd(BLOCKED_MILLIS)) {
                 commit();
             }
+        });
+    }
+
+    /** Makes a call on another thread, runs the code on this one meanwhile, and waits for the end of both. */
+    void runDuring(String method, Runnable action, Runnable meanwhile) {
+        runDuring(method, action, call -> meanwhile.run());
+    }
+
+    private void runDuring(String method, Runnable action, Consumer<BackgroundCall> meanwhile) {
+        BackgroundCall call = BackgroundCall.start("paxos-check-snapshot", action);
+        boolean hasEnded;
+        try {
+            meanwhile.accept(call);
         } finally {
             hasEnded = call.awaitEnd(CALL_MILLIS_MAX); // the store must not be closed during the call
         }

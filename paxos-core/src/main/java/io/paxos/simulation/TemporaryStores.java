@@ -2,6 +2,7 @@
 package io.paxos.simulation;
 
 import io.paxos.DiskStateMachine;
+import io.paxos.KeyedStateMachine;
 import io.paxos.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,6 +32,7 @@ final class TemporaryStores implements AutoCloseable {
     private @Nullable Path root;
     private int directories;
     private boolean hasSeenDiskMachine;
+    private boolean hasSeenKeyedMachine;
 
     /**
      * @param seed decides the batches
@@ -43,6 +45,7 @@ final class TemporaryStores implements AutoCloseable {
 
     /** Presents a machine on disk as an ordinary one, with random batches. Returns any other machine as it is. */
     StateMachine adapt(StateMachine machine) {
+        hasSeenKeyedMachine |= machine instanceof KeyedStateMachine;
         if (!(machine instanceof DiskStateMachine onDisk)) {
             return machine;
         }
@@ -53,6 +56,10 @@ final class TemporaryStores implements AutoCloseable {
 
     boolean hasSeenDiskMachine() {
         return hasSeenDiskMachine;
+    }
+
+    boolean hasSeenKeyedMachine() {
+        return hasSeenKeyedMachine;
     }
 
     Path newDirectory() {

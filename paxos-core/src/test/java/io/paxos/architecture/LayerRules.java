@@ -74,7 +74,7 @@ final class LayerRules {
                 .that(areOutside("wallclock", Set.of("wallclock")))
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(StateMachineCheck|CheckProgress|ClockShiftAgent|OtherJvms|OtherJvmMain)(\\$.*)?")
+                        ".*\\.(StateMachineCheck|Check(Settings|Progress)|ClockShiftAgent|OtherJvm(s|Main))(\\$.*)?")
                 .should()
                 .dependOnClassesThat(areIn("wallclock", Set.of("wallclock")));
     }
