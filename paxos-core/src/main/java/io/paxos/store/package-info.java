@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The parts that the state machines on SQLite and on RocksDB share. They use neither of these. */
+/** The parts that the library's ready-made state machines share. They use neither SQLite nor RocksDB. */
 @NullMarked
 package io.paxos.store;
 

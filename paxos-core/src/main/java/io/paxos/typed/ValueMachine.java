@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
@@ -22,7 +23,7 @@ import java.util.function.ToIntFunction;
  * }</pre>
  *
  * <p>Never modify a state, because another thread may be writing it to a snapshot. A copy per command suits states of
- * some thousand entries. For more, use persistent collections, or extend {@link TypedStateMachine}.
+ * some thousand entries. For more, call {@link #perKey}, or extend {@link TypedStateMachine}.
  *
  * <p>Each node needs its own instance. The {@code with} methods return a new one, in the initial state.
  *
@@ -51,10 +52,9 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
         Transition<S, R> apply(S state, C command, Entry entry);
     }
 
-    private record Definition<S, C, R, Q, A>(
-            Codecs<C, R, Q, A> codecs, S initial, Codec<S> states, Step<S, C, R> step) {}
+    record Definition<S, C, R, Q, A>(Codecs<C, R, Q, A> codecs, S initial, Codec<S> states, Step<S, C, R> step) {}
 
-    private record Releases<C>(int own, ToIntFunction<? super C> ofCommand) {}
+    record Releases<C>(int own, ToIntFunction<? super C> ofCommand) {}
 
     private final Definition<S, C, R, Q, A> definition;
     private final BiFunction<? super S, ? super Q, ? extends A> queries;
@@ -131,6 +131,18 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
                 new Releases<>(number, Objects.requireNonNull(ofCommand, "ofCommand")));
     }
 
+    /**
+     * Returns a machine that has one such value for each key, and whose group can be split. Call this method last.
+     *
+     * @param ofCommand returns the key whose value a command gets. An exception keeps the command out of the log. Any
+     *     thread may run this function, and its results must not change between releases
+     * @param ofQuery the same for queries
+     */
+    public KeyedValueMachine<S, C, R, Q, A> perKey(
+            Function<? super C, String> ofCommand, Function<? super Q, String> ofQuery) {
+        return new KeyedValueMachine<>(definition, queries, commandCheck, releases, ofCommand, ofQuery);
+    }
+
     /** Returns this node's state, which may be stale. For a consistent one, call it inside {@link PaxosNode#read}. */
     public S state() {
         return state;
@@ -195,7 +207,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     }
 
     /** Grows the array as the bytes arrive, so that the length in a foreign snapshot cannot exhaust the heap. */
-    private static byte[] readBytes(DataInput in, int length) throws IOException {
+    static byte[] readBytes(DataInput in, int length) throws IOException {
         byte[] bytes = new byte[0];
         while (bytes.length < length) {
             int filled = bytes.length;

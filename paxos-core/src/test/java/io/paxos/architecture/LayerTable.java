@@ -19,6 +19,8 @@ import java.util.Set;
  * <ul>
  *   <li>{@code simulation} uses {@code typed}, because the default model needs only the codec of the commands.
  *   <li>{@code consumer} uses {@code callback} for its own threads, so that a blocked store delays no node or client.
+ *   <li>{@code typed} uses {@code store} for the hash of a row.
+ *   <li>{@code rocksdb} uses {@code callback} for the thread that frees disk space after a split.
  *   <li>{@code journal} uses {@code hostlog}. Groups share forces, but repair and retention stay per replica.
  *   <li>{@code host} uses {@code node} and {@code transport}, so that the simulator runs the parts that groups share.
  *   <li>{@code beat} uses {@code driver} to read the state of each replica.
@@ -97,7 +99,8 @@ final class LayerTable {
         MAY_USE.put(HOST, Set.copyOf(MAY_USE.keySet()));
         MAY_USE.put("wallclock", Set.of());
         simulated.add("wallclock");
-        MAY_USE.put("typed", Set.of(HOST, "model"));
+        MAY_USE.put("store", Set.of("storage"));
+        MAY_USE.put("typed", Set.of(HOST, "model", "store"));
         simulated.add("typed");
         MAY_USE.put("consumer", Set.of(HOST, "model", "callback"));
         MAY_USE.put("testing", Set.of(HOST, "model", "transport", "instance"));
@@ -105,9 +108,8 @@ final class LayerTable {
         // No layer may use this one, because Micrometer can be absent at run time.
         MAY_USE.put("micrometer", Set.of(HOST, "model"));
         // The same holds for java.sql and RocksDB.
-        MAY_USE.put("store", Set.of("storage"));
         MAY_USE.put("sqlite", Set.of(HOST, "model", "typed", "store"));
-        MAY_USE.put("rocksdb", Set.of(HOST, "model", "typed", "store", "storage"));
+        MAY_USE.put("rocksdb", Set.of(HOST, "model", "typed", "store", "storage", "callback"));
     }
 
     private final String root;

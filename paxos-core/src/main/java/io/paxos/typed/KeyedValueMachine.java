@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.typed;
+
+import io.paxos.HostedGroup;
+import io.paxos.PaxosNode;
+import io.paxos.Snapshot;
+import io.paxos.model.Entry;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.emitted.EmittedEvents;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A map in memory with one value for each key. Its group can be split without further code.
+ * <pre>{@code
+ * ValueMachine.of(Codecs.of(Codec.STRING, Codec.LONG), 0L, Codec.LONG,
+ *                 (visits, guest) -> new Transition<>(visits + 1, visits + 1))
+ *         .withQueries((visits, guest) -> visits)
+ *         .perKey(guest -> guest, guest -> guest);
+ * }</pre>
+ *
+ * <p>Each key begins with the initial value. A key with that value takes no space, so returning it deletes the key. The
+ * map holds encoded values, and members compare their hash. So equal values must have equal bytes on every node.
+ *
+ * @param <S> the value of one key
+ * @param <C> commands
+ * @param <R> results of commands
+ * @param <Q> queries
+ * @param <A> answers to queries
+ */
+public final class KeyedValueMachine<S, C, R, Q, A> extends KeyedTypedStateMachine<C, R, Q, A> {
+
+    private final ValueMachine.Definition<S, C, R, Q, A> definition;
+    private final BiFunction<? super S, ? super Q, ? extends A> queries;
+    private final Consumer<? super C> commandCheck;
+    private final ValueMachine.Releases<C> releases;
+    private final Function<? super C, String> keyOfCommand;
+    private final Function<? super Q, String> keyOfQuery;
+    private final byte[] initial;
+    private HashSlotMap values = new HashSlotMap();
+
+    KeyedValueMachine(
+            ValueMachine.Definition<S, C, R, Q, A> definition,
+            BiFunction<? super S, ? super Q, ? extends A> queries,
+            Consumer<? super C> commandCheck,
+            ValueMachine.Releases<C> releases,
+            Function<? super C, String> ofCommand,
+            Function<? super Q, String> ofQuery) {
+        super(definition.codecs());
+        this.definition = definition;
+        this.queries = queries;
+        this.commandCheck = commandCheck;
+        this.releases = releases;
+        this.keyOfCommand = Objects.requireNonNull(ofCommand, "ofCommand");
+        this.keyOfQuery = Objects.requireNonNull(ofQuery, "ofQuery");
+        this.initial = definition.states().encode(definition.initial());
+    }
+
+    /** Returns the value of a key. Call it inside {@link PaxosNode#read}, after {@link HostedGroup#requireKeys}. */
+    public S state(String key) {
+        return valueOf(Codec.STRING.encode(key));
+    }
+
+    private S valueOf(byte[] key) {
+        return definition
+                .states()
+                .decode(Objects.requireNonNullElse(values.get(key), initial).clone());
+    }
+
+    @Override
+    protected List<byte[]> keysOf(C command) {
+        return List.of(Codec.STRING.encode(keyOfCommand.apply(command)));
+    }
+
+    @Override
+    protected List<byte[]> keysOfQuery(Q query) {
+        return List.of(Codec.STRING.encode(keyOfQuery.apply(query)));
+    }
+
+    @Override
+    protected void check(C command) {
+        commandCheck.accept(command);
+        keysOf(command);
+    }
+
+    @Override
+    protected R execute(C command, Entry entry) {
+        byte[] key = keysOf(command).get(0);
+        try {
+            Transition<S, R> transition = definition.step().apply(valueOf(key), command, entry);
+            byte[] next = definition.states().encode(transition.state());
+            values.set(key, Arrays.equals(next, initial) ? null : next);
+            return transition.result();
+        } catch (RuntimeException thrown) {
+            EmittedEvents.LimitException oversized = EmittedEvents.LimitException.causing(thrown);
+            if (oversized != null) {
+                oversized.markUndoneBy(this);
+            }
+            throw thrown;
+        }
+    }
+
+    @Override
+    protected A answer(Q query) {
+        return queries.apply(state(keyOfQuery.apply(query)), query);
+    }
+
+    @Override
+    public int release() {
+        return releases.own();
+    }
+
+    @Override
+    protected int releaseFor(C command) {
+        return releases.ofCommand().applyAsInt(command);
+    }
+
+    @Override
+    public void retain(HashSlotRange range) {
+        values.retain(range);
+    }
+
+    @Override
+    public OptionalLong digest() {
+        return OptionalLong.of(values.digest());
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return values.capture();
+    }
+
+    @Override
+    public void restore(DataInput in) throws IOException {
+        values = HashSlotMap.read(in);
+    }
+}
