@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.rocksdb;
 
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.HashSlots;
+import io.paxos.rocksdb.engine.HashSlotSums;
+import io.paxos.rocksdb.engine.RetainedRange;
 import io.paxos.rocksdb.engine.RocksNative;
 import io.paxos.rocksdb.engine.RocksStore;
 import io.paxos.store.RowHash;
@@ -8,8 +12,10 @@ import io.paxos.store.UnusableMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.Locale;
 import java.util.Map;
@@ -30,45 +36,97 @@ final class DigestedRows {
 
     private static final byte[] HEADER_ROW = {'p'};
     private static final byte FORMAT = 1;
+
+    /** The store can hold rows that a split has dropped. Older releases would serve them, and refuse this format. */
+    private static final byte FORMAT_WITH_DROPPED_ROWS = 2;
+
     private static final int HEADER_BYTES = 1 + Long.BYTES;
+
+    /** Marks a fork until its {@link #retain}. The parent has verified its rows, and its keys are paused. */
+    private static final String FORK_FILE = "forked";
+
+    private static final RetainedRange.RowLayout LAYOUT = new RetainedRange.RowLayout() {
+        @Override
+        public byte letter() {
+            return TABLE_LETTER;
+        }
+
+        @Override
+        public int hashSlotOf(byte[] row) {
+            return HashSlots.of(Arrays.copyOfRange(row, 2 + row[1], row.length));
+        }
+    };
+
+    /** @param digests the digest of each hash slot; null if the machine has no keys */
+    private record OpenRows(
+            RocksStore store, RetainedRange range, @Nullable HashSlotSums digests) {}
 
     /** @param value null if the row did not exist */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record EarlierRow(byte[] row, byte @Nullable [] value) {}
 
     private final Supplier<RocksStore> stores;
+    private final boolean isKeyed;
 
     /** The rows before each write of the running command, newest first. A save point would rebuild the whole batch. */
     private final Deque<EarlierRow> undoLog = new ArrayDeque<>();
 
-    private volatile @Nullable RocksStore store;
+    private volatile @Nullable OpenRows opened;
     private volatile @Nullable Path directory;
     private volatile @Nullable Throwable failure;
     private long digest;
 
     /** @param stores creates a closed store, after the native library is loaded */
-    DigestedRows(Supplier<RocksStore> stores) {
+    DigestedRows(Supplier<RocksStore> stores, boolean isKeyed) {
         this.stores = stores;
+        this.isKeyed = isKeyed;
     }
 
     synchronized void open(Path newDirectory, boolean verifiesRows) throws IOException {
-        if (store != null) {
+        if (opened != null) {
             throw new IllegalStateException("the store is already open; create one state machine for each replica");
         }
         requireUsablePath(newDirectory);
         UnusableMark.requireNone(newDirectory);
         RocksNative.load();
         RocksStore opening = stores.get();
-        opening.createIfEmpty(newDirectory, HEADER_ROW, header(0));
+        opening.createIfEmpty(newDirectory, HEADER_ROW, header(FORMAT, 0));
         digest = digestIn(opening.peek(newDirectory, HEADER_ROW));
-        if (verifiesRows && digest != digestOfRows(newDirectory)) {
+        boolean isFork = Files.exists(newDirectory.resolve(FORK_FILE));
+        if (verifiesRows && !isFork && digest != digestOfRows(opening, newDirectory)) {
             throw UnusableMark.write(newDirectory, UnusableMark.WRONG_ROWS);
         }
         opening.open(newDirectory);
+        RetainedRange range = new RetainedRange(opening, LAYOUT);
+        try {
+            range.load();
+            opened = new OpenRows(opening, range, isKeyed ? loadDigests(opening, range.valid()) : null);
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
+        } finally {
+            if (opened == null) {
+                range.stop();
+                opening.close();
+            }
+        }
         undoLog.clear();
         failure = null;
         directory = newDirectory;
-        store = opening;
+    }
+
+    private HashSlotSums loadDigests(RocksStore store, HashSlotRange valid) {
+        HashSlotSums digests = new HashSlotSums(store, 1);
+        if (!digests.load(digest)) {
+            store.visitCommittedWhile(new byte[] {TABLE_LETTER}, new byte[] {TABLE_LETTER + 1}, (row, value) -> {
+                digests.add(LAYOUT.hashSlotOf(row), 0, isIn(valid, row) ? hash(row, value) : 0);
+                return true;
+            });
+        }
+        return digests;
+    }
+
+    private static boolean isIn(HashSlotRange range, byte[] row) {
+        return range.count() == HashSlots.COUNT || range.contains(LAYOUT.hashSlotOf(row));
     }
 
     private static void requireUsablePath(Path directory) throws IOException {
@@ -83,28 +141,29 @@ final class DigestedRows {
         }
     }
 
-    private static byte[] header(long digest) {
-        return ByteBuffer.allocate(HEADER_BYTES).put(FORMAT).putLong(digest).array();
+    private static byte[] header(byte format, long digest) {
+        return ByteBuffer.allocate(HEADER_BYTES).put(format).putLong(digest).array();
     }
 
     static long digestIn(byte @Nullable [] header) throws IOException {
         if (header == null || header.length == 0) {
             throw new IOException("the store has no header, so it is damaged or belongs to another program");
         }
-        if (header[0] != FORMAT || header.length != HEADER_BYTES) {
+        if ((header[0] != FORMAT && header[0] != FORMAT_WITH_DROPPED_ROWS) || header.length != HEADER_BYTES) {
             throw new IOException("the store's header has the format " + header[0] + " and " + header.length
                     + " bytes; it is damaged, or needs a newer version of this library");
         }
         return ByteBuffer.wrap(header).getLong(1);
     }
 
-    private static long digestOfRows(Path closedStore) throws IOException {
+    private static long digestOfRows(RocksStore reader, Path closedStore) throws IOException {
+        HashSlotRange valid = RetainedRange.decode(reader.peek(closedStore, RetainedRange.row()));
         long[] sum = {0};
         RocksStore.visitClosed(
                 closedStore,
                 new byte[] {TABLE_LETTER},
                 new byte[] {TABLE_LETTER + 1},
-                (row, value) -> sum[0] += hash(row, value));
+                (row, value) -> sum[0] += isIn(valid, row) ? hash(row, value) : 0);
         return sum[0];
     }
 
@@ -113,11 +172,12 @@ final class DigestedRows {
     }
 
     synchronized byte @Nullable [] get(byte[] row) {
-        return usableStore().get(row);
+        return isIn(usable().range.valid(), row) ? usableStore().get(row) : null;
     }
 
     synchronized void visitWhile(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
-        usableStore().visitWhile(first, end, visitor);
+        HashSlotRange valid = usable().range.valid();
+        usableStore().visitWhile(first, end, (row, value) -> !isIn(valid, row) || visitor.test(row, value));
     }
 
     /** Writes a row, or deletes it if the value is null. Returns whether it existed. */
@@ -131,12 +191,32 @@ final class DigestedRows {
     }
 
     private void replace(byte[] row, byte @Nullable [] old, byte @Nullable [] value) {
-        if (value == null) {
-            usableStore().delete(row);
-        } else {
-            usableStore().put(row, value);
+        OpenRows open = usable();
+        if (open.range.hasDroppedRows()) {
+            open.range.prepareWrite(LAYOUT.hashSlotOf(row));
         }
-        digest += hash(row, value) - hash(row, old);
+        if (value == null) {
+            open.store.delete(row);
+        } else {
+            open.store.put(row, value);
+        }
+        long change = hash(row, value) - hash(row, old);
+        digest += change;
+        if (open.digests != null) {
+            open.digests.add(LAYOUT.hashSlotOf(row), 0, change);
+        }
+    }
+
+    /** Drops the rows of all other hash slots, within the open transaction. */
+    synchronized void retain(HashSlotRange kept) {
+        OpenRows open = usable();
+        try {
+            Files.deleteIfExists(Objects.requireNonNull(directory).resolve(FORK_FILE));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        open.range.retain(kept);
+        digest -= Objects.requireNonNull(open.digests).retain(kept)[0];
     }
 
     /** Restores the rows that the running command has written. */
@@ -166,11 +246,14 @@ final class DigestedRows {
     }
 
     synchronized void commit(Map<Long, byte[]> metadata) throws IOException {
-        RocksStore open = usableStore();
+        OpenRows open = usable();
         try {
-            open.put(HEADER_ROW, header(digest));
-            open.putMetadata(metadata);
-            open.commit();
+            open.store.put(HEADER_ROW, header(open.range.hasDroppedRows() ? FORMAT_WITH_DROPPED_ROWS : FORMAT, digest));
+            if (open.digests != null) {
+                open.digests.save(digest);
+            }
+            open.store.putMetadata(metadata);
+            open.range.commit();
         } catch (IOException | UncheckedIOException failed) {
             fail(failed);
             throw failed;
@@ -188,24 +271,39 @@ final class DigestedRows {
     void checkpoint(Path emptyDirectory) throws IOException {
         RocksStore open = usableStore();
         open.checkpoint(emptyDirectory);
-        if (digestIn(open.peek(emptyDirectory, HEADER_ROW)) != digestOfRows(emptyDirectory)) {
+        if (digestIn(open.peek(emptyDirectory, HEADER_ROW)) != digestOfRows(open, emptyDirectory)) {
             IOException verdict = UnusableMark.write(Objects.requireNonNull(directory), UnusableMark.WRONG_ROWS);
             fail(verdict);
             throw verdict;
         }
     }
 
+    /** See {@link RetainedRange#hasDroppedRows}. */
+    boolean hasDroppedRows() {
+        return usable().range.hasDroppedRows();
+    }
+
+    void fork(Path emptyDirectory) throws IOException {
+        usableStore().fork(emptyDirectory);
+        Files.createFile(emptyDirectory.resolve(FORK_FILE));
+    }
+
     synchronized void close() throws IOException {
-        RocksStore closing = store;
-        store = null;
+        OpenRows closing = opened;
+        opened = null;
         if (closing != null) {
-            closing.close();
+            closing.range.stop();
+            closing.store.close();
         }
     }
 
     private RocksStore usableStore() {
+        return usable().store;
+    }
+
+    private OpenRows usable() {
         Throwable cause = failure;
-        RocksStore open = store;
+        OpenRows open = opened;
         if (cause != null) {
             throw new IllegalStateException("the store has failed: " + cause.getMessage(), cause);
         }

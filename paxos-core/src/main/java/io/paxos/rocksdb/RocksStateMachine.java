@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A state machine whose state consists of sorted tables in RocksDB. Declare each {@link #table} as a field, and
  * implement {@link #transact}. Keep no other state. This class commits, copies and hashes the tables. The application
- * supplies {@code org.rocksdb:rocksdbjni}.
+ * supplies {@code org.rocksdb:rocksdbjni}. Extend {@link KeyedRocksStateMachine} if the group may have to be split.
  *
  * <p><b>Errors of the storage</b> in a command stop this node, even if the command catches them. A query fails alone,
  * unless it finds damage.
@@ -68,7 +68,13 @@ public abstract class RocksStateMachine<C, R, Q, A> extends TypedStateMachine<C,
         AllowedRange.require("stores", stores, 1, 1_000_000);
         AllowedRange.require("cacheBytes", cacheBytes, 8 << 20, 1L << 50);
         MemoryBudget budget = new MemoryBudget(stores, cacheBytes);
-        this.rows = new DigestedRows(() -> new RocksStore(MEMORIES.computeIfAbsent(budget, MemoryBudget::allocate)));
+        this.rows = new DigestedRows(
+                () -> new RocksStore(MEMORIES.computeIfAbsent(budget, MemoryBudget::allocate)),
+                this instanceof KeyedRocksStateMachine);
+    }
+
+    DigestedRows digestedRows() {
+        return rows;
     }
 
     /**

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RocksHeaderFuzzTest {
 
     static Stream<byte[]> headers() {
-        return Stream.of("", "01", "010000000000000007", "020000000000000007").map(HexFormat.of()::parseHex);
+        return Stream.of("", "01", "010000000000000007", "020000000000000007", "030000000000000007")
+                .map(HexFormat.of()::parseHex);
     }
 
     @MethodSource("headers")
@@ -23,7 +24,8 @@ class RocksHeaderFuzzTest {
     void headerIsReadOrRefused(byte[] header) {
         try {
             long digest = DigestedRows.digestIn(header);
-            assertEquals(ByteBuffer.allocate(9).put((byte) 1).putLong(digest).flip(), ByteBuffer.wrap(header));
+            assertEquals(ByteBuffer.allocate(9).put(header[0]).putLong(digest).flip(), ByteBuffer.wrap(header));
+            assertTrue(header[0] == 1 || header[0] == 2);
         } catch (IOException refused) {
             assertTrue(refused.getMessage().contains("header"), refused::toString);
         }

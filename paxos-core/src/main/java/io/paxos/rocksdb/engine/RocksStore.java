@@ -4,15 +4,12 @@ package io.paxos.rocksdb.engine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
@@ -21,6 +18,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
@@ -41,9 +39,6 @@ public final class RocksStore {
 
     /** A transaction keeps its native memory for the next one, unless it has exceeded this size. */
     private static final long RETAINED_BYTES_MAX = 8 << 20;
-
-    private static final long VERIFICATION_CACHE_BYTES = 8 << 20;
-    private static final int VERIFICATION_FILES = 32;
 
     /** The native objects of an open store. Using a closed one would crash the process. */
     private record Handles(
@@ -75,7 +70,7 @@ public final class RocksStore {
 
     /** Creates a store with one durable row, unless the directory holds any file. No other method creates a store. */
     public void createIfEmpty(Path directory, byte[] row, byte[] value) throws IOException {
-        if (!filesIn(directory).isEmpty()) {
+        if (!RocksCopies.filesIn(directory).isEmpty()) {
             return;
         }
         try (RocksSettings settings = new RocksSettings(memory);
@@ -103,7 +98,7 @@ public final class RocksStore {
     /** Visits the rows of a closed store from {@code first} to just before {@code end}, and changes no file. */
     public static void visitClosed(Path directory, byte[] first, byte[] end, BiConsumer<byte[], byte[]> visitor)
             throws IOException {
-        try (RocksSettings settings = verificationSettings();
+        try (RocksSettings settings = RocksCopies.verificationSettings();
                 RocksDB db = RocksDB.openReadOnly(settings.options(), directory.toString());
                 Slice bound = new Slice(end);
                 ReadOptions reads = new ReadOptions().setIterateUpperBound(bound);
@@ -115,11 +110,6 @@ public final class RocksStore {
         } catch (RocksDBException failed) {
             throw new IOException("RocksDB: " + failed.getMessage(), failed);
         }
-    }
-
-    /** Has its own cache, because a verification reads every block. */
-    private static RocksSettings verificationSettings() {
-        return new RocksSettings(RocksMemory.ofOneStore(VERIFICATION_CACHE_BYTES, VERIFICATION_FILES));
     }
 
     public void open(Path directory) throws IOException {
@@ -210,6 +200,22 @@ public final class RocksStore {
                 ReadOptions reads = new ReadOptions().setIterateUpperBound(bound);
                 RocksIterator committed = db.newIterator(reads);
                 RocksIterator rows = transaction().newIteratorWithBase(committed, reads)) {
+            return visitFrom(first, rows, visitor);
+        }
+    }
+
+    /** Like {@link #visitWhile}, without the open transaction and the cache. A second thread may call it. */
+    public boolean visitCommittedWhile(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
+        try (Slice bound = new Slice(end);
+                ReadOptions reads =
+                        new ReadOptions().setIterateUpperBound(bound).setFillCache(false);
+                RocksIterator rows = handles().db.newIterator(reads)) {
+            return visitFrom(first, rows, visitor);
+        }
+    }
+
+    private boolean visitFrom(byte[] first, RocksIterator rows, BiPredicate<byte[], byte[]> visitor) {
+        try {
             for (rows.seek(first); rows.isValid(); rows.next()) {
                 if (!visitor.test(rows.key(), rows.value())) {
                     return false;
@@ -219,6 +225,19 @@ public final class RocksStore {
             return true;
         } catch (RocksDBException failed) {
             throw uncheckedFailure(failed);
+        }
+    }
+
+    /** Deletes rows atomically, outside the open transaction. A second thread may call it, and yields to commits. */
+    void deleteCommitted(List<byte[]> rows) throws IOException {
+        try (WriteBatch batch = new WriteBatch();
+                WriteOptions writes = new WriteOptions().setDisableWAL(true).setLowPri(true)) {
+            for (byte[] row : rows) {
+                batch.delete(row);
+            }
+            handles().db.write(writes, batch);
+        } catch (RocksDBException failed) {
+            throw failure(failed);
         }
     }
 
@@ -286,20 +305,24 @@ public final class RocksStore {
 
     /** Flushes the store, and creates a copy from hard links. Reads all blocks, so that damage does not spread. */
     public void checkpoint(Path emptyDirectory) throws IOException {
-        Path staging = emptyDirectory.resolve("staging"); // RocksDB insists on creating the directory
-        try (Checkpoint checkpoint = Checkpoint.create(handles().db)) {
-            checkpoint.createCheckpoint(staging.toString());
-            try (RocksSettings settings = verificationSettings();
-                    RocksDB copy = RocksDB.openReadOnly(settings.options(), staging.toString())) {
-                copy.verifyChecksum();
-            }
+        try {
+            RocksCopies.link(handles().db, emptyDirectory);
+            RocksCopies.verify(emptyDirectory);
         } catch (RocksDBException failed) {
             throw failure(failed);
         }
-        for (Path file : filesIn(staging)) {
-            Files.move(file, emptyDirectory.resolve(staging.relativize(file)));
+    }
+
+    /** Like {@link #checkpoint}, but reads no block. Without a concurrent commit, the copy holds the last one. */
+    public void fork(Path emptyDirectory) throws IOException {
+        Handles open = handles();
+        open.damage.requireNone();
+        try {
+            flush(open.db); // Unlike the flush of the copy, this one waits for no compaction.
+            RocksCopies.link(open.db, emptyDirectory);
+        } catch (RocksDBException failed) {
+            throw failure(failed);
         }
-        Files.delete(staging);
     }
 
     /** Returns the size of the files that hold the flushed rows. */
@@ -350,12 +373,6 @@ public final class RocksStore {
             open.reads.close();
             open.writes.close();
             open.settings.close();
-        }
-    }
-
-    private static List<Path> filesIn(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.toList();
         }
     }
 
