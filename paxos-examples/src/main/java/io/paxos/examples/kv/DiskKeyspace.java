@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.model.HashSlotRange;
 import io.paxos.Snapshot;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.HashSlots;
+import io.paxos.rocksdb.engine.RetainedRange;
 import io.paxos.rocksdb.engine.RocksStore;
 import java.io.DataInput;
 import java.io.IOException;
@@ -11,19 +13,19 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A keyspace in a {@link RocksStore}. The heap holds only the {@link KeyspaceHeader} and the {@link WatchedKeys}, whose
- * size is bounded.
+ * A keyspace in a {@link RocksStore}. The heap holds only the {@link KeyCounters} and the {@link WatchedKeys}, whose
+ * size is bounded. Reads skip the keys that a split has moved, until the {@link RetainedRange} has deleted them.
  *
  * <p>Any number of keys can expire in one command, and deleting them all would need an unbounded transaction. So expiry
  * only updates the counters, and all reads skip the expired rows. Later commits <em>reclaim</em> those rows, a few at a
  * time, also on an idle store. Members reclaim at different times, which no reply reveals.
  */
-@SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
 final class DiskKeyspace implements Keyspace {
 
     /** Each commit reclaims expired keys of at least this {@link Keyspace#entryBytes size}, if they exist. */
@@ -43,12 +45,16 @@ final class DiskKeyspace implements Keyspace {
 
     private final RocksStore store;
     private final KeyRows rows;
+    private final KeyCounters counters;
+    private final RetainedRange range;
     private volatile KeyspaceHeader header = new KeyspaceHeader();
     private WatchedKeys watchedKeys = new WatchedKeys();
 
     DiskKeyspace(RocksStore store) {
         this.store = store;
         this.rows = new KeyRows(store, () -> ++header.lastValueId);
+        this.counters = new KeyCounters(store);
+        this.range = new RetainedRange(store, KeyRows.LAYOUT);
     }
 
     /** Opens the store, or creates one in an empty directory. A store without a known header stays unchanged. */
@@ -68,11 +74,18 @@ final class DiskKeyspace implements Keyspace {
                 watchedKeys.load(RowKind.nameOf(row), ticket);
                 return true;
             });
-        } catch (UncheckedIOException failed) {
-            store.close();
-            throw failed.getCause();
+            range.load();
+            counters.load(loaded, range.valid());
+        } catch (IOException | UncheckedIOException failed) {
+            close();
+            throw failed instanceof UncheckedIOException unchecked ? unchecked.getCause() : (IOException) failed;
         }
         header = loaded;
+    }
+
+    void close() throws IOException {
+        range.stop();
+        store.close();
     }
 
     private void storeTicket(byte[] key, byte @Nullable [] ticket) {
@@ -83,14 +96,21 @@ final class DiskKeyspace implements Keyspace {
         }
     }
 
-    /** Completes the open transaction, so that the caller can commit it. */
-    void prepareCommit() {
+    void commit(Map<Long, byte[]> metadata) throws IOException {
         rows.writeBack();
         if (header.expiredKeys > 0) {
             reclaim(Math.min(RECLAIMED_BYTES_MAX, RECLAIMED_BYTES_MIN + RECLAIM_FACTOR * store.transactionBytes()));
         }
         header.lastTicket = watchedKeys.lastTicket();
+        header.hasDroppedRows = range.hasDroppedRows();
         store.put(RowKind.HEADER.first(), header.encode());
+        store.putMetadata(metadata);
+        counters.save();
+        range.commit();
+    }
+
+    boolean hasDroppedRows() {
+        return range.hasDroppedRows();
     }
 
     boolean hasExpiredRows() {
@@ -107,32 +127,45 @@ final class DiskKeyspace implements Keyspace {
         byte[] first = Objects.requireNonNullElse(store.get(RowKind.RECLAIMED.first()), RowKind.DEADLINE.first());
         List<byte[]> expired = new ArrayList<>();
         long[] bytesLeft = {bytesMax};
+        byte[][] last = {first};
+        Predicate<byte[]> isValid = validKeys();
         store.visitWhile(first, RowKind.DEADLINE.row(header.nowMillis), (row, length) -> {
-            expired.add(row);
+            byte[] key = RowKind.rankedKeyOf(row).key();
+            if (isValid.test(key)) {
+                expired.add(key);
+            }
+            last[0] = row;
             bytesLeft[0] -= Keyspace.entryBytes(row, ByteBuffer.wrap(length).getInt());
             return bytesLeft[0] > 0 && expired.size() < header.expiredKeys;
         });
-        for (byte[] row : expired) {
-            selectForWrite(RowKind.rankedKeyOf(row).key());
-        }
+        expired.forEach(this::selectForWrite);
         rows.writeBack();
-        store.put(RowKind.RECLAIMED.first(), expired.isEmpty() ? first : expired.get(expired.size() - 1));
+        store.put(RowKind.RECLAIMED.first(), last[0]);
+    }
+
+    /** Call it before reading the rows that the result filters. */
+    private Predicate<byte[]> validKeys() {
+        HashSlotRange valid = range.valid();
+        return valid.count() == HashSlots.COUNT ? key -> true : valid::containsKey;
     }
 
     /** Selects the key. Returns its record, or null if it is missing or has expired. */
     private @Nullable KeyRecord select(byte[] key) {
-        KeyRecord record = rows.select(key);
+        KeyRecord record = validKeys().test(key) ? rows.select(key) : null;
         return record == null || hasPassed(record.deadlineMillis()) ? null : record;
     }
 
     /** Like {@link #select}, but reclaims the key if it has expired. */
     private @Nullable KeyRecord selectForWrite(byte[] key) {
+        if (range.hasDroppedRows()) {
+            range.prepareWrite(HashSlots.of(key));
+        }
         KeyRecord record = rows.select(key);
         if (record == null || !hasPassed(record.deadlineMillis())) {
             return record;
         }
         rows.delete();
-        header.expiredKeys--;
+        counters.addExpired(key, -1);
         return null;
     }
 
@@ -192,49 +225,43 @@ final class DiskKeyspace implements Keyspace {
         }
         rows.delete();
         if (old.hasDeadline()) {
-            countDeadline(key, -1);
+            counters.addDeadline(key, -1);
         }
         onValueChange(key, old.length(), ABSENT);
         return true;
     }
 
     private void onValueChange(byte[] key, int oldLength, int newLength) {
-        long addedKeys = (newLength == ABSENT ? 0L : 1L) - (oldLength == ABSENT ? 0L : 1L);
-        header.keys += addedKeys;
-        header.keyBytes += addedKeys * key.length;
-        header.bytes += Keyspace.entryBytes(key, newLength) - Keyspace.entryBytes(key, oldLength);
+        counters.addValue(key, oldLength, newLength);
         watchedKeys.onChange(key);
     }
 
-    private void countDeadline(byte[] key, int delta) {
-        header.expiringKeys += delta;
-        header.bytes += delta * Keyspace.entryBytes(key, Long.BYTES);
-        if (header.expiringKeys == 0) {
-            header.nextDeadlineMillis = NEVER;
-        }
-    }
-
     @Override
-    public void retain(HashSlotRange range) {
-        throw new UnsupportedOperationException("a store on disk cannot split");
+    public void retain(HashSlotRange kept) {
+        rows.deselect();
+        range.retain(kept);
+        counters.retain(kept);
+        watchedKeys.retain(kept);
     }
 
     @Override
     public boolean visitKeysWhile(Predicate<byte[]> visitor) {
         rows.writeBack();
+        Predicate<byte[]> skipsOrAccepts = validKeys().negate().or(visitor);
         return store.visitWhile(
                 RowKind.KEY.first(),
                 RowKind.KEY.end(),
-                (row, record) -> hasPassed(KvCommand.numberOf(record)) || visitor.test(RowKind.nameOf(row)));
+                (row, record) -> hasPassed(KvCommand.numberOf(record)) || skipsOrAccepts.test(RowKind.nameOf(row)));
     }
 
     @Override
     public void visitByHashWhile(long firstHash, Predicate<RankedKey> visitor) {
         rows.writeBack();
-        store.visitWhile(
-                RowKind.SCAN.row(Math.max(0, firstHash)),
-                RowKind.SCAN.end(),
-                (row, deadline) -> hasPassed(KvCommand.numberOf(deadline)) || visitor.test(RowKind.rankedKeyOf(row)));
+        Predicate<byte[]> isValid = validKeys();
+        store.visitWhile(RowKind.SCAN.row(Math.max(0, firstHash)), RowKind.SCAN.end(), (row, deadline) -> {
+            RankedKey entry = RowKind.rankedKeyOf(row);
+            return hasPassed(KvCommand.numberOf(deadline)) || !isValid.test(entry.key()) || visitor.test(entry);
+        });
     }
 
     @Override
@@ -267,15 +294,18 @@ final class DiskKeyspace implements Keyspace {
         rows.writeBack();
         long[] next = {Math.max(agreedMillis, Math.min(agreedMillis, NEVER - 1 - LOOKAHEAD_MILLIS) + LOOKAHEAD_MILLIS)};
         byte[] first = RowKind.DEADLINE.row(header.nextDeadlineMillis);
+        Predicate<byte[]> isValid = validKeys();
         store.visitWhile(first, RowKind.DEADLINE.row(next[0]), (row, length) -> {
             RankedKey entry = RowKind.rankedKeyOf(row);
             if (entry.rank() >= agreedMillis) {
                 next[0] = entry.rank();
                 return false;
             }
-            header.expiredKeys++;
-            countDeadline(entry.key(), -1);
-            onValueChange(entry.key(), ByteBuffer.wrap(length).getInt(), ABSENT);
+            if (isValid.test(entry.key())) {
+                counters.addExpired(entry.key(), 1);
+                counters.addDeadline(entry.key(), -1);
+                onValueChange(entry.key(), ByteBuffer.wrap(length).getInt(), ABSENT);
+            }
             return header.expiringKeys > 0;
         });
         header.nextDeadlineMillis = header.expiringKeys == 0 ? NEVER : next[0];
@@ -290,7 +320,7 @@ final class DiskKeyspace implements Keyspace {
     @Override
     public void setDeadline(byte[] key, long deadlineMillis) {
         if (!Objects.requireNonNull(select(key), "the key is missing").hasDeadline()) {
-            countDeadline(key, 1);
+            counters.addDeadline(key, 1);
         }
         rows.setDeadline(deadlineMillis);
         header.nextDeadlineMillis = Math.min(header.nextDeadlineMillis, deadlineMillis);
@@ -303,7 +333,7 @@ final class DiskKeyspace implements Keyspace {
             return false;
         }
         rows.setDeadline(NEVER);
-        countDeadline(key, -1);
+        counters.addDeadline(key, -1);
         watchedKeys.onChange(key);
         return true;
     }

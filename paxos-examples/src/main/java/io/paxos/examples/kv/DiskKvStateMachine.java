@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.DiskStateMachine;
+import io.paxos.KeyedDiskStateMachine;
 import io.paxos.model.Entry;
+import io.paxos.model.HashSlotRange;
 import io.paxos.rocksdb.engine.RocksStore;
 import java.io.DataInput;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The state machine of {@code --store disk}. It executes the same commands on a {@link DiskKeyspace}. Its lock lets the
  * {@link SpaceReclaimer} use the keyspace between two transactions.
  */
-final class DiskKvStateMachine extends KvStateMachine implements DiskStateMachine {
+final class DiskKvStateMachine extends KvStateMachine implements KeyedDiskStateMachine {
 
     private final RocksStore store;
     private final DiskKeyspace keyspace;
@@ -63,6 +64,12 @@ final class DiskKvStateMachine extends KvStateMachine implements DiskStateMachin
     }
 
     @Override
+    public synchronized void retain(HashSlotRange range) {
+        isBetweenTransactions = false;
+        super.retain(range);
+    }
+
+    @Override
     synchronized byte[] read(KvCommand command, long estimatedMillis) {
         return super.read(command, estimatedMillis);
     }
@@ -89,9 +96,7 @@ final class DiskKvStateMachine extends KvStateMachine implements DiskStateMachin
             throw new IOException("the deletion of expired keys has failed: " + reclaimFailure, reclaimFailure);
         }
         isBetweenTransactions = false;
-        keyspace.prepareCommit();
-        store.putMetadata(metadata);
-        store.commit();
+        keyspace.commit(metadata);
         isBetweenTransactions = true;
     }
 
@@ -112,6 +117,11 @@ final class DiskKvStateMachine extends KvStateMachine implements DiskStateMachin
     synchronized CompactionSchedule.Sizes sizes() throws IOException {
         return new CompactionSchedule.Sizes(
                 keyspace.bytes(), keyspace.freedBytes(), store.fileBytes(), store.usableBytes());
+    }
+
+    /** Returns whether the store still frees the space of a split. It compacts itself then. */
+    boolean hasDroppedRows() {
+        return keyspace.hasDroppedRows();
     }
 
     /** Commands continue meanwhile. */
@@ -135,12 +145,17 @@ final class DiskKvStateMachine extends KvStateMachine implements DiskStateMachin
     }
 
     @Override
+    public synchronized void fork(Path emptyDirectory) throws IOException {
+        store.fork(emptyDirectory);
+    }
+
+    @Override
     public synchronized void close() throws IOException {
         isBetweenTransactions = false;
         if (reclaimer != null) {
             reclaimer.remove(this);
         }
-        store.close();
+        keyspace.close();
     }
 
     /** Returns 0, so that {@link UpgradeGuard} takes no snapshot. That snapshot would copy the whole store. */

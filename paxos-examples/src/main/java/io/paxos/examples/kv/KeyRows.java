@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.model.HashSlots;
+import io.paxos.rocksdb.engine.RetainedRange;
 import io.paxos.rocksdb.engine.RocksStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,34 @@ import org.jspecify.annotations.Nullable;
 final class KeyRows {
 
     private static final KeyRecord EMPTY = new KeyRecord(Keyspace.NEVER, 0, 0, new byte[0]);
+
+    /** Finds all rows of a key from its {@link RowKind#KEY} row. */
+    static final RetainedRange.RowLayout LAYOUT = new RetainedRange.RowLayout() {
+        @Override
+        public byte letter() {
+            return RowKind.KEY.first()[0];
+        }
+
+        @Override
+        public int hashSlotOf(byte[] row) {
+            return HashSlots.of(RowKind.nameOf(row));
+        }
+
+        @Override
+        public List<byte[]> companionsOf(byte[] row, byte[] value) {
+            byte[] key = RowKind.nameOf(row);
+            KeyRecord record = decode(value);
+            List<byte[]> companions = new ArrayList<>();
+            companions.add(RowKind.SCAN.row(ScanPage.hash(key), key));
+            if (record.hasDeadline()) {
+                companions.add(RowKind.DEADLINE.row(record.deadlineMillis(), key));
+            }
+            for (int i = 0; i < record.pieces(); i++) {
+                companions.add(pieceRow(record.valueId(), i));
+            }
+            return companions;
+        }
+    };
 
     private final RocksStore store;
     private final LongSupplier newValueId;
@@ -47,7 +79,7 @@ final class KeyRows {
         return current;
     }
 
-    private static KeyRecord decode(byte[] encoded) {
+    static KeyRecord decode(byte[] encoded) {
         try {
             return KeyRecord.decode(encoded);
         } catch (IOException malformed) {
@@ -168,6 +200,12 @@ final class KeyRows {
     /** Returns the total size that deleted keys and shortened values have lost since {@link #forget}. */
     long freedBytes() {
         return freedBytes;
+    }
+
+    /** Writes the selected key back, and selects none. */
+    void deselect() {
+        writeBack();
+        selectedKey = null;
     }
 
     /** Drops the selection with its unwritten changes. */

@@ -11,7 +11,11 @@ import java.nio.ByteBuffer;
 final class KeyspaceHeader {
 
     private static final byte VERSION = 1;
+    private static final byte VERSION_WITH_DROPPED_ROWS = 2;
     private static final int BYTES = 2 + 9 * Long.BYTES;
+
+    /** Whether rows of keys that a split has moved can exist. Older releases would serve them, and refuse the store. */
+    boolean hasDroppedRows;
 
     volatile boolean extended;
     long keys;
@@ -31,7 +35,7 @@ final class KeyspaceHeader {
 
     byte[] encode() {
         return ByteBuffer.allocate(BYTES)
-                .put(VERSION)
+                .put(hasDroppedRows ? VERSION_WITH_DROPPED_ROWS : VERSION)
                 .put((byte) (extended ? 1 : 0))
                 .putLong(keys)
                 .putLong(keyBytes)
@@ -46,15 +50,16 @@ final class KeyspaceHeader {
     }
 
     static KeyspaceHeader decode(byte[] encoded) throws IOException {
-        if (encoded.length > 0 && encoded[0] != VERSION) {
+        if (encoded.length > 0 && encoded[0] != VERSION && encoded[0] != VERSION_WITH_DROPPED_ROWS) {
             throw new IOException("store format " + Byte.toUnsignedInt(encoded[0])
-                    + " is unknown: this release reads format " + VERSION + "; run the release that wrote the store");
+                    + " is unknown: this release reads formats 1 and 2; run the release that wrote the store");
         }
         if (encoded.length != BYTES || (encoded[1] & ~1) != 0) {
             throw new IOException("the store holds a malformed header of " + encoded.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(encoded).position(1);
         KeyspaceHeader header = new KeyspaceHeader();
+        header.hasDroppedRows = encoded[0] == VERSION_WITH_DROPPED_ROWS;
         header.extended = in.get() == 1;
         header.keys = in.getLong();
         header.keyBytes = in.getLong();

@@ -78,7 +78,7 @@ final class SpaceReclaimer {
             LockSupport.parkNanos(STEP_PAUSE_NANOS);
         }
         Sizes before = store.sizes();
-        if (schedule.isDue(before, nowMillis())) {
+        if (!store.hasDroppedRows() && schedule.isDue(before, nowMillis())) {
             store.compact();
             schedule.onCompacted(before, store.sizes(), nowMillis());
         }

@@ -20,7 +20,7 @@ class DiskKvCheckTest {
     private static final List<String> COMMANDS = List.of(
             "SET KEY v",
             "SET KEY 7 PX 5000",
-            "MSET KEY 1 other 2",
+            "MSET KEY 1 {KEY}other 2",
             "APPEND KEY 1",
             "INCR KEY",
             "GETDEL KEY",
@@ -47,6 +47,11 @@ class DiskKvCheckTest {
     }
 
     @Test
+    void splits() {
+        CHECK.assertSplits();
+    }
+
+    @Test
     @Tag("thorough")
     void passesTheWholeCheck() {
         CHECK.withSeeds(1, 10).assertGood();
@@ -69,7 +74,7 @@ class DiskKvCheckTest {
 
     private static byte[] nextCommand(SplittableRandom random) {
         String line = COMMANDS.get(random.nextInt(COMMANDS.size()));
-        return ParsedCommands.parse(line.replace(" KEY", " k" + random.nextInt(8)))
+        return ParsedCommands.parse(line.replaceAll("\\bKEY\\b", "k" + random.nextInt(8)))
                 .encode();
     }
 }

@@ -165,10 +165,10 @@ class DiskKvStateMachineTest {
 
     @Test
     void unknownFormatIsRefused() throws IOException {
-        pair.rows.put(RowKind.HEADER.first(), new byte[] {2});
+        pair.rows.put(RowKind.HEADER.first(), new byte[] {3});
         pair.rows.commit();
         pair.disk.close();
-        assertRefused("store format 2 is unknown: this release reads format 1");
+        assertRefused("store format 3 is unknown: this release reads formats 1 and 2");
     }
 
     private void assertRefused(String start) throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Entry;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.rocksdb.engine.RocksStore;
@@ -82,6 +83,12 @@ final class StorePair implements AutoCloseable {
                 keyspace.isExtended(),
                 keyspace.nextDeadlineMillis() == Keyspace.NEVER,
                 keyspace.watchedKeys().lastTicket());
+    }
+
+    void retain(HashSlotRange range) {
+        memory.retain(range);
+        disk.retain(range);
+        assertEquals(figuresOf(memory.keyspace()), figuresOf(disk.keyspace()));
     }
 
     void commit() throws IOException {
