@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.Function;
 
 /** One connection to a database, with its recently prepared statements. Not thread-safe. */
 final class SqlConnection implements AutoCloseable {
@@ -56,6 +57,13 @@ final class SqlConnection implements AutoCloseable {
     /** Installs the {@link DeterministicFunctions}. Call it before the first statement. */
     void requireDeterminism() throws SQLException {
         functions = new DeterministicFunctions(connection);
+    }
+
+    /** Adds a function with one argument, unless the connection has it. */
+    void defineOnce(String name, Function function) throws SQLException {
+        if (run("SELECT 1 FROM pragma_function_list WHERE name = ?", name) == null) {
+            Function.create(connection, name, function, 1, Function.FLAG_DETERMINISTIC);
+        }
     }
 
     void begin() throws SQLException {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
+import io.paxos.model.HashSlotRange;
 import io.paxos.store.UnusableMark;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -247,9 +248,7 @@ final class SqliteDatabase {
     void checkpoint(Path emptyDirectory) throws SQLException, IOException {
         requireUsable();
         try (SqlConnection source = new SqlConnection(directory)) {
-            source.run(
-                    "VACUUM INTO ?",
-                    emptyDirectory.resolve(SqlConnection.FILE).toAbsolutePath().toString());
+            copy(source, emptyDirectory);
         }
         try (SqlConnection copy = new SqlConnection(emptyDirectory)) {
             if (!"ok".equals(copy.run("PRAGMA integrity_check(1)")) || !SchemaState.isIntact(copy)) {
@@ -261,6 +260,27 @@ final class SqliteDatabase {
         synchronized (this) { // A commit in progress may find a foreign write that the copy includes.
             requireUsable();
         }
+    }
+
+    /** Copies the last commit, if {@link #retain} can divide it. No error of this affects the writer. */
+    void fork(KeyColumns keys, Path emptyDirectory) throws SQLException {
+        requireUsable();
+        try (SqlConnection source = new SqlConnection(directory)) {
+            keys.requireDivisible(source);
+            copy(source, emptyDirectory);
+        }
+    }
+
+    private static void copy(SqlConnection source, Path emptyDirectory) throws SQLException {
+        Path file = emptyDirectory.resolve(SqlConnection.FILE).toAbsolutePath();
+        source.run("VACUUM INTO ?", file.toString());
+    }
+
+    void retain(KeyColumns keys, HashSlotRange range) {
+        forLibrary(() -> {
+            keys.deleteOutside(range, writer);
+            return range;
+        });
     }
 
     void close() throws SQLException, IOException {

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 final class TableHashes {
 
     /** Omits virtual tables, whose content is usually derived, and the tables of SQLite and of this library. */
-    private static final String TABLES = "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'table'"
+    static final String TABLES = "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'table'"
             + " AND name NOT GLOB 'sqlite_*' AND name NOT IN ('paxos', 'paxos_state') ORDER BY name";
 
     /** @param columns quoted names, without the generated columns */
@@ -120,7 +120,7 @@ final class TableHashes {
         return hash.value();
     }
 
-    private static String quote(String name) {
+    static String quote(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
     }
 }

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.sqlite;
+
+import io.paxos.KeyedDiskStateMachine;
+import io.paxos.KeyedStateMachine;
+import io.paxos.model.HashSlotRange;
+import io.paxos.typed.Codecs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A {@link SqliteStateMachine} whose group can be split. Declare the <em>key column</em> of each table, and implement
+ * {@link #keysOf} and {@link #keysOfQuery}.
+ *
+ * <p>A row belongs to the hash slot of the bytes in its key column: UTF-8 for a text, and the decimal digits for an
+ * integer. Both groups keep a row whose key is {@code NULL}. A command may use only those rows, and the rows of its own
+ * hash slot. That includes foreign keys, triggers and unique constraints.
+ *
+ * <p><b>The whole group waits</b> while a split copies the database, and again while it deletes the other group's rows.
+ * Both take longer as the database grows, so split early. The deletion fires the application's triggers.
+ *
+ * @param <C> commands
+ * @param <R> results of commands
+ * @param <Q> queries
+ * @param <A> answers to queries
+ */
+public abstract class KeyedSqliteStateMachine<C, R, Q, A> extends SqliteStateMachine<C, R, Q, A>
+        implements KeyedDiskStateMachine {
+
+    private final Codecs<C, R, Q, A> codecs;
+    private final KeyColumns keyColumns;
+
+    /**
+     * Creates a closed machine.
+     *
+     * @param keyColumns the key column by the name of each table, or an empty name if both groups keep the whole table.
+     *     A split is cancelled if a table is missing here, or if a foreign key connects two hash slots
+     * @param scripts see {@link SqliteStateMachine#SqliteStateMachine(Codecs, String...)}
+     */
+    protected KeyedSqliteStateMachine(Codecs<C, R, Q, A> codecs, Map<String, String> keyColumns, String... scripts) {
+        super(codecs, scripts);
+        this.codecs = codecs;
+        this.keyColumns = new KeyColumns(keyColumns);
+    }
+
+    /** Returns the keys that a command uses. The rules of {@link KeyedStateMachine#keys} apply. */
+    protected abstract List<byte[]> keysOf(C command);
+
+    /** Like {@link #keysOf}, for a query. */
+    protected abstract List<byte[]> keysOfQuery(Q query);
+
+    @Override
+    public final List<byte[]> keys(byte[] command) {
+        return keysOf(codecs.commands().decode(command));
+    }
+
+    @Override
+    public final List<byte[]> queryKeys(byte[] query) {
+        return keysOfQuery(codecs.queries().decode(query));
+    }
+
+    @Override
+    public final void retain(HashSlotRange range) {
+        database().retain(keyColumns, range);
+    }
+
+    @Override
+    public final void fork(Path emptyDirectory) throws IOException {
+        try {
+            database().fork(keyColumns, emptyDirectory);
+        } catch (SQLException failed) {
+            throw new IOException(failed.getMessage(), failed);
+        }
+    }
+}

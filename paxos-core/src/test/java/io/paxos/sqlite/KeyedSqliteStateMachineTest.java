@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.sqlite;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.model.Entry;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.simulation.StateMachineCheck;
+import io.paxos.testing.CountingSplit;
+import io.paxos.typed.Codec;
+import io.paxos.typed.Codecs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KeyedSqliteStateMachineTest {
+    private static final Map<String, String> KEYS = Map.of("guest", "name", "Visit", "guest", "room", "");
+
+    @TempDir
+    Path directory;
+
+    /** The machine of {@link CountingSplit}. A name that begins with ! gets no row, so its visit is refused. */
+    private static final class Hotel extends KeyedSqliteStateMachine<String, Long, String, Long> {
+        Hotel(Map<String, String> keyColumns) {
+            super(Codecs.of(Codec.STRING, Codec.LONG), keyColumns, """
+                    CREATE TABLE room(id INTEGER PRIMARY KEY);
+                    CREATE TABLE guest(name TEXT PRIMARY KEY);
+                    CREATE TABLE visit(guest TEXT REFERENCES guest ON DELETE RESTRICT, number INTEGER,
+                        room INTEGER REFERENCES room(id), PRIMARY KEY(guest, number));
+                    INSERT INTO room VALUES(1)""");
+        }
+
+        @Override
+        protected Long transact(String guest, Entry entry) {
+            if (!guest.startsWith("!")) {
+                update("INSERT OR IGNORE INTO guest VALUES(?)", guest);
+            }
+            long count = answer("?" + guest) + 1;
+            update("INSERT INTO visit VALUES(?, ?, 1)", guest, count);
+            return count;
+        }
+
+        @Override
+        protected Long onDataError(String guest, SqliteDataException error) {
+            return -1L;
+        }
+
+        @Override
+        protected Long answer(String query) {
+            return query.equals("?")
+                    ? number("SELECT count(*) FROM visit")
+                    : number("SELECT count(*) FROM visit WHERE guest = ?", query.substring(1));
+        }
+
+        @Override
+        protected List<byte[]> keysOf(String guest) {
+            return List.of(Codec.STRING.encode(guest));
+        }
+
+        @Override
+        protected List<byte[]> keysOfQuery(String query) {
+            return CountingSplit.keysOfQuery(query);
+        }
+
+        long visit(String guest) {
+            return Codec.LONG.decode(
+                    apply(new Entry(new Position(1, 0), 0, SessionId.NONE, Codec.STRING.encode(guest))));
+        }
+    }
+
+    @Test
+    void groupSplitsBeforeAndAfterARestart() throws InterruptedException {
+        CountingSplit.run(() -> new Hotel(KEYS), true);
+    }
+
+    @Test
+    void passesTheCheckOfSplits() {
+        StateMachineCheck.of(() -> new Hotel(KEYS), Codec.STRING, random -> "guest" + random.nextInt(50))
+                .strict()
+                .assertSplits();
+    }
+
+    @Test
+    void foreignKeysAreEnforcedRightAfterRetain() throws IOException {
+        Hotel hotel = new Hotel(KEYS);
+        hotel.open(directory);
+        try {
+            hotel.visit("ann");
+
+            hotel.retain(HashSlotRange.ALL);
+            hotel.retain(HashSlotRange.EMPTY);
+
+            assertEquals(-1, hotel.visit("!unknown"));
+            assertEquals(1, hotel.visit("ann"));
+            hotel.commit(Map.of());
+        } finally {
+            hotel.close();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "room, , the table room has no key column",
+        "guest, nme, the table guest lacks its key column nme",
+        "Visit, number, a row of the table visit refers to a row of guest in another hash slot",
+        "Visit, '', a row of the table visit refers to a row of guest in another hash slot"
+    })
+    void wrongKeyColumnCancelsTheForkAndKeepsTheStore(String table, String column, String reason, @TempDir Path fork)
+            throws IOException {
+        Map<String, String> keyColumns = new HashMap<>(KEYS);
+        keyColumns.compute(table, (name, old) -> column);
+        Hotel hotel = new Hotel(keyColumns);
+        hotel.open(directory);
+        try {
+            hotel.visit("ann");
+            hotel.commit(Map.of());
+
+            IOException refusal = assertThrows(IOException.class, () -> hotel.fork(fork));
+
+            assertTrue(refusal.getMessage().startsWith(reason), refusal::toString);
+            assertEquals(2, hotel.visit("ann"));
+            hotel.commit(Map.of());
+        } finally {
+            hotel.close();
+        }
+    }
+}
