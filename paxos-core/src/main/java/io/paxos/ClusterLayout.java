@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.util.stream.Stream;
+import io.paxos.placement.Lineage;
 import io.paxos.apply.MemberTable;
 import io.paxos.host.PlacementMembers;
 import io.paxos.model.FoundingId;
@@ -211,6 +213,44 @@ public final class ClusterLayout {
     /** Returns how many groups shared the hash slots at the founding. They are numbered from 1, and splits add more. */
     public int hashSlotGroups() {
         return hashSlotGroups;
+    }
+
+    /** Returns the split that has created the group, or is creating it. */
+    public Optional<GroupSplit> splitThatCreated(int group) {
+        GroupRecord child = groups.containsKey(group) ? source.groups().get(group) : null;
+        Lineage.Origin origin = child == null ? null : child.lineage().origin();
+        if (child == null || origin == null) {
+            return Optional.empty();
+        }
+        GroupRecord.Log log = child.originOfLog() == null ? null : child.log();
+        boolean waits = child.isUnborn() || (log != null && log.leader().isNone());
+        Optional<String> progress = waits ? Optional.of(GroupSplits.describeWait(child)) : Optional.empty();
+        return Optional.of(new GroupSplit(origin.parent(), group, origin.hashSlots(), progress));
+    }
+
+    /** Returns the finished splits and those in progress, in the order of their children. */
+    public List<GroupSplit> splits() {
+        return groups.keySet().stream().flatMap(group -> splitThatCreated(group).stream()).toList();
+    }
+
+    /** Returns why the group's last split was cancelled. Empty if it was not, or if another one has begun. */
+    public Optional<String> splitFailure(int group) {
+        return Optional.ofNullable(source.groups().get(group))
+                .map(known -> known.lineage().failure())
+                .filter(reason -> !reason.isEmpty());
+    }
+
+    /**
+     * Estimates the size of a group's state from the reports of its voters, in bytes. Hosts report only changes of
+     * more than about 1 MiB or 3 %, so a small group can show 0.
+     */
+    public long reportedStateBytes(int group) {
+        return group(group).stream()
+                .flatMap(known -> known.voters().stream())
+                .flatMap(voter -> Stream.ofNullable(source.hosts().get(voter)))
+                .mapToLong(host -> host.usage().bytesOf(group))
+                .max()
+                .orElse(0);
     }
 
     /** Returns a sentence for each move, founding, split or replacement in progress. Leaders spread afterwards. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.model.HashSlotRange;
 import java.util.List;
 
 /**
@@ -25,5 +26,13 @@ public record HostedGroup<M extends StateMachine>(int number, PaxosNode node, M 
      */
     public void requireKeys(List<byte[]> keys) {
         node.keys.requireServed(keys);
+    }
+
+    /**
+     * Returns the hash slots that this replica serves as of its applied state. During a split, they can differ from
+     * those in the {@link ClusterLayout}. Any thread may call this method.
+     */
+    public HashSlotRange servedHashSlots() {
+        return node.keys.served();
     }
 }

@@ -90,6 +90,11 @@ final class MachineKeys {
         return answer;
     }
 
+    HashSlotRange served() {
+        GroupRange range = ranges.range();
+        return range == null ? atFounding : range.served();
+    }
+
     void requireServed(List<byte[]> keys) {
         GroupRange range = ranges.refusalOf(keys);
         if (range != null) {
