@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.LinkedHashMap;
 import io.netty.channel.Channel;
 import io.paxos.GroupLayout;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.login.UserRight;
 import io.paxos.model.NodeId;
-import java.util.ArrayList;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,10 @@ final class ClusterRequests {
     private final Transaction transaction;
     private final ClientRouting client;
     private final RedisLogin login;
+    private final SplitRetries retries;
+
+    /** The number of ranges in the map that has routed the requests in flight. Each split raises it. */
+    private int routedRanges;
 
     /** The groups whose writes {@link UnixTimeWrites} currently holds. */
     private final Map<KvReplica, NodeRequests> holding = new HashMap<>();
@@ -44,6 +50,7 @@ final class ClusterRequests {
         SlotMap map = routes.map();
         this.client = new ClientRouting(map == null ? 0 : map.epoch());
         this.login = login;
+this.retries = new SplitRetries(channel, routes::isPaused, routes::pauseNanosMax);
     }
 
     /** Returns the action, or its rejection. Call it for each request, before the {@link Transaction} sees it. */
@@ -75,7 +82,7 @@ final class ClusterRequests {
         if (combined == KeySlots.SEVERAL && !transaction.isOpen()) {
             return CROSS_SLOT;
         }
-        if (replicaFor(slot) == null) {
+        if (replicaFor(routes.map(), slot) == null && !routes.isPaused(slot)) {
             return new Action.Reject(routes.redirect(slot, client));
         }
         transactionSlot = combined;
@@ -91,7 +98,7 @@ final class ClusterRequests {
                     : new Action.Reject(ClusterRoutes.STARTING);
         }
         int group = map.rangeOf(slot).group().number();
-        return login.right().covers(group) ? null : login.denial("but the key belongs to group " + group);
+        return login.right().covers(group, map.layout()) ? null : login.denial("but the key belongs to group " + group);
     }
 
     /**
@@ -111,16 +118,39 @@ final class ClusterRequests {
         int slot = KeySlots.of(action);
         if (slot == KeySlots.NONE) {
             return action instanceof Action.Read read
-                    ? new GroupListings(scopeOf(right), level, gate).read(read.command())
+                    ? retries.send(slot, false, any -> new GroupListings(scopeOf(right), level, gate).read(read.command()))
                     : host.send(action, level, gate);
         }
-        KvReplica replica = replicaFor(slot);
+        CompletableFuture<byte[]> reply = retries.send(
+                slot, action instanceof Action.Submit, isAlone -> route(action, slot, level, gate, isAlone));
+        return action instanceof Action.Once once // an earlier attempt may have taken effect
+                ? reply.thenApply(bytes -> bytes == LogErrors.KEY_MOVED ? OnceErrors.unknown(once.command()) : bytes)
+                : reply;
+    }
+
+    private CompletableFuture<byte[]> route(
+            Action action, int slot, ReadLevel level, KvLog.ReadGate gate, boolean isAlone) {
+        SlotMap map = routes.map();
+        int ranges = map == null ? 0 : map.ranges().size();
+        routedRanges = isAlone || routedRanges == 0 ? ranges : routedRanges;
+        if (ranges != routedRanges) { // in the child, it could overtake a write that the parent is about to refuse
+            return CompletableFuture.completedFuture(LogErrors.KEY_MOVED);
+        }
+        KvReplica replica = replicaFor(map, slot);
+        if (replica == null && map != null && map.isStarting(map.rangeOf(slot))) {
+            return CompletableFuture.completedFuture(LogErrors.KEY_MOVED);
+        }
         boolean needsLeader = !(action instanceof Action.Read) || level.equals(ReadLevel.LINEARIZABLE);
         if (replica == null || (needsLeader && routes.isCutOff(slot))) {
             return CompletableFuture.completedFuture(redirect(action, slot));
         }
         return sendTo(replica, action, level, gate).handle((bytes, failure) -> {
             byte[] reply = failure == null ? bytes : LogErrors.replyToWrite(failure);
+            // The parent's copy of a session is outdated, so its GAP or EXPIRED can be wrong.
+            if (reply == LogErrors.KEY_MOVED
+                    || (action instanceof Action.Once && reply[0] == '-' && !replica.serves(slot))) {
+                return LogErrors.KEY_MOVED;
+            }
             return mayRepeat(action, reply) ? afterFailure(action, slot, reply) : reply;
         });
     }
@@ -129,23 +159,41 @@ final class ClusterRequests {
         return new ListingScope(routes, client, right, channel.eventLoop());
     }
 
+    /** Begins again after a split has interrupted it, because the child has a copy of the keys. */
     private CompletableFuture<byte[]> flush(ListingScope scope) {
-        return scope.begin(ReadLevel.LINEARIZABLE, groups -> {
-            List<KvLog> logs = new ArrayList<>();
-            for (GroupLayout group : groups.list()) {
-                KvReplica replica = routes.runningVoter(group);
-                if (replica == null) {
-                    return ListingScope.refuse(scope.absenceOf(group));
-                }
-                logs.add(replica.log);
+        AtomicBoolean wasInterrupted = new AtomicBoolean();
+        return retries.send(
+                        KeySlots.NONE,
+                        false,
+                        any -> scope.begin(ReadLevel.LINEARIZABLE, groups -> erase(scope, groups, wasInterrupted)))
+                .thenApply(reply -> wasInterrupted.get() && reply[0] == '-' && ErrorCode.of(reply) != ErrorCode.UNKNOWN
+                        ? KeyEraser.someKeysRemain(reply)
+                        : reply);
+    }
+
+    private CompletableFuture<byte[]> erase(ListingScope scope, ListingScope.Groups groups, AtomicBoolean wasInterrupted) {
+        Map<GroupLayout, KvReplica> replicas = new LinkedHashMap<>();
+        for (GroupLayout group : groups.list()) {
+            KvReplica replica = routes.runningVoter(group);
+            if (replica == null) {
+                return ListingScope.refuse(scope.absenceOf(group));
             }
-            return KeyEraser.eraseGroups(logs, channel.eventLoop());
+            replicas.put(group, replica);
+        }
+        List<KvLog> logs = replicas.values().stream().<KvLog>map(replica -> replica.log).toList();
+        return KeyEraser.eraseGroups(logs, channel.eventLoop()).thenApply(reply -> {
+            boolean hasMissedKeys = reply[0] != '-'
+                    && !replicas.entrySet().stream().allMatch(each -> each.getValue().servesExactly(each.getKey()));
+            if (reply != LogErrors.KEY_MOVED && !hasMissedKeys) {
+                return reply;
+            }
+            wasInterrupted.set(true);
+            return LogErrors.KEY_MOVED;
         });
     }
 
     /** Returns the replica that serves the hash slot for this client, or null if the client needs a redirect. */
-    private @Nullable KvReplica replicaFor(int slot) {
-        SlotMap map = routes.map();
+    private @Nullable KvReplica replicaFor(@Nullable SlotMap map, int slot) {
         if (map == null) {
             return null;
         }

@@ -116,6 +116,22 @@ final class ClusterRoutes {
         return GroupOwner.hasVote(group, self) || replica.votes() ? replica : null;
     }
 
+    /** Returns whether a split currently keeps this host from serving the hash slot, or from redirecting it. */
+    boolean isPaused(int slot) {
+        SlotMap current = map();
+        if (current == null) {
+            return false;
+        }
+        SlotMap.Range range = current.rangeOf(slot);
+        KvReplica replica = replicaFor(range);
+        return replica == null ? current.isStarting(range) : !replica.serves(slot);
+    }
+
+    /** Returns how long a request waits for a split, in nanoseconds. */
+    long pauseNanosMax() {
+        return Objects.requireNonNull(replicas).timeout.toNanos();
+    }
+
     /** Returns whether a command would wait for a leader without effect, because this host reaches no majority. */
     boolean isCutOff(int slot) {
         SlotMap.Range range = Objects.requireNonNull(map).rangeOf(slot);

@@ -8,6 +8,7 @@ enum ErrorCode {
     CLOSING,
     FAILED,
     UNKNOWN,
+    APPLIED,
     /** Any other code, or a reply that is no error. */
     OTHER;
 
@@ -30,7 +31,7 @@ enum ErrorCode {
         return switch (this) {
             case TRYAGAIN, CLOSING, FAILED -> true;
             case UNKNOWN -> isIdempotent;
-            case LOADING, OTHER -> false;
+            case LOADING, APPLIED, OTHER -> false;
         };
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import java.util.Comparator;
 import io.paxos.GroupLayout;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
@@ -75,7 +76,7 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
         if (replica == null) {
             return ListingScope.refuse(scope.absenceOf(group));
         }
-        return replica.log.read(command, level, storeRead -> gate.read(() -> reader.apply(replica.machine, storeRead)));
+        return replica.log.read(command, level, storeRead -> replica.servesExactly(group) ? gate.read(() -> reader.apply(replica.machine, storeRead)) : LogErrors.KEY_MOVED);
     }
 
     private static byte[] add(byte[] first, byte[] second) {
@@ -108,7 +109,10 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
         return end;
     }
 
-    /** Reads one page of the first owned group that the cursor has not passed. */
+    /**
+     * Reads one page of the first owned group that the cursor has not passed. The child of a split comes after its
+     * parent, so a scan misses none of its keys. It can return them twice.
+     */
     private CompletableFuture<byte[]> scan(ListingScope.Groups groups, KvCommand command) {
         long cursor = command.number(0);
         long version = groups.version() & VERSION_MASK;
@@ -117,7 +121,8 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
         }
         List<GroupLayout> remaining = groups.list().stream()
                 .filter(group -> group.number() - 1 >= cursor >>> GROUP_SHIFT)
-                .limit(2)
+                .sorted(Comparator.comparingInt(GroupLayout::number))
+.limit(2)
                 .toList();
         if (remaining.isEmpty()) {
             return CompletableFuture.completedFuture(ScanPage.reply(0, List.of()));

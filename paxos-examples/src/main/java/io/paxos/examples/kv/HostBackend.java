@@ -91,7 +91,8 @@ final class HostBackend implements KvBackend {
         layout = new RedisLayout(new LayoutService(host, settings.cluster().addressTexts()), settings.memberAccess());
         replicas = started;
         routes.start(started);
-        UsersComparison users = new UsersComparison(host, security.users());
+        Optional.ofNullable(security.users()).ifPresent(file -> file.followSplits(host::layout));
+UsersComparison users = new UsersComparison(host, security.users());
         started.runAtRefresh(users::publish);
         host.clients().register(users);
         Thread watcher = new Thread(() -> reportFailure(host, onFailure), "kv-host-end");

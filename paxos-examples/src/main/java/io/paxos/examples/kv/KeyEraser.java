@@ -43,7 +43,8 @@ final class KeyEraser {
         return start(new KeyEraser(logs, false, eventLoop));
     }
 
-    static CompletableFuture<byte[]> eraseGroups(List<KvLog> logs, Executor eventLoop) {
+    /** Ends with {@link LogErrors#KEY_MOVED} if a split interrupts it. Some keys may be deleted by then. */
+static CompletableFuture<byte[]> eraseGroups(List<KvLog> logs, Executor eventLoop) {
         return start(new KeyEraser(logs, true, eventLoop));
     }
 
@@ -78,11 +79,10 @@ final class KeyEraser {
 
     private void onReply(byte[] reply, KvLog log) {
         if (reply[0] == '-') {
-            String error = OptionParser.text(reply).substring(1).strip();
-            result.complete(hasSubmitted ? RespReply.error("UNKNOWN some keys may remain, after: " + error) : reply);
+            result.complete(hasSubmitted && reply != LogErrors.KEY_MOVED ? someKeysRemain(reply) : reply);
             return;
         }
-        if (reply[0] == '*' && reply[4] == '$') {
+        if (reply[0] == '*' && reply[4] == '$') { // a group's deletion returns an array too, without a cursor
             parsePage(reply);
         }
         if (!keys.isEmpty()) {
@@ -93,6 +93,10 @@ final class KeyEraser {
         } else {
             beginNextLog();
         }
+    }
+
+    static byte[] someKeysRemain(byte[] error) {
+        return RespReply.error("UNKNOWN some keys may remain, after: " + OptionParser.text(error).substring(1).strip());
     }
 
     /** The first bulk string of a page is its cursor, and the others are its keys. */

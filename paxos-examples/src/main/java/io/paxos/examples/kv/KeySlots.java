@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import java.util.stream.IntStream;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import java.nio.charset.StandardCharsets;
 
@@ -35,6 +37,15 @@ final class KeySlots {
             }
         }
         return slot;
+    }
+
+    /** Returns a key in a range that is not empty. The numbers below 110,000 cover all hash slots. */
+    static byte[] anyKeyIn(HashSlotRange range) {
+        return IntStream.iterate(0, number -> number + 1)
+                .mapToObj(number -> Integer.toString(number).getBytes(StandardCharsets.US_ASCII))
+                .filter(range::containsKey)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Returns the slot of the keys of two requests together. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.GroupLayout;
+import io.paxos.model.HashSlotRange;
 import io.paxos.HostedGroup;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
@@ -14,7 +16,8 @@ final class KvReplica implements AutoCloseable {
     final KvStateMachine machine;
     final NodeLog log;
     final StoreGate storeGate;
-    private final OnceSessions once;
+    private final HostedGroup<KvStateMachine> group;
+private final OnceSessions once;
     private final AtomicLong hostBytes;
     private long countedBytes;
     private boolean isClosed;
@@ -26,7 +29,8 @@ final class KvReplica implements AutoCloseable {
             AtomicLong storeBytes,
             OncePool sessions,
             ReadCounts reads) {
-        node = group.node();
+        this.group = group;
+node = group.node();
         machine = group.stateMachine();
         hostBytes = storeBytes;
         storeGate = new StoreGate(bound, this::countBytes);
@@ -36,14 +40,26 @@ final class KvReplica implements AutoCloseable {
                 () -> node.read(ReadLevel.LINEARIZABLE, machine::storeBytes),
                 command -> storeGate.refusal(command, storeGate.usedBytes()),
                 sessions);
-        log.startServingGroup(node, once);
+        log.startServingGroup(group, once);
     }
 
-    /** Updates this replica's part in the stored bytes of the host, and returns their sum. */
+    /**
+     * Updates this replica's part in the stored bytes of the host, and returns their sum. The child of a split begins
+     * with all keys of its parent. It counts only once it has dropped the others, so that the host refuses no write.
+     */
     synchronized long countBytes() {
-        long growth = (isClosed ? 0 : machine.storeBytes()) - countedBytes;
+        long growth = (isClosed || group.servedHashSlots().count() == 0 ? 0 : machine.storeBytes()) - countedBytes;
         countedBytes += growth;
         return hostBytes.addAndGet(growth);
+    }
+
+    boolean serves(int hashSlot) {
+        return group.servedHashSlots().contains(hashSlot);
+    }
+
+    /** Returns whether the replica and the layout agree on the group's hash slots. Either can lag behind a split. */
+    boolean servesExactly(GroupLayout layout) {
+        return group.servedHashSlots().equals(new HashSlotRange(layout.firstHashSlot(), layout.hashSlotCount()));
     }
 
     /** Returns whether time alone can make a key expire. */

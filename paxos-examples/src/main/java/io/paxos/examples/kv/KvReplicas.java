@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import java.time.Duration;
 import io.paxos.ClusterLayout;
 import io.paxos.HostedGroup;
 import io.paxos.NodeCounts;
@@ -32,6 +33,9 @@ final class KvReplicas implements AutoCloseable {
     private static final long REFRESH_NANOS_PER_REPLICA = 500_000;
 
     final PaxosHost<KvStateMachine> host;
+    /** The maximum time until a command is answered. */
+    final Duration timeout;
+
     private final StoreBound bound;
     private final ReadCounts reads;
     private final OncePool sessions;
@@ -48,6 +52,7 @@ final class KvReplicas implements AutoCloseable {
 
     KvReplicas(PaxosHost<KvStateMachine> host, KvServer.Settings settings, ClientSecurity security, ReadCounts reads) {
         this.host = host;
+this.timeout = settings.timeout();
         this.bound = settings.storeBound();
         this.reads = reads;
         this.sessions = new OncePool(

@@ -29,7 +29,7 @@ record ListingScope(ClusterRoutes routes, ClientRouting client, UserRight right,
     /** Makes the versions of two processes differ. */
     private static final int FIRST_VERSION = ThreadLocalRandom.current().nextInt();
 
-    /** @param version changes with the owners */
+    /** @param version changes with the owners, and if keys move to a group that a scan may have passed */
     record Groups(List<GroupLayout> list, long version) {}
 
     /** Runs a command over its groups, or returns an error. A linearizable one first reads the newest layout. */
@@ -54,11 +54,14 @@ record ListingScope(ClusterRoutes routes, ClientRouting client, UserRight right,
             return CompletableFuture.completedFuture(LogErrors.LOADING);
         }
         List<SlotMap.Range> allowed = map.ranges().stream()
-                .filter(range -> right.covers(range.group().number()))
+                .filter(range -> right.covers(range.group().number(), map.layout()))
                 .toList();
+        if (allowed.stream().anyMatch(map::isStarting)) {
+            return CompletableFuture.completedFuture(LogErrors.KEY_MOVED);
+        }
         if (routes.listsAllGroups()) {
             return command.apply(
-                    new Groups(allowed.stream().map(SlotMap.Range::group).toList(), 0));
+                    new Groups(allowed.stream().map(SlotMap.Range::group).toList(), map.backwardSplits()));
         }
         List<GroupLayout> owned = allowed.stream()
                 .filter(range -> range.owner().planned().equals(routes.self()))
@@ -77,7 +80,7 @@ record ListingScope(ClusterRoutes routes, ClientRouting client, UserRight right,
         if (client.report(map.lossEpoch())) {
             return refuse(OWNERS_CHANGED);
         }
-        return command.apply(new Groups(owned, FIRST_VERSION + map.epoch()));
+        return command.apply(new Groups(owned, FIRST_VERSION + map.epoch() + map.backwardSplits()));
     }
 
     /** Returns the error for a covered group that has no running voter on this host. */

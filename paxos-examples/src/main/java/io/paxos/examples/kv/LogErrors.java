@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.KeyMovedException;
 import io.paxos.CommandTooLargeException;
 import io.paxos.InvalidCommandException;
 import io.paxos.NoLeaderException;
@@ -28,6 +29,10 @@ final class LogErrors {
 
     static final byte[] REMOVED =
             RespReply.error("CLOSING this node was removed from the cluster, not applied: use a current member");
+
+    /** Marks a request that a split has refused. {@link SplitRetries} compares by identity, and sends it again. */
+    static final byte[] KEY_MOVED =
+            RespReply.error("TRYAGAIN not applied: a split has paused these keys; see paxos-kv group list");
 
     private static final Logger LOG = LoggerFactory.getLogger(LogErrors.class);
 
@@ -72,6 +77,9 @@ final class LogErrors {
     /** Returns the reply to a failed write. */
     static byte[] replyToWrite(@Nullable Throwable failure) {
         Throwable cause = unwrap(failure);
+        if (cause instanceof KeyMovedException) {
+            return KEY_MOVED;
+        }
         if (cause instanceof NoLeaderException) {
             return RespReply.error("TRYAGAIN no leader, not applied: " + cause.getMessage());
         }

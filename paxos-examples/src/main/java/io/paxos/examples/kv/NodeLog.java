@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.KeyMovedException;
+import io.paxos.HostedGroup;
+import io.paxos.model.HashSlotRange;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
@@ -73,7 +76,8 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
     private volatile @Nullable Running running;
     private volatile @Nullable RedisMembers members;
     private volatile @Nullable ScheduledExecutorService timer;
-    private volatile boolean hosted;
+    /** Null if the server has one log. */
+    private volatile @Nullable HostedGroup<?> group;
     private volatile boolean replayed;
     private volatile boolean loaded;
 
@@ -102,18 +106,28 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
      * Begins to serve the requests of a group. The caller runs {@link #poll}. A group needs no {@link UpgradeGuard},
      * because the first release cannot be a host.
      */
-    void startServingGroup(PaxosNode node, OnceSessions once) {
-        hosted = true;
-        start(node, once, null);
+    void startServingGroup(HostedGroup<?> replica, OnceSessions once) {
+        group = replica;
+        start(replica.node(), once, null);
     }
 
     private void start(PaxosNode node, OnceSessions once, @Nullable UpgradeGuard upgrade) {
         ExpiryTicker expiry = new ExpiryTicker(
                 stateMachine.keyspace(),
                 () -> node.status().role() == NodeStatus.Role.LEADING,
-                () -> node.submit(KvCommand.of(Operation.TICK).encode()),
+                () -> node.submit(KvCommand.of(Operation.TICK).encode()).exceptionallyCompose(this::tickWithKey),
                 System.nanoTime());
         running = new Running(node, once, upgrade, expiry, node.status().knownChosen());
+    }
+
+    /** A split refuses commands without keys. The keys that it has not paused must still expire. */
+    private CompletableFuture<byte[]> tickWithKey(Throwable failure) {
+        HostedGroup<?> replica = group;
+        HashSlotRange served = replica == null ? HashSlotRange.EMPTY : replica.servedHashSlots();
+        if (replica == null || served.count() == 0 || !(failure instanceof KeyMovedException)) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        return replica.node().submit(KvCommand.of(Operation.EXISTS, KeySlots.anyKeyIn(served)).encode());
     }
 
     /** Starts a thread that runs the task every {@link #POLL_MILLIS}, with the current {@link System#nanoTime}. */
@@ -171,7 +185,7 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
     @Override
     public boolean mayDelay(Operation operation) {
-        return operation.isExtended() && !hosted && !stateMachine.keyspace().isExtended();
+        return operation.isExtended() && group == null && !stateMachine.keyspace().isExtended();
     }
 
     @Override
@@ -229,7 +243,8 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
     /** Replaces a {@code TRYAGAIN} error with {@code LOADING} while the node still replays its log. */
     private byte[] explainLoading(byte[] reply) {
-        return isReplaying() && ErrorCode.of(reply) == ErrorCode.TRYAGAIN ? LogErrors.LOADING : reply;
+        boolean isLoading = isReplaying() && reply != LogErrors.KEY_MOVED && ErrorCode.of(reply) == ErrorCode.TRYAGAIN;
+        return isLoading ? LogErrors.LOADING : reply;
     }
 
     @Override
@@ -277,16 +292,28 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
     private List<byte[]> readStore(List<Read> reads, long estimatedMillis) {
         List<byte[]> replies = new ArrayList<>(reads.size());
         for (Read read : reads) {
-            replies.add(read.gate().read(() -> stateMachine.read(read.command(), estimatedMillis)));
+            replies.add(serves(read.command()) ? read.gate().read(() -> stateMachine.read(read.command(), estimatedMillis)) : LogErrors.KEY_MOVED);
         }
         return replies;
     }
 
-    /** An empty reply means a deferred read, which is counted when it is repeated. */
+    private boolean serves(KvCommand read) {
+        HostedGroup<?> replica = group;
+        try {
+            if (replica != null) {
+                replica.requireKeys(read.keys());
+            }
+            return true;
+        } catch (KeyMovedException refused) {
+            return false;
+        }
+    }
+
+    /** A deferred read has an empty reply. It is counted when it is repeated, like one that a split has refused. */
     private static int countAnswered(List<byte[]> replies) {
         int answered = 0;
         for (byte[] reply : replies) {
-            answered += reply.length > 0 ? 1 : 0;
+            answered += reply.length > 0 && reply != LogErrors.KEY_MOVED ? 1 : 0;
         }
         return answered;
     }

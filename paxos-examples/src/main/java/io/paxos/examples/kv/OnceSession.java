@@ -40,6 +40,10 @@ import org.jspecify.annotations.Nullable;
  * commands could take effect again. An opening is therefore valid for only one session timeout, and the session exists
  * for at least that long.
  *
+ * <p>A split refuses a command and <em>fences</em> the session, so that the log skips all later ones. The calls then end
+ * with {@link LogErrors#KEY_MOVED}, and their sender repeats them with the same numbers. The next command lifts the
+ * fence, which a cancelled split leaves behind and a child can inherit.
+ *
  * <p>One thread owns the session. The {@link SessionReceiver} methods pass their work to that thread.
  */
 final class OnceSession implements SessionReceiver {
@@ -115,6 +119,7 @@ final class OnceSession implements SessionReceiver {
 
     private long sentNanos;
     private boolean needsResend;
+private boolean isFenced;
 
     OnceSession(
             OnceName name,
@@ -265,6 +270,10 @@ final class OnceSession implements SessionReceiver {
             sentNanos = System.nanoTime();
             Command first = commands.get(0);
             boolean mayForward = first.sequence() == OPENING || name.mayForward(gateway);
+            if (isFenced && mayForward && first.sequence() != OPENING) {
+                commands.add(0, SessionOpening.resumptionOf(id));
+                isFenced = false; // if the resumption is lost, the log reports the fence again
+            }
             needsResend = !gateway.submit(mayForward ? commands : List.of(SessionCensus.probeOf(first)));
         }
     }
@@ -300,6 +309,7 @@ final class OnceSession implements SessionReceiver {
             expectedSequence = reportedSequence;
             answers.clear();
             cached.forEach(result -> answers.put(result.sequence(), result));
+            isFenced = answers.values().removeIf(result -> result.status() == SessionResult.Status.KEY_MOVED);
             if (expectedSequence == OPENING && !pending.isEmpty() && !pending.containsKey(OPENING)) {
                 failPending(OnceErrors::expiredWithUnknownOutcome);
             }
@@ -349,7 +359,10 @@ final class OnceSession implements SessionReceiver {
         switch (result.status()) {
             case APPLIED, RESULT_GONE -> onApplied(result);
             case EXPIRED -> onExpired(result.sequence());
-            case KEY_MOVED -> {}
+            case KEY_MOVED -> {
+                isFenced = true;
+                failPending(command -> LogErrors.KEY_MOVED);
+            }
             case REFUSED_TOO_MANY_SESSIONS -> onOpeningRefused(OnceErrors::tooManyClients);
             case COLLISION, REFUSED_OUT_OF_RANGE -> onOpeningRefused(OnceErrors::notOpened);
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.GroupSplit;
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.model.NodeId;
@@ -37,6 +38,9 @@ record SlotMap(ClusterLayout layout, KeyRanges<Range> keys, long epoch, long los
             }
             GroupOwner owner = owners.apply(group);
             Range old = former == null ? null : former.rangeOf(group.firstHashSlot());
+            if (old != null && isStarting(layout, group)) { // its keys change their owner only with its first leader
+                owner = new GroupOwner(owner.host(), old.owner.planned(), owner.contact());
+            }
             long changeEpoch = old == null ? 0 : old.changeEpoch;
             if (old != null && !old.owner.planned().equals(owner.planned())) {
                 changeEpoch = nextEpoch;
@@ -48,6 +52,24 @@ record SlotMap(ClusterLayout layout, KeyRanges<Range> keys, long epoch, long los
         }
         var keys = new KeyRanges<>(ranges, each -> each.group.firstHashSlot(), each -> each.group.hashSlotCount());
         return new SlotMap(layout, keys, epoch, lossEpoch, ownsAll);
+    }
+
+    private static boolean isStarting(ClusterLayout layout, GroupLayout group) {
+        return group.leader().isEmpty()
+                && layout.splitThatCreated(group.number()).filter(GroupSplit::isInProgress).isPresent();
+    }
+
+    /** Returns whether a split has just created the range's group, which waits for its first leader. */
+    boolean isStarting(Range range) {
+        return isStarting(layout, range.group);
+    }
+
+    /** Counts the children with a lower number than their parent. They reuse the number of a cancelled split. */
+    long backwardSplits() {
+        return ranges().stream()
+                .flatMap(range -> layout.splitThatCreated(range.group.number()).stream())
+                .filter(split -> split.child() < split.parent())
+                .count();
     }
 
     /** Returns the groups with keys, in the order of their hash slots. */

@@ -111,7 +111,8 @@ final class UnixTimeWrites {
         return CompletableFuture.completedFuture(request).thenCompose(Supplier::get);
     }
 
+    /** A split refuses the probe because it has no keys. The read has still found a leader. */
     private static boolean isError(byte[] reply) {
-        return reply[0] == '-';
+        return reply[0] == '-' && reply != LogErrors.KEY_MOVED;
     }
 }

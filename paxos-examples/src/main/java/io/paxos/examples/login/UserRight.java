@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.login;
 
+import io.paxos.ClusterLayout;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.transport.netty.ClientRight;
 import java.util.ArrayList;
@@ -86,6 +87,12 @@ public record UserRight(ClientRight level, List<GroupRange> groups) {
     /** Returns whether the right covers only some groups. */
     public boolean isLimited() {
         return !groups.isEmpty();
+    }
+
+    /** Returns whether the right covers the group, or one from which it was split. A split thus locks no user out. */
+    public boolean covers(int group, ClusterLayout layout) {
+        return covers(group)
+                || layout.splitThatCreated(group).filter(split -> covers(split.parent(), layout)).isPresent();
     }
 
     public boolean covers(int group) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.login;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
+import io.paxos.ClusterLayout;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.EndpointStatus;
@@ -34,6 +37,7 @@ public final class UsersFile implements ClientGuard, GroupGuard, EndpointStatus 
     private final Path file;
     private final boolean needsLogins;
     private final boolean hasGroups;
+    private volatile @Nullable Supplier<ClusterLayout> layout;
     private final RateLimitedLog refusals = new RateLimitedLog(AUDIT, System::nanoTime);
     private volatile UserList users;
     private volatile String rejection = "";
@@ -174,6 +178,11 @@ public final class UsersFile implements ClientGuard, GroupGuard, EndpointStatus 
         return right;
     }
 
+    /** Extends the right to a group to the groups that are split from it. */
+    public void followSplits(Supplier<ClusterLayout> ofHost) {
+        layout = ofHost;
+    }
+
     /** Writes a command that needs the right admin to the audit log. */
     public void auditCommand(String name, String command, String address) {
         AUDIT.info("user '{}' from {} sends {}", name, address, command);
@@ -189,8 +198,9 @@ public final class UsersFile implements ClientGuard, GroupGuard, EndpointStatus 
 
     @Override
     public Optional<ClientRight> check(ClientLogin login, int group) {
+Supplier<ClusterLayout> layouts = layout;
         return rightOf(login.user(), hashOf(login))
-                .filter(right -> right.covers(group))
+                .filter(right -> layouts == null ? right.covers(group) : right.covers(group, layouts.get()))
                 .map(UserRight::level);
     }
 
