@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import io.paxos.transport.netty.admin.member.LayoutRequest;
 import java.io.File;
 import java.io.IOException;
@@ -17,7 +19,7 @@ import picocli.CommandLine.ScopeType;
         name = "group",
         scope = ScopeType.INHERIT,
         sortOptions = false,
-        description = "Lists, moves or restores the groups of a cluster.",
+        description = "Lists, moves, splits or restores the groups of a cluster.",
         footer = {"", LayoutOptions.EXIT_CODES})
 public final class GroupCommand implements Runnable {
     @Mixin
@@ -25,10 +27,10 @@ public final class GroupCommand implements Runnable {
 
     @Override
     public void run() {
-        throw options.usageError("a command is missing: list, move, unpin or restore");
+        throw options.usageError("a command is missing: list, move, unpin, split or restore");
     }
 
-    @Command(name = "list", description = "Prints the hash slots, the leader and the hosts of each group.")
+    @Command(name = "list", description = "Prints the hash slots, hosts, size and load of each group.")
     void list() throws IOException {
         options.list();
     }
@@ -49,6 +51,31 @@ public final class GroupCommand implements Runnable {
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {
         return options.change(List.of("unpin", group), LayoutRequest::parseGroup, wait);
+    }
+
+    @Command(name = "split", description = "Gives the upper hash slots of a group to a new one, while it serves.")
+    int split(
+            @Parameters(paramLabel = "GROUP", arity = "0..1", description = "The group's number.") @Nullable String group,
+            @Option(names = "--at", paramLabel = "SLOT", description = "The first hash slot of the new group (default: the middle).") @Nullable String boundary,
+            @Option(names = "--to", paramLabel = "COUNT", description = "Instead of GROUP: halve the widest ranges until there are COUNT groups.") @Nullable String count,
+            @Option(names = "--cancel", description = "Cancel the group's split in progress.") boolean cancels,
+            @Mixin LayoutOptions.WaitOption wait)
+            throws IOException, InterruptedException {
+        if ((group == null) == (count == null)) {
+            throw options.usageError("name either a group or --to, as in 'split 7' or 'split --to 64'");
+        }
+        if ((boundary == null ? 0 : 1) + (count == null ? 0 : 1) + (cancels ? 1 : 0) > 1) {
+            throw options.usageError("--at, --to and --cancel exclude each other");
+        }
+        List<String> words;
+        if (group == null) {
+            words = List.of("split", "to", Objects.requireNonNull(count));
+        } else if (cancels) {
+            words = List.of("split", group, "cancel");
+        } else {
+            words = List.of("split", group, "at", boundary == null ? options.boundaryOf(group) : boundary);
+        }
+        return options.change(words, LayoutRequest::parseGroup, wait);
     }
 
     @Command(name = "restore", description = "Replaces a group's data. Its writes since the backup are lost.")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import io.paxos.transport.netty.admin.member.GroupLoads;
 import io.paxos.examples.admin.ChangeClient.ChangeEnd;
 import io.paxos.examples.admin.ChangeClient.ChangeKind;
 import io.paxos.examples.admin.ChangeClient.ChangeReport;
@@ -53,12 +54,28 @@ final class LayoutOptions {
     private CommandSpec spec = CommandSpec.create();
 
     void list() throws IOException {
-        MemberListing listing = ports().list();
+        CommandPorts ports = ports();
+        MemberListing listing = ports.list();
+        if (ports.servers().size() > 1 && GroupLoads.lacksLoad(listing)) {
+            listing = GroupLoads.withLoadsOf(listing, ports.listEach());
+        }
         Map<String, String> summary = listing.summary();
         PrintWriter out = spec.commandLine().getOut();
         out.println(summary.get("groups") + " groups, " + summary.get("moving") + " moving, " + listing.source());
         listing.printTable(out);
+        GroupLoads.notesOf(listing).forEach(out::println);
         out.flush();
+    }
+
+    /** Returns where to split a group. With a fixed boundary, a repeated request cannot split it a second time. */
+    String boundaryOf(String group) throws IOException {
+        var unused = UsageErrors.read(spec.commandLine(), () -> LayoutRequest.parseGroup(List.of("split", group.strip())));
+        MemberListing listing = ports().list();
+        if (!listing.isConfirmed()) {
+            throw new IOException("not sent: group 0, which stores the placement, has no quorum");
+        }
+        return Long.toString(GroupLoads.boundaryOf(listing, Long.parseLong(group.strip()))
+                .orElseThrow(() -> new IOException("group " + group + " does not exist, or has fewer than two hash slots")));
     }
 
     /** Checks the arguments, stores the goal and follows it. Returns the exit code. */
@@ -87,13 +104,16 @@ final class LayoutOptions {
             return 0;
         }
         if (report.end() == ChangeEnd.OPEN) {
-            printToError(adviceFor(request, client));
+            printToError(adviceFor(request, words, client));
         }
         printToError(spec.qualifiedName() + " " + words.get(0) + ": " + report.end().label + ": " + report.text());
         return report.end().exitCode;
     }
 
-    private static String adviceFor(LayoutRequest request, ChangeClient client) {
+    private static String adviceFor(LayoutRequest request, List<String> words, ChangeClient client) {
+        if (words.get(0).equals("split") && words.contains("at")) {
+            return "The split may continue. Follow it with --at " + words.get(3) + "; without that, it may split again.";
+        }
         if (!request.isRepeatable()) {
             return "The restore may continue. Check 'group list' first: a second restore discards newer writes.";
         }

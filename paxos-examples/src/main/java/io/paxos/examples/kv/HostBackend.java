@@ -88,7 +88,9 @@ final class HostBackend implements KvBackend {
         Optional.ofNullable(groups.meteredGroupsMax()).ifPresent(builder::meteredGroupsMax);
         PaxosHost<KvStateMachine> host = builder.start();
         KvReplicas started = new KvReplicas(host, settings, security, reads);
-        layout = new RedisLayout(new LayoutService(host, settings.cluster().addressTexts()), settings.memberAccess());
+        LayoutService service = new LayoutService(host, settings.cluster().addressTexts());
+        started.runAtRefresh(service::measureLoad);
+        layout = new RedisLayout(service, settings.memberAccess());
         replicas = started;
         routes.start(started);
         Optional.ofNullable(security.users()).ifPresent(file -> file.followSplits(host::layout));

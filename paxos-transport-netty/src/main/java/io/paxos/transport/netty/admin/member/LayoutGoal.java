@@ -129,6 +129,32 @@ sealed interface LayoutGoal {
         }
     }
 
+    /** A goal of {@link SplitJobs}. */
+    sealed interface Splitting extends LayoutGoal {}
+
+    /** Gives the hash slots from the boundary on to a new group. An empty boundary selects the middle. */
+    record SplitGroup(int group, OptionalInt boundary) implements Splitting {
+        @Override
+        public String toString() {
+            return "group split " + group + (boundary.isEmpty() ? "" : " --at " + boundary.getAsInt());
+        }
+    }
+
+    /** Splits until this many groups own hash slots. */
+    record SplitUntil(int groups) implements Splitting {
+        @Override
+        public String toString() {
+            return "group split --to " + groups;
+        }
+    }
+
+    record CancelSplit(int group) implements Splitting {
+        @Override
+        public String toString() {
+            return "group split " + group + " --cancel";
+        }
+    }
+
     /** Restores one group, or all stopped ones if {@code group} is empty. A serving group needs {@code isForced}. */
     record RestoreGroups(OptionalInt group, Path source, boolean isForced) implements LayoutGoal {
         @Override

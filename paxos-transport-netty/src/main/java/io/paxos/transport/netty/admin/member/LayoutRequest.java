@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin.member;
 
+import io.paxos.model.HashSlots;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.model.NodeId;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * HOST DRAIN id [FORCE]                GROUP UNPIN number
  * HOST REPLACE id                      GROUP RESTORE number|ALL path [FORCE]
  * HOST REPLACE id id address [ZONE z]  GROUP SNAPSHOT number [STALE]
+ *                                      GROUP SPLIT number [AT slot|CANCEL]
+ *                                      GROUP SPLIT TO count
  * </pre>
  *
  * <p>{@code WAIT millis} may follow, and {@code CHECK}, which only reports the progress of an earlier request.
@@ -67,7 +70,8 @@ public final class LayoutRequest {
                     case "MOVE" ->
                         new LayoutGoal.MoveGroup(parseNumber(words), parseHosts(words.next("the list of hosts")));
                     case "UNPIN" -> new LayoutGoal.UnpinGroup(parseNumber(words));
-                    case "RESTORE" ->
+                    case "SPLIT" -> parseSplit(words);
+case "RESTORE" ->
                         new LayoutGoal.RestoreGroups(
                                 words.accept("ALL") ? OptionalInt.empty() : OptionalInt.of(parseNumber(words)),
                                 parsePath(words.next("the path")),
@@ -75,7 +79,7 @@ public final class LayoutRequest {
                     case "SNAPSHOT" -> new LayoutGoal.SnapshotGroup(parseNumber(words), words.accept("STALE"));
                     default ->
                         throw new IllegalArgumentException(
-                                "'" + name + "' is none of LIST, MOVE, UNPIN, RESTORE, SNAPSHOT");
+                                "'" + name + "' is none of LIST, MOVE, UNPIN, SPLIT, RESTORE, SNAPSHOT");
                 };
         return withOptions(goal, words);
     }
@@ -133,6 +137,18 @@ public final class LayoutRequest {
         return new LayoutGoal.ReplaceHost(node, successor);
     }
 
+    private static LayoutGoal parseSplit(RequestWords words) {
+        if (words.accept("TO")) {
+            return new LayoutGoal.SplitUntil((int) words.nextNumber("the number of groups", HashSlots.COUNT));
+        }
+        int group = parseNumber(words);
+        if (words.accept("AT")) {
+            int boundary = (int) words.nextNumber("the hash slot", HashSlots.COUNT - 1);
+            return new LayoutGoal.SplitGroup(group, OptionalInt.of(boundary));
+        }
+        return words.accept("CANCEL") ? new LayoutGoal.CancelSplit(group) : new LayoutGoal.SplitGroup(group, OptionalInt.empty());
+    }
+
     private static int parseNumber(RequestWords words) {
         return (int) words.nextNumber("the group", GROUP_MAX);
     }
@@ -154,9 +170,13 @@ public final class LayoutRequest {
         return !(goal instanceof LayoutGoal.SnapshotGroup);
     }
 
-    /** Returns whether a second execution is harmless. A second restore would discard the writes since the first. */
+    /**
+     * Returns whether a second execution is harmless. A second restore would discard the writes since the first, and a
+     * second split without a boundary would halve the group again.
+     */
     public boolean isRepeatable() {
-        return !(goal instanceof LayoutGoal.RestoreGroups);
+        return !(goal instanceof LayoutGoal.RestoreGroups)
+                && !(goal instanceof LayoutGoal.SplitGroup split && split.boundary().isEmpty());
     }
 
     LayoutGoal goal() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin.member;
 
+
+import io.paxos.transport.netty.admin.report.GroupRates;
 import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
 import io.paxos.NodeStatus;
@@ -35,6 +37,8 @@ public final class LayoutService {
     private final Map<NodeId, String> configuredAddresses;
     private final RestoreJobs restores;
     private final SnapshotJobs snapshots;
+private final SplitJobs splits;
+private final GroupRates rates = new GroupRates();
 
     /** Whether a replica here has had a retention that does not move. A drained host has no replica left to ask. */
     private volatile boolean isRetentionLocal;
@@ -45,6 +49,12 @@ public final class LayoutService {
         this.configuredAddresses = configuredAddresses;
         this.restores = new RestoreJobs(host);
         this.snapshots = new SnapshotJobs(host);
+        this.splits = new SplitJobs(host);
+    }
+
+    /** Measures the commands per second for {@link #listGroups}. Call it at least once a second. */
+    public void measureLoad() {
+        rates.poll(host);
     }
 
     /** Lists the hosts, like {@link MemberService#list}. */
@@ -59,7 +69,7 @@ public final class LayoutService {
 
     /** Lists the groups, like {@link MemberService#list}. */
     public CompletableFuture<Optional<MemberListing>> listGroups() {
-        return list(LayoutListings::groups);
+        return list(listings -> GroupLoads.addTo(listings.groups(), host, rates));
     }
 
     private CompletableFuture<Optional<MemberListing>> list(Function<LayoutListings, MemberListing> rows) {
@@ -97,12 +107,39 @@ public final class LayoutService {
                     ? CompletableFuture.completedFuture(restores.find(restore))
                     : catchUp().thenApply(confirmed -> confirmed ? restores.start(restore) : this::unavailable);
         }
+        if (request.goal() instanceof LayoutGoal.Splitting splitting) {
+            return catchUp().thenCompose(confirmed -> confirmed && !isRemoved()
+                    ? beginSplitting(splitting, request.isCheck())
+                    : CompletableFuture.completedFuture(this::unavailable));
+        }
         LayoutGoal.Stored goal = (LayoutGoal.Stored) request.goal();
         if (request.isCheck() || isRemoved()) {
             return catchUp().thenApply(confirmed -> confirmed ? () -> progressOf(goal) : () -> unconfirmed(goal));
         }
         return goal.store(host, PLACEMENT_TIMEOUT)
                 .handle((stored, failure) -> failure == null ? () -> progressOf(goal) : () -> replyTo(failure));
+    }
+
+    private CompletableFuture<Supplier<MemberReply>> beginSplitting(LayoutGoal.Splitting goal, boolean isCheck) {
+        if (goal instanceof LayoutGoal.CancelSplit cancel) {
+            return isCheck
+                    ? CompletableFuture.completedFuture(() -> MemberReply.invalid("CANCEL ends at once, and has no CHECK"))
+                    : host.cancelSplit(cancel.group(), PLACEMENT_TIMEOUT)
+                            .handle((wasOpen, failure) -> () -> failure == null ? replyToCancel(cancel.group(), wasOpen) : replyTo(failure));
+        }
+        Supplier<MemberReply> progress = goal instanceof LayoutGoal.SplitGroup one
+                ? splits.follow(one, isCheck)
+                : splits.follow((LayoutGoal.SplitUntil) goal, isCheck);
+        // Clients take PENDING for a stored goal, so the first reply waits for the plan.
+        Supplier<MemberReply> planning =
+                () -> progress.get().equals(SplitJobs.PLANNING) ? SplitJobs.PLANNING : MemberReply.done("planned");
+        return await(planning, System.nanoTime() + PLACEMENT_TIMEOUT.toNanos()).thenApply(planned -> progress);
+    }
+
+    private static MemberReply replyToCancel(int group, boolean wasOpen) {
+        return wasOpen
+                ? MemberReply.done("the split is cancelled, and group " + group + " keeps all its hash slots")
+                : MemberReply.invalid("group " + group + " has no split to cancel; a split that has founded its group is final");
     }
 
     private MemberReply progressOf(LayoutGoal.Stored goal) {

@@ -37,6 +37,9 @@ class LayoutRequestTest {
             HOST replace n3 n3 a:1 | n3 cannot succeed itself; name it once, and change its address with host add
             HOST remove n3                 | 'remove' is none of LIST, ADD, DRAIN, REPLACE
             GROUP move 0 n1                | the group '0' is not an integer in 1..1000000
+            GROUP split to 0               | the number of groups '0' is not an integer in 1..16384
+            GROUP split 1 at 16384         | the hash slot '16384' is not an integer in 1..16383
+            GROUP split 1 at 5 cancel      | 'cancel' is none of WAIT, CHECK
             GROUP restore 1 backups        | 'backups' is not an absolute path
             GROUP restore 1 /100%          | '/100%' has an invalid escape; write % as %25
             """)
