@@ -107,18 +107,54 @@ class ClusterClientsIT {
                 assertEquals(List.of(), awaitRounds());
 
                 hosts.kill(4); // it owns groups 1 and 3
-                List<String> duringKill = awaitRounds();
-                System.out.println("problems after the kill: " + duringKill);
-                assertEquals(
-                        List.of(),
-                        duringKill.stream()
-                                .filter(each -> each.matches("(?s).*(wrong value|Assertion).*"))
-                                .toList());
-                assertEquals(List.of(), awaitRounds());
+                assertNoWrongValue(awaitRounds());
+assertEquals(List.of(), awaitRounds());
             } finally {
                 stopClients();
             }
         }
+    }
+
+    @Test
+    void clientsWorkWhileOneGroupOnThreeHostsGrowsToSixteenOnSix() throws Exception {
+        try (KvHosts hosts = new KvHosts(home, 3, "--groups=1", "--election-timeout=1500ms")) {
+            hosts.spawn(2);
+            hosts.spawn(3);
+            hosts.embed(1);
+            hosts.awaitReady();
+            try (SplitLoad load = new SplitLoad(hosts.port(1))) {
+                startLibraries(hosts.port(1));
+                assertEquals(List.of(), awaitRounds());
+                load.awaitProgress();
+
+                operate(hosts, "group split --to 8").assertSucceeded();
+                assertEquals(List.of(), awaitRounds());
+                assertEquals(0, load.awaitProgress());
+
+                assertEquals(3, operate(hosts, "group split --to 16 --wait=0").exitCode());
+                hosts.kill(3);
+                hosts.spawn(3);
+                KvCluster.await("16 groups", () -> operate(hosts, "group split --to 16").exitCode() == 0);
+                for (int host = 4; host <= 6; host++) {
+                    hosts.spawn(host, "--join", "--advertise=" + hosts.memberAddress(host));
+                    operate(hosts, "host add n" + host + " " + hosts.memberAddress(host)).assertSucceeded();
+                }
+                assertNoWrongValue(awaitRounds());
+                assertEquals(List.of(), awaitRounds());
+                load.stopAndCheck();
+            } finally {
+                stopClients();
+            }
+        }
+    }
+
+    private static CommandRun operate(KvHosts hosts, String command) {
+        return CommandRun.of((command + " --server=" + HOST + ":" + hosts.port(1)).split(" ", -1));
+    }
+
+    private static void assertNoWrongValue(List<String> duringKill) {
+        System.out.println("problems after the kill: " + duringKill);
+        assertEquals(List.of(), duringKill.stream().filter(each -> each.matches("(?s).*(wrong value|Assertion).*")).toList());
     }
 
     /** Waits until each client has finished three more rounds, and returns all problems since the last call. */
@@ -143,11 +179,17 @@ class ClusterClientsIT {
     private void startClients(int port) throws IOException {
         String cli = RedisPrograms.require("redis-cli", "redis-cli", "--version");
         String benchmark = RedisPrograms.require("redis-benchmark", "redis-benchmark", "--version");
+        workers.add(new Worker("redis-cli", value -> runCli(cli, port, value)));
+        workers.add(new Worker("redis-benchmark", value -> runBenchmark(benchmark, port)));
+        startLibraries(port);
+    }
+
+    /** Adds the four libraries, and starts all workers. */
+    private void startLibraries(int port) throws IOException {
         String python = RedisPrograms.require("redis-py", "python3", "-c", "import redis; redis.RedisCluster");
         String module = RedisPrograms.HOME.resolve("node_modules/ioredis").toString();
         String node = RedisPrograms.require("ioredis", "node", "-e", "require.resolve(process.argv[1])", module);
-        workers.add(new Worker("redis-cli", value -> runCli(cli, port, value)));
-        workers.add(new Worker("redis-benchmark", value -> runBenchmark(benchmark, port)));
+        
         workers.add(new Worker(
                 "redis-py", script(python, RedisPrograms.resource("cluster.py").toString(), "" + port)));
         workers.add(new Worker(

@@ -40,8 +40,9 @@ class GoldenOutputsTest {
     private static final boolean REWRITES = Boolean.getBoolean("outputs.rewrite");
     private static final Pattern STARTED_ON_DEMAND = Pattern.compile("callback|events|resolve|agent-disk");
 
-    /** Matches an incarnation, and the revision of a layout. */
-    private static final Pattern VARYING = Pattern.compile("\\b[0-9a-f]{16}\\b|(?<=version=)\\d+(?= groups)");
+    /** Matches an incarnation, the revision of a layout, and the commands per second of a group. */
+    private static final Pattern VARYING = Pattern.compile("\\b[0-9a-f]{16}\\b|(?<=version=)\\d+(?= groups)"
+            + "|(?<=commands_per_s=)\\S+|(?<=- - - \\d{1,9} )\\S+");
 
     @TempDir
     Path home;
@@ -154,7 +155,7 @@ class GoldenOutputsTest {
         for (Map.Entry<String, String> address : addresses.entrySet()) {
             text = text.replace(address.getValue(), address.getKey());
         }
-        return VARYING.matcher(text).replaceAll("*").replaceAll(" +", " ");
+        return VARYING.matcher(text.replaceAll(" +", " ")).replaceAll("*");
     }
 
     /** A server publishes its status periodically, so it may lag behind its first write. */

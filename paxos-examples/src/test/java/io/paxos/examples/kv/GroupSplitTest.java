@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import static io.paxos.examples.kv.SecuredServer.PASSWORD;
+import static io.paxos.examples.kv.SecuredServer.userLine;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
+import io.paxos.model.HashSlots;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Splits the groups of hosts in this process. The key {@code b} is in the lower half, and {@code a} in the upper. */
+@Timeout(120)
+class GroupSplitTest {
+
+    @TempDir
+    Path home;
+
+    private static CommandRun group(KvHosts hosts, String arguments) {
+        return CommandRun.of(("group " + arguments + " --server=127.0.0.1:" + hosts.port(1)).split(" ", -1));
+    }
+
+    private static void assertHas(String pattern, String text) {
+        assertTrue(Pattern.compile(pattern).matcher(text).find(), text);
+    }
+
+    @Test
+    void keysDeadlinesWatchesSessionsCursorsAndRightsSurviveSplits() throws Exception {
+        Path users = Files.writeString(home.resolve("users"), userLine("root admin") + userLine("ann write:1"));
+        String login = " --user=root --password-file=" + Files.writeString(home.resolve("password"), PASSWORD);
+        try (KvHosts hosts = new KvHosts(home, 1, "--groups=1", "--replicas=1", "--users=" + users)) {
+            hosts.embedAll();
+            try (RespSocket ann = hosts.connect(1);
+                    RespSocket root = hosts.connect(1)) {
+                ann.ask("AUTH ann " + PASSWORD);
+                root.ask("AUTH root " + PASSWORD);
+                ann.pipeline(IntStream.range(0, 200).mapToObj(key -> "SET key" + key + " v").toList());
+                assertEquals("+OK | :1 | +OK", ann.ask("SET a 1 EX 900", "ONCE {a}me 1 INCR {a}n", "WATCH a"));
+                Set<String> scanned = new HashSet<>();
+                String cursor = scan(root, "0", scanned);
+
+                assertEquals(
+                        "group 1 has given the hash slots 8192-16383 to group 2",
+                        group(hosts, "split 1" + login).assertSucceeded().strip());
+                assertEquals("the cluster has 4 groups", group(hosts, "split --to 4" + login).assertSucceeded().strip());
+
+                assertEquals("+OK | +QUEUED | *1 :2", ann.ask("MULTI", "INCR a", "EXEC"));
+                assertHas("^:[89]\\d\\d$", ann.ask("TTL a"));
+                assertEquals(":1 | :2 | :202", ann.ask("ONCE {a}me 1 INCR {a}n", "ONCE {a}me 2 INCR {a}n", "DBSIZE"));
+                while (!cursor.equals("0")) {
+                    cursor = scan(root, cursor, scanned);
+                }
+                assertEquals(200, scanned.size());
+                assertHas("connected 0-4095 4096-8191 8192-12287 12288-16383", root.ask("CLUSTER NODES"));
+                assertHas("(?s)3 +running +4096-8191 .*can split is 4", listWithLargeKey(hosts, root, login));
+                assertEquals("+OK | :0", root.ask("FLUSHALL", "DBSIZE"));
+            }
+        }
+    }
+
+    private static String listWithLargeKey(KvHosts hosts, RespSocket client, String login) {
+        assertTrue(HashSlots.of("a") >= 12_288);
+        client.ask("SET a " + "x".repeat(20_000));
+        return group(hosts, "list" + login).assertSucceeded();
+    }
+
+    private static String scan(RespSocket client, String cursor, Set<String> keys) {
+        List<String> words = List.of(client.ask("SCAN " + cursor + " COUNT 40").split(" ", -1));
+        words.stream().filter(word -> word.startsWith("key")).forEach(keys::add);
+        return words.get(1).startsWith("$") ? words.get(2) : words.get(1);
+    }
+
+    @Test
+    void requestsWaitThroughACancelledSplitAndThroughAFinishedOne() throws Exception {
+        try (KvHosts hosts = new KvHosts(home, 3, "--groups=1", "--list-all-groups", "--timeout-millis=30000")) {
+            hosts.embedAll();
+            hosts.move(1, 1, 2, 3);
+            assertEquals(":1", hosts.ask(1, "ONCE {a}me 1 INCR {a}n"));
+            List<RespSocket> clients = IntStream.range(0, 3).mapToObj(any -> hosts.connect(1)).toList();
+            for (int round = 1; round <= 2; round++) {
+                CompletableFuture<Boolean> mayFork = pauseUpperHalf(hosts);
+                try {
+                    sendDuringPause(hosts, clients, round);
+                    if (round == 1) {
+                        assertHas("(?s) 8192\\R.*waits for a copy of the state", group(hosts, "list").assertSucceeded());
+                        assertHas("cancelled", group(hosts, "split 1 --cancel").assertSucceeded());
+                        assertHas("was cancelled: an operator", group(hosts, "list").assertSucceeded());
+                    }
+                } finally {
+                    mayFork.complete(true);
+                }
+                assertEquals(List.of(":" + (2 * round - 1), ":" + 2 * round, "$" + 2 * round + " " + "xy".repeat(round)), replies(clients.get(0), 3));
+                assertEquals(List.of(":" + 2 * round, ":" + (2 * round + 1)), replies(clients.get(1), 2));
+                assertHas("^:[12]$", clients.get(2).reply());
+            }
+            assertEquals(":5 | $1 5 | :2", hosts.ask(2, "ONCE {a}me 5 INCR {a}n", "GET {a}n", "DBSIZE"));
+            for (RespSocket client : clients) {
+                client.close();
+            }
+        }
+    }
+
+    /** Keeps n2 and n3 from applying the cut, so that no majority forks until the result is completed. */
+    private static CompletableFuture<Boolean> pauseUpperHalf(KvHosts hosts) {
+        CompletableFuture<Boolean> mayFork = new CompletableFuture<>();
+        for (int host = 2; host <= 3; host++) {
+            PaxosNode replica = hosts.host(host).group(1).orElseThrow().node();
+            replica.read(ReadLevel.LINEARIZABLE, () -> true).join();
+            CompletableFuture<Boolean> isBlocked = new CompletableFuture<>();
+            var unused = CompletableFuture.runAsync(
+                    () -> replica.read(ReadLevel.LOCAL, () -> isBlocked.complete(true) && mayFork.join()).join(),
+                    task -> new Thread(task).start());
+            isBlocked.join();
+        }
+        group(hosts, "split 1 --wait=0").assertFailed(3, "is being split from group 1");
+        KvCluster.await("the cut", () -> hosts.host(1).group(1).orElseThrow().servedHashSlots().count() == 8_192);
+        return mayFork;
+    }
+
+    private static void sendDuringPause(KvHosts hosts, List<RespSocket> clients, int round) throws IOException {
+        clients.get(0).send("APPEND a x\r\nAPPEND a y\r\nGET a");
+        clients.get(1).send("ONCE {a}me " + 2 * round + " INCR {a}n\r\nONCE {a}me " + (2 * round + 1) + " INCR {a}n");
+        try (RespSocket other = hosts.connect(1)) {
+            assertEquals("+OK", other.ask("SET b 1 PXAT " + (System.currentTimeMillis() + 300)));
+            KvCluster.await("the expiry in the lower half", () -> other.ask("EXISTS b").equals(":0"));
+        }
+        clients.get(2).send("DBSIZE");
+    }
+
+    private static List<String> replies(RespSocket client, int count) {
+        List<String> replies = new ArrayList<>();
+        while (replies.size() < count) {
+            replies.add(client.reply());
+        }
+        return replies;
+    }
+}
