@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import redis.clients.jedis.CommandArguments;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -63,8 +64,9 @@ final class SplitLoad implements AutoCloseable {
             String counter = "{c" + key + "}n";
             KvCluster.await("an answer for " + counter, () -> {
                 try {
-                    Object value = jedis.sendCommand(counter, () -> "ONCE".getBytes(StandardCharsets.US_ASCII), counter + "ame", Integer.toString(round), "INCR", counter);
-                    assertEquals((long) round, value, counter);
+                    Object value = jedis.executeCommand(new CommandArguments(() -> "ONCE".getBytes(StandardCharsets.US_ASCII))
+.key(counter + "ame").add(round).add("INCR").key(counter));
+assertEquals((long) round, value, counter);
                     return true;
                 } catch (JedisException failure) {
                     System.out.println("Jedis: " + failure);
