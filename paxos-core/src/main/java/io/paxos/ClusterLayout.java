@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.util.stream.Stream;
-import io.paxos.placement.Lineage;
 import io.paxos.apply.MemberTable;
 import io.paxos.host.PlacementMembers;
 import io.paxos.model.FoundingId;
@@ -27,6 +25,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -230,7 +229,9 @@ public final class ClusterLayout {
 
     /** Returns the finished splits and those in progress, in the order of their children. */
     public List<GroupSplit> splits() {
-        return groups.keySet().stream().flatMap(group -> splitThatCreated(group).stream()).toList();
+        return groups.keySet().stream()
+                .flatMap(group -> splitThatCreated(group).stream())
+                .toList();
     }
 
     /** Returns why the group's last split was cancelled. Empty if it was not, or if another one has begun. */

@@ -85,8 +85,13 @@ public final class HostMetrics implements ServerMetrics {
                         "paxos.groups.moving",
                         "Groups of the whole cluster that are moving",
                         () -> countGroups(host, GroupLayout.State.MOVING)),
-                gauge("paxos.groups.splitting", "Splits in progress in the whole cluster", () -> (double) host.layout().splits().stream().filter(GroupSplit::isInProgress).count()),
-gauge(
+                gauge(
+                        "paxos.groups.splitting",
+                        "Splits in progress in the whole cluster",
+                        () -> (double) host.layout().splits().stream()
+                                .filter(GroupSplit::isInProgress)
+                                .count()),
+                gauge(
                         "paxos.groups.stopped",
                         "Groups of the whole cluster that wait for a restore",
                         () -> countGroups(host, GroupLayout.State.STOPPED)));
@@ -279,8 +284,15 @@ gauge(
             List<Metric> tagged = new ArrayList<>();
             tagged.add(readiness().withTag("group", group));
             if (group != 0) {
-                tagged.add(gauge("paxos.group.first.hashslot", "The first hash slot that the replica serves", () -> node.keys.served().first()).withTag("group", group));
-                tagged.add(gauge("paxos.group.hashslots", "Hash slots that the replica serves", () -> node.keys.served().count()).withTag("group", group));
+                tagged.add(gauge(
+                                "paxos.group.first.hashslot",
+                                "The first hash slot that the replica serves",
+                                () -> node.keys.served().first())
+                        .withTag("group", group));
+                tagged.add(gauge("paxos.group.hashslots", "Hash slots that the replica serves", () -> node.keys
+                                .served()
+                                .count())
+                        .withTag("group", group));
             }
             for (Metric metric : current) {
                 if (metric.scope() == Metric.Scope.HOST) {

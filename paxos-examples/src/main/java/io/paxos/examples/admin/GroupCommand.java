@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import io.paxos.transport.netty.admin.member.LayoutRequest;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -55,9 +55,20 @@ public final class GroupCommand implements Runnable {
 
     @Command(name = "split", description = "Gives the upper hash slots of a group to a new one, while it serves.")
     int split(
-            @Parameters(paramLabel = "GROUP", arity = "0..1", description = "The group's number.") @Nullable String group,
-            @Option(names = "--at", paramLabel = "SLOT", description = "The first hash slot of the new group (default: the middle).") @Nullable String boundary,
-            @Option(names = "--to", paramLabel = "COUNT", description = "Instead of GROUP: halve the widest ranges until there are COUNT groups.") @Nullable String count,
+            @Parameters(paramLabel = "GROUP", arity = "0..1", description = "The group's number.") @Nullable
+                    String group,
+            @Option(
+                            names = "--at",
+                            paramLabel = "SLOT",
+                            description = "The first hash slot of the new group (default: the middle).")
+                    @Nullable
+                    String boundary,
+            @Option(
+                            names = "--to",
+                            paramLabel = "COUNT",
+                            description = "Instead of GROUP: halve the widest ranges until there are COUNT groups.")
+                    @Nullable
+                    String count,
             @Option(names = "--cancel", description = "Cancel the group's split in progress.") boolean cancels,
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import io.paxos.transport.netty.admin.member.GroupLoads;
 import io.paxos.examples.admin.ChangeClient.ChangeEnd;
 import io.paxos.examples.admin.ChangeClient.ChangeKind;
 import io.paxos.examples.admin.ChangeClient.ChangeReport;
 import io.paxos.examples.cli.UsageErrors;
+import io.paxos.transport.netty.admin.member.GroupLoads;
 import io.paxos.transport.netty.admin.member.LayoutRequest;
 import io.paxos.transport.netty.admin.member.MemberListing;
 import java.io.IOException;
@@ -69,13 +69,15 @@ final class LayoutOptions {
 
     /** Returns where to split a group. With a fixed boundary, a repeated request cannot split it a second time. */
     String boundaryOf(String group) throws IOException {
-        var unused = UsageErrors.read(spec.commandLine(), () -> LayoutRequest.parseGroup(List.of("split", group.strip())));
+        var unused =
+                UsageErrors.read(spec.commandLine(), () -> LayoutRequest.parseGroup(List.of("split", group.strip())));
         MemberListing listing = ports().list();
         if (!listing.isConfirmed()) {
             throw new IOException("not sent: group 0, which stores the placement, has no quorum");
         }
         return Long.toString(GroupLoads.boundaryOf(listing, Long.parseLong(group.strip()))
-                .orElseThrow(() -> new IOException("group " + group + " does not exist, or has fewer than two hash slots")));
+                .orElseThrow(
+                        () -> new IOException("group " + group + " does not exist, or has fewer than two hash slots")));
     }
 
     /** Checks the arguments, stores the goal and follows it. Returns the exit code. */
@@ -112,7 +114,8 @@ final class LayoutOptions {
 
     private static String adviceFor(LayoutRequest request, List<String> words, ChangeClient client) {
         if (words.get(0).equals("split") && words.contains("at")) {
-            return "The split may continue. Follow it with --at " + words.get(3) + "; without that, it may split again.";
+            return "The split may continue. Follow it with --at " + words.get(3)
+                    + "; without that, it may split again.";
         }
         if (!request.isRepeatable()) {
             return "The restore may continue. Check 'group list' first: a second restore discards newer writes.";

@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.LinkedHashMap;
 import io.netty.channel.Channel;
 import io.paxos.GroupLayout;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.login.UserRight;
 import io.paxos.model.NodeId;
-
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the requests of one connection to the groups of their keys. The connection's event loop owns it. */
@@ -50,7 +49,7 @@ final class ClusterRequests {
         SlotMap map = routes.map();
         this.client = new ClientRouting(map == null ? 0 : map.epoch());
         this.login = login;
-this.retries = new SplitRetries(channel, routes::isPaused, routes::pauseNanosMax);
+        this.retries = new SplitRetries(channel, routes::isPaused, routes::pauseNanosMax);
     }
 
     /** Returns the action, or its rejection. Call it for each request, before the {@link Transaction} sees it. */
@@ -118,7 +117,8 @@ this.retries = new SplitRetries(channel, routes::isPaused, routes::pauseNanosMax
         int slot = KeySlots.of(action);
         if (slot == KeySlots.NONE) {
             return action instanceof Action.Read read
-                    ? retries.send(slot, false, any -> new GroupListings(scopeOf(right), level, gate).read(read.command()))
+                    ? retries.send(
+                            slot, false, any -> new GroupListings(scopeOf(right), level, gate).read(read.command()))
                     : host.send(action, level, gate);
         }
         CompletableFuture<byte[]> reply = retries.send(
@@ -171,7 +171,8 @@ this.retries = new SplitRetries(channel, routes::isPaused, routes::pauseNanosMax
                         : reply);
     }
 
-    private CompletableFuture<byte[]> erase(ListingScope scope, ListingScope.Groups groups, AtomicBoolean wasInterrupted) {
+    private CompletableFuture<byte[]> erase(
+            ListingScope scope, ListingScope.Groups groups, AtomicBoolean wasInterrupted) {
         Map<GroupLayout, KvReplica> replicas = new LinkedHashMap<>();
         for (GroupLayout group : groups.list()) {
             KvReplica replica = routes.runningVoter(group);
@@ -180,10 +181,12 @@ this.retries = new SplitRetries(channel, routes::isPaused, routes::pauseNanosMax
             }
             replicas.put(group, replica);
         }
-        List<KvLog> logs = replicas.values().stream().<KvLog>map(replica -> replica.log).toList();
+        List<KvLog> logs =
+                replicas.values().stream().<KvLog>map(replica -> replica.log).toList();
         return KeyEraser.eraseGroups(logs, channel.eventLoop()).thenApply(reply -> {
             boolean hasMissedKeys = reply[0] != '-'
-                    && !replicas.entrySet().stream().allMatch(each -> each.getValue().servesExactly(each.getKey()));
+                    && !replicas.entrySet().stream()
+                            .allMatch(each -> each.getValue().servesExactly(each.getKey()));
             if (reply != LogErrors.KEY_MOVED && !hasMissedKeys) {
                 return reply;
             }

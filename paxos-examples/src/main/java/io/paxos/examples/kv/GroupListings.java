@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import java.util.Comparator;
 import io.paxos.GroupLayout;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -76,7 +76,12 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
         if (replica == null) {
             return ListingScope.refuse(scope.absenceOf(group));
         }
-        return replica.log.read(command, level, storeRead -> replica.servesExactly(group) ? gate.read(() -> reader.apply(replica.machine, storeRead)) : LogErrors.KEY_MOVED);
+        return replica.log.read(
+                command,
+                level,
+                storeRead -> replica.servesExactly(group)
+                        ? gate.read(() -> reader.apply(replica.machine, storeRead))
+                        : LogErrors.KEY_MOVED);
     }
 
     private static byte[] add(byte[] first, byte[] second) {
@@ -122,7 +127,7 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
         List<GroupLayout> remaining = groups.list().stream()
                 .filter(group -> group.number() - 1 >= cursor >>> GROUP_SHIFT)
                 .sorted(Comparator.comparingInt(GroupLayout::number))
-.limit(2)
+                .limit(2)
                 .toList();
         if (remaining.isEmpty()) {
             return CompletableFuture.completedFuture(ScanPage.reply(0, List.of()));

@@ -94,7 +94,7 @@ final class HostBackend implements KvBackend {
         replicas = started;
         routes.start(started);
         Optional.ofNullable(security.users()).ifPresent(file -> file.followSplits(host::layout));
-UsersComparison users = new UsersComparison(host, security.users());
+        UsersComparison users = new UsersComparison(host, security.users());
         started.runAtRefresh(users::publish);
         host.clients().register(users);
         Thread watcher = new Thread(() -> reportFailure(host, onFailure), "kv-host-end");

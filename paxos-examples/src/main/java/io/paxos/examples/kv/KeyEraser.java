@@ -44,7 +44,7 @@ final class KeyEraser {
     }
 
     /** Ends with {@link LogErrors#KEY_MOVED} if a split interrupts it. Some keys may be deleted by then. */
-static CompletableFuture<byte[]> eraseGroups(List<KvLog> logs, Executor eventLoop) {
+    static CompletableFuture<byte[]> eraseGroups(List<KvLog> logs, Executor eventLoop) {
         return start(new KeyEraser(logs, true, eventLoop));
     }
 
@@ -96,7 +96,8 @@ static CompletableFuture<byte[]> eraseGroups(List<KvLog> logs, Executor eventLoo
     }
 
     static byte[] someKeysRemain(byte[] error) {
-        return RespReply.error("UNKNOWN some keys may remain, after: " + OptionParser.text(error).substring(1).strip());
+        return RespReply.error("UNKNOWN some keys may remain, after: "
+                + OptionParser.text(error).substring(1).strip());
     }
 
     /** The first bulk string of a page is its cursor, and the others are its keys. */

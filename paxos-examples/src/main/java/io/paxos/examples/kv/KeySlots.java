@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import java.util.stream.IntStream;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
 
 /** Finds the {@linkplain HashSlots hash slot} that decides which group executes a request. */
 final class KeySlots {

@@ -2,10 +2,10 @@
 package io.paxos.examples.kv;
 
 import io.paxos.GroupLayout;
-import io.paxos.model.HashSlotRange;
 import io.paxos.HostedGroup;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -17,7 +17,7 @@ final class KvReplica implements AutoCloseable {
     final NodeLog log;
     final StoreGate storeGate;
     private final HostedGroup<KvStateMachine> group;
-private final OnceSessions once;
+    private final OnceSessions once;
     private final AtomicLong hostBytes;
     private long countedBytes;
     private boolean isClosed;
@@ -30,7 +30,7 @@ private final OnceSessions once;
             OncePool sessions,
             ReadCounts reads) {
         this.group = group;
-node = group.node();
+        node = group.node();
         machine = group.stateMachine();
         hostBytes = storeBytes;
         storeGate = new StoreGate(bound, this::countBytes);

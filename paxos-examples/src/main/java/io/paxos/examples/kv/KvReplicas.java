@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import java.time.Duration;
 import io.paxos.ClusterLayout;
 import io.paxos.HostedGroup;
 import io.paxos.NodeCounts;
@@ -9,6 +8,7 @@ import io.paxos.NodeTimings;
 import io.paxos.PaxosHost;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionCensus;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +52,7 @@ final class KvReplicas implements AutoCloseable {
 
     KvReplicas(PaxosHost<KvStateMachine> host, KvServer.Settings settings, ClientSecurity security, ReadCounts reads) {
         this.host = host;
-this.timeout = settings.timeout();
+        this.timeout = settings.timeout();
         this.bound = settings.storeBound();
         this.reads = reads;
         this.sessions = new OncePool(

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import java.util.List;
-import io.paxos.model.HashSlotRange;
-import io.paxos.Snapshot;
 import io.paxos.KeyedStateMachine;
+import io.paxos.Snapshot;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.Entry;
+import io.paxos.model.HashSlotRange;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 

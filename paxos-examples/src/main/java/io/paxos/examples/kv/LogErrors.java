@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.KeyMovedException;
 import io.paxos.CommandTooLargeException;
 import io.paxos.InvalidCommandException;
+import io.paxos.KeyMovedException;
 import io.paxos.NoLeaderException;
 import io.paxos.NodeClosedException;
 import io.paxos.NodeFailedException;

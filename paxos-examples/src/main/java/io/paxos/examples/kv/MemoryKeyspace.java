@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.model.HashSlotRange;
 import io.paxos.Snapshot;
+import io.paxos.model.HashSlotRange;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.IOException;

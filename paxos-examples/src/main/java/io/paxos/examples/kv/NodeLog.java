@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.KeyMovedException;
-import io.paxos.HostedGroup;
-import io.paxos.model.HashSlotRange;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.paxos.HostedGroup;
+import io.paxos.KeyMovedException;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
@@ -13,6 +12,7 @@ import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.BatchingLog.Read;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.time.Duration;
@@ -78,6 +78,7 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
     private volatile @Nullable ScheduledExecutorService timer;
     /** Null if the server has one log. */
     private volatile @Nullable HostedGroup<?> group;
+
     private volatile boolean replayed;
     private volatile boolean loaded;
 
@@ -127,7 +128,9 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
         if (replica == null || served.count() == 0 || !(failure instanceof KeyMovedException)) {
             return CompletableFuture.failedFuture(failure);
         }
-        return replica.node().submit(KvCommand.of(Operation.EXISTS, KeySlots.anyKeyIn(served)).encode());
+        return replica.node()
+                .submit(KvCommand.of(Operation.EXISTS, KeySlots.anyKeyIn(served))
+                        .encode());
     }
 
     /** Starts a thread that runs the task every {@link #POLL_MILLIS}, with the current {@link System#nanoTime}. */
@@ -185,7 +188,9 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
     @Override
     public boolean mayDelay(Operation operation) {
-        return operation.isExtended() && group == null && !stateMachine.keyspace().isExtended();
+        return operation.isExtended()
+                && group == null
+                && !stateMachine.keyspace().isExtended();
     }
 
     @Override
@@ -292,7 +297,10 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
     private List<byte[]> readStore(List<Read> reads, long estimatedMillis) {
         List<byte[]> replies = new ArrayList<>(reads.size());
         for (Read read : reads) {
-            replies.add(serves(read.command()) ? read.gate().read(() -> stateMachine.read(read.command(), estimatedMillis)) : LogErrors.KEY_MOVED);
+            replies.add(
+                    serves(read.command())
+                            ? read.gate().read(() -> stateMachine.read(read.command(), estimatedMillis))
+                            : LogErrors.KEY_MOVED);
         }
         return replies;
     }

@@ -119,7 +119,7 @@ final class OnceSession implements SessionReceiver {
 
     private long sentNanos;
     private boolean needsResend;
-private boolean isFenced;
+    private boolean isFenced;
 
     OnceSession(
             OnceName name,

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.GroupSplit;
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
+import io.paxos.GroupSplit;
 import io.paxos.model.NodeId;
 import io.paxos.placement.KeyRanges;
 import java.util.ArrayList;
@@ -56,7 +56,9 @@ record SlotMap(ClusterLayout layout, KeyRanges<Range> keys, long epoch, long los
 
     private static boolean isStarting(ClusterLayout layout, GroupLayout group) {
         return group.leader().isEmpty()
-                && layout.splitThatCreated(group.number()).filter(GroupSplit::isInProgress).isPresent();
+                && layout.splitThatCreated(group.number())
+                        .filter(GroupSplit::isInProgress)
+                        .isPresent();
     }
 
     /** Returns whether a split has just created the range's group, which waits for its first leader. */

@@ -168,7 +168,9 @@ final class SplitRetries {
             round.forEach(request -> request.reply.complete(LogErrors.KEY_MOVED));
         }
         failOvertaken(round);
-        round.stream().filter(request -> !request.reply.isDone() && request.stage == Stage.HELD).forEach(this::start);
+        round.stream()
+                .filter(request -> !request.reply.isDone() && request.stage == Stage.HELD)
+                .forEach(this::start);
     }
 
     private boolean waitsForSplit(Request request) {

@@ -92,7 +92,9 @@ public record UserRight(ClientRight level, List<GroupRange> groups) {
     /** Returns whether the right covers the group, or one from which it was split. A split thus locks no user out. */
     public boolean covers(int group, ClusterLayout layout) {
         return covers(group)
-                || layout.splitThatCreated(group).filter(split -> covers(split.parent(), layout)).isPresent();
+                || layout.splitThatCreated(group)
+                        .filter(split -> covers(split.parent(), layout))
+                        .isPresent();
     }
 
     public boolean covers(int group) {

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.login;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Supplier;
-import io.paxos.ClusterLayout;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.ClusterLayout;
 import io.paxos.EndpointStatus;
 import io.paxos.transport.RestartHazard;
 import io.paxos.transport.netty.ClientGuard;
@@ -22,6 +20,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -198,7 +198,7 @@ public final class UsersFile implements ClientGuard, GroupGuard, EndpointStatus 
 
     @Override
     public Optional<ClientRight> check(ClientLogin login, int group) {
-Supplier<ClusterLayout> layouts = layout;
+        Supplier<ClusterLayout> layouts = layout;
         return rightOf(login.user(), hashOf(login))
                 .filter(right -> layouts == null ? right.covers(group) : right.covers(group, layouts.get()))
                 .map(UserRight::level);

@@ -108,7 +108,7 @@ class ClusterClientsIT {
 
                 hosts.kill(4); // it owns groups 1 and 3
                 assertNoWrongValue(awaitRounds());
-assertEquals(List.of(), awaitRounds());
+                assertEquals(List.of(), awaitRounds());
             } finally {
                 stopClients();
             }
@@ -134,10 +134,12 @@ assertEquals(List.of(), awaitRounds());
                 assertEquals(3, operate(hosts, "group split --to 16 --wait=0").exitCode());
                 hosts.kill(3);
                 hosts.spawn(3);
-                KvCluster.await("16 groups", () -> operate(hosts, "group split --to 16").exitCode() == 0);
+                KvCluster.await(
+                        "16 groups", () -> operate(hosts, "group split --to 16").exitCode() == 0);
                 for (int host = 4; host <= 6; host++) {
                     hosts.spawn(host, "--join", "--advertise=" + hosts.memberAddress(host));
-                    operate(hosts, "host add n" + host + " " + hosts.memberAddress(host)).assertSucceeded();
+                    operate(hosts, "host add n" + host + " " + hosts.memberAddress(host))
+                            .assertSucceeded();
                 }
                 assertNoWrongValue(awaitRounds());
                 assertEquals(List.of(), awaitRounds());
@@ -154,7 +156,11 @@ assertEquals(List.of(), awaitRounds());
 
     private static void assertNoWrongValue(List<String> duringKill) {
         System.out.println("problems after the kill: " + duringKill);
-        assertEquals(List.of(), duringKill.stream().filter(each -> each.matches("(?s).*(wrong value|Assertion).*")).toList());
+        assertEquals(
+                List.of(),
+                duringKill.stream()
+                        .filter(each -> each.matches("(?s).*(wrong value|Assertion).*"))
+                        .toList());
     }
 
     /** Waits until each client has finished three more rounds, and returns all problems since the last call. */
@@ -189,7 +195,7 @@ assertEquals(List.of(), awaitRounds());
         String python = RedisPrograms.require("redis-py", "python3", "-c", "import redis; redis.RedisCluster");
         String module = RedisPrograms.HOME.resolve("node_modules/ioredis").toString();
         String node = RedisPrograms.require("ioredis", "node", "-e", "require.resolve(process.argv[1])", module);
-        
+
         workers.add(new Worker(
                 "redis-py", script(python, RedisPrograms.resource("cluster.py").toString(), "" + port)));
         workers.add(new Worker(

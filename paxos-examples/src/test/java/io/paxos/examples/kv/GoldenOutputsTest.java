@@ -41,8 +41,8 @@ class GoldenOutputsTest {
     private static final Pattern STARTED_ON_DEMAND = Pattern.compile("callback|events|resolve|agent-disk");
 
     /** Matches an incarnation, the revision of a layout, and the commands per second of a group. */
-    private static final Pattern VARYING = Pattern.compile("\\b[0-9a-f]{16}\\b|(?<=version=)\\d+(?= groups)"
-            + "|(?<=commands_per_s=)\\S+|(?<=- - - \\d{1,9} )\\S+");
+    private static final Pattern VARYING = Pattern.compile(
+            "\\b[0-9a-f]{16}\\b|(?<=version=)\\d+(?= groups)" + "|(?<=commands_per_s=)\\S+|(?<=- - - \\d{1,9} )\\S+");
 
     @TempDir
     Path home;

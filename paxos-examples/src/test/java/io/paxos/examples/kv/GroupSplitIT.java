@@ -28,8 +28,11 @@ class GroupSplitIT {
             for (int host = 1; host <= 3; host++) {
                 hosts.spawn(host);
             }
-            KvCluster.await("the first leader", () -> group(hosts, 1, "move 1 n2,n1,n3").exitCode() == 0);
-            KvCluster.await("the slot map", () -> RespProbe.ask(hosts.port(1), "CLUSTER NODES").split("master", -1).length == 4);
+            KvCluster.await(
+                    "the first leader", () -> group(hosts, 1, "move 1 n2,n1,n3").exitCode() == 0);
+            KvCluster.await(
+                    "the slot map",
+                    () -> RespProbe.ask(hosts.port(1), "CLUSTER NODES").split("master", -1).length == 4);
             try (SplitLoad load = new SplitLoad(hosts.port(1))) {
                 load.awaitProgress();
                 group(hosts, 1, "split 1").assertSucceeded();
@@ -39,7 +42,8 @@ class GroupSplitIT {
                 hosts.kill(2);
                 load.awaitProgress();
                 hosts.spawn(2);
-                KvCluster.await("four groups", () -> group(hosts, 1, "split --to 4").exitCode() == 0);
+                KvCluster.await(
+                        "four groups", () -> group(hosts, 1, "split --to 4").exitCode() == 0);
 
                 load.awaitProgress();
                 load.stopAndCheck();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import java.nio.ByteBuffer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -10,6 +9,7 @@ import io.paxos.model.HashSlotRange;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,9 @@ class KvKeysTest {
         KvCommand condition = KvCommand.of(Operation.UNCHANGED, bytes("w"), KvCommand.bytesOf(1));
 
         assertEquals(List.of("a", "b"), keysOf(pairs));
-        assertEquals(List.of("w", "a", "b"), keysOf(KvCommand.of(Operation.TRANSACTION, condition.encode(), pairs.encode())));
+        assertEquals(
+                List.of("w", "a", "b"),
+                keysOf(KvCommand.of(Operation.TRANSACTION, condition.encode(), pairs.encode())));
     }
 
     @Test
@@ -42,7 +44,10 @@ class KvKeysTest {
             Keyspace expected = filled();
 
             retained.retain(range);
-            scan(expected).stream().map(KvKeysTest::bytes).filter(key -> !range.containsKey(key)).forEach(expected::remove);
+            scan(expected).stream()
+                    .map(KvKeysTest::bytes)
+                    .filter(key -> !range.containsKey(key))
+                    .forEach(expected::remove);
 
             assertEquals(stateOf(expected), stateOf(retained));
             retained.advanceTo(2_500);
@@ -84,7 +89,10 @@ class KvKeysTest {
     }
 
     private static List<String> keysOf(KvCommand command) {
-        return new KvStateMachine().keys(command.encode()).stream().map(key -> new String(key, UTF_8)).toList();
+        return new KvStateMachine()
+                .keys(command.encode()).stream()
+                        .map(key -> new String(key, UTF_8))
+                        .toList();
     }
 
     private static byte[] bytes(String text) {

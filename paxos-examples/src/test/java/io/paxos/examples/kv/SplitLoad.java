@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import redis.clients.jedis.CommandArguments;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
@@ -32,7 +32,9 @@ final class SplitLoad implements AutoCloseable {
     private final RespSocket pipeline;
     private final List<AtomicInteger> rounds = new ArrayList<>();
     private final List<CompletableFuture<Void>> runs = new ArrayList<>();
-    private final List<List<Append>> appends = IntStream.range(0, KEYS).<List<Append>>mapToObj(key -> new ArrayList<>()).toList();
+    private final List<List<Append>> appends = IntStream.range(0, KEYS)
+            .<List<Append>>mapToObj(key -> new ArrayList<>())
+            .toList();
     private final AtomicInteger errors = new AtomicInteger();
     private volatile boolean stopping;
 
@@ -64,9 +66,13 @@ final class SplitLoad implements AutoCloseable {
             String counter = "{c" + key + "}n";
             KvCluster.await("an answer for " + counter, () -> {
                 try {
-                    Object value = jedis.executeCommand(new CommandArguments(() -> "ONCE".getBytes(StandardCharsets.US_ASCII))
-.key(counter + "ame").add(round).add("INCR").key(counter));
-assertEquals((long) round, value, counter);
+                    Object value =
+                            jedis.executeCommand(new CommandArguments(() -> "ONCE".getBytes(StandardCharsets.US_ASCII))
+                                    .key(counter + "ame")
+                                    .add(round)
+                                    .add("INCR")
+                                    .key(counter));
+                    assertEquals((long) round, value, counter);
                     return true;
                 } catch (JedisException failure) {
                     System.out.println("Jedis: " + failure);
@@ -85,10 +91,13 @@ assertEquals((long) round, value, counter);
         for (int i = 0; i < replies.size(); i++) {
             appends.get(i % KEYS).add(new Append(round + "." + i / KEYS, replies.get(i)));
         }
-        replies.stream().filter(reply -> reply.startsWith("-") && !reply.startsWith("-MOVED")).distinct().forEach(error -> {
-            System.out.println("pipeline: " + error);
-            errors.incrementAndGet();
-        });
+        replies.stream()
+                .filter(reply -> reply.startsWith("-") && !reply.startsWith("-MOVED"))
+                .distinct()
+                .forEach(error -> {
+                    System.out.println("pipeline: " + error);
+                    errors.incrementAndGet();
+                });
     }
 
     /** Waits for three more rounds of each client. Returns the number of errors since the last call. */
@@ -111,7 +120,8 @@ assertEquals((long) round, value, counter);
             assertEquals(rounds.get(0).toString(), jedis.get("{c" + key + "}n"));
             List<String> stored = List.of(jedis.get("list" + key).split(",", 0));
             List<String> expected = appends.get(key).stream()
-                    .filter(each -> each.reply.matches("(:|-APPLIED).*") || (each.reply.startsWith("-UNKNOWN") && stored.contains(each.value)))
+                    .filter(each -> each.reply.matches("(:|-APPLIED).*")
+                            || (each.reply.startsWith("-UNKNOWN") && stored.contains(each.value)))
                     .map(Append::value)
                     .toList();
             assertTrue(expected.size() >= PIPELINED_PER_KEY);

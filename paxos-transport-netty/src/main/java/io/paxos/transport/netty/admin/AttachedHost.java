@@ -72,7 +72,7 @@ record AttachedHost(
 
     @Override
     public void sample() {
-layout.measureLoad();
+        layout.measureLoad();
         history.sample(Instant.now(), host.metrics().counts(), Optional.empty(), host.isReady());
     }
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.model.HashSlotRange;
 import static io.paxos.transport.netty.admin.HostSections.count;
 import static io.paxos.transport.netty.admin.StatusPage.escape;
 
 import io.paxos.GroupLayout;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.admin.report.InfoFields;
 import io.paxos.transport.netty.admin.report.LayoutReport;
@@ -93,7 +93,9 @@ final class GroupFigureTable {
                 "<div class=scroll><table class=figures><tr><th>Group<th>State<th class=extra>Voters"
                         + (zones.isEmpty() ? "" : " and zones")
                         + "<th class=number>" + heading(Ranking.LAG) + "<th class=\"number extra\">Slowest follower"
-                        + "<th class=number>" + heading(Ranking.SIZE) + "<th class=number>" + heading(Ranking.LOAD) + "<th class=\"number extra\">Hash slots\n" + rows.stream().map(this::row).collect(Collectors.joining())
+                        + "<th class=number>" + heading(Ranking.SIZE) + "<th class=number>" + heading(Ranking.LOAD)
+                        + "<th class=\"number extra\">Hash slots\n"
+                        + rows.stream().map(this::row).collect(Collectors.joining())
                         + "</table></div><p class=note>" + note(rows.size()) + "</p>");
     }
 
@@ -134,7 +136,8 @@ final class GroupFigureTable {
                         + (group.replicas().contains(report.self()) ? "not running on " : "no replica on ")
                         + report.self();
         return "<tr><th scope=row>" + group.number() + "<td>" + state(group) + "<td class=extra>" + voters(group)
-                + cells + "<td class=\"number extra\">" + new HashSlotRange(group.firstHashSlot(), group.hashSlotCount()) + "\n";
+                + cells + "<td class=\"number extra\">"
+                + new HashSlotRange(group.firstHashSlot(), group.hashSlotCount()) + "\n";
     }
 
     private String state(GroupLayout group) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.transport.netty.admin.report.GroupRates;
 import io.paxos.HostMetrics;
 import io.paxos.HostedGroup;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosHost;
 import io.paxos.transport.netty.admin.ReplicaFigures.FollowerLag;
+import io.paxos.transport.netty.admin.report.GroupRates;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

@@ -49,20 +49,26 @@ public final class GroupLoads {
             Map<String, String> row = new LinkedHashMap<>(known);
             row.put("bytes", Long.toString(bytes));
             row.put(RATE, loads.getOrDefault(number, ABSENT));
-            row.put(BOUNDARY, split.map(each -> Integer.toString(each.hashSlots().first())).orElse(ABSENT));
+            row.put(
+                    BOUNDARY,
+                    split.map(each -> Integer.toString(each.hashSlots().first()))
+                            .orElse(ABSENT));
             rows.add(row);
             split.flatMap(GroupSplit::progress)
                     .or(() -> layout.splitFailure(number)
                             .map(reason -> "the last split of group " + number + " was cancelled: " + reason))
-                    .ifPresent(note -> notes.put(NOTE + number, note.replace("%", "%25").replace(" ", "%20")));
+                    .ifPresent(note ->
+                            notes.put(NOTE + number, note.replace("%", "%25").replace(" ", "%20")));
         }
         Map<String, String> summary = new LinkedHashMap<>(groups.summary());
-        summary.put(NEXT, layout.groups().stream()
-                .filter(group -> group.hashSlotCount() > 1 && !splits.containsKey(group.number()))
-                .max(Comparator.comparingLong((GroupLayout group) -> sizes.getOrDefault(group.number(), 0L))
-                        .thenComparingInt(GroupLayout::hashSlotCount))
-                .map(group -> Integer.toString(group.number()))
-                .orElse(ABSENT));
+        summary.put(
+                NEXT,
+                layout.groups().stream()
+                        .filter(group -> group.hashSlotCount() > 1 && !splits.containsKey(group.number()))
+                        .max(Comparator.comparingLong((GroupLayout group) -> sizes.getOrDefault(group.number(), 0L))
+                                .thenComparingInt(GroupLayout::hashSlotCount))
+                        .map(group -> Integer.toString(group.number()))
+                        .orElse(ABSENT));
         summary.putAll(notes);
         return new MemberListing(summary, rows);
     }
@@ -110,7 +116,8 @@ public final class GroupLoads {
             long first = InfoParser.number(bounds[0]).orElse(0);
             long count = InfoParser.number(bounds[bounds.length - 1]).orElse(0) - first + 1;
             if (Long.toString(group).equals(row.get("group")) && count > 1) {
-                return OptionalLong.of(InfoParser.number(row.getOrDefault(BOUNDARY, ABSENT)).orElse(first + count / 2));
+                return OptionalLong.of(
+                        InfoParser.number(row.getOrDefault(BOUNDARY, ABSENT)).orElse(first + count / 2));
             }
         }
         return OptionalLong.empty();

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin.member;
 
-import io.paxos.model.HashSlots;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -71,7 +71,7 @@ public final class LayoutRequest {
                         new LayoutGoal.MoveGroup(parseNumber(words), parseHosts(words.next("the list of hosts")));
                     case "UNPIN" -> new LayoutGoal.UnpinGroup(parseNumber(words));
                     case "SPLIT" -> parseSplit(words);
-case "RESTORE" ->
+                    case "RESTORE" ->
                         new LayoutGoal.RestoreGroups(
                                 words.accept("ALL") ? OptionalInt.empty() : OptionalInt.of(parseNumber(words)),
                                 parsePath(words.next("the path")),
@@ -146,7 +146,9 @@ case "RESTORE" ->
             int boundary = (int) words.nextNumber("the hash slot", HashSlots.COUNT - 1);
             return new LayoutGoal.SplitGroup(group, OptionalInt.of(boundary));
         }
-        return words.accept("CANCEL") ? new LayoutGoal.CancelSplit(group) : new LayoutGoal.SplitGroup(group, OptionalInt.empty());
+        return words.accept("CANCEL")
+                ? new LayoutGoal.CancelSplit(group)
+                : new LayoutGoal.SplitGroup(group, OptionalInt.empty());
     }
 
     private static int parseNumber(RequestWords words) {
@@ -176,7 +178,8 @@ case "RESTORE" ->
      */
     public boolean isRepeatable() {
         return !(goal instanceof LayoutGoal.RestoreGroups)
-                && !(goal instanceof LayoutGoal.SplitGroup split && split.boundary().isEmpty());
+                && !(goal instanceof LayoutGoal.SplitGroup split
+                        && split.boundary().isEmpty());
     }
 
     LayoutGoal goal() {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin.member;
 
-
-import io.paxos.transport.netty.admin.report.GroupRates;
 import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
 import io.paxos.NodeStatus;
@@ -10,6 +8,7 @@ import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.admin.report.GroupRates;
 import io.paxos.transport.netty.admin.report.LayoutReport;
 import java.time.Duration;
 import java.util.Map;
@@ -37,8 +36,8 @@ public final class LayoutService {
     private final Map<NodeId, String> configuredAddresses;
     private final RestoreJobs restores;
     private final SnapshotJobs snapshots;
-private final SplitJobs splits;
-private final GroupRates rates = new GroupRates();
+    private final SplitJobs splits;
+    private final GroupRates rates = new GroupRates();
 
     /** Whether a replica here has had a retention that does not move. A drained host has no replica left to ask. */
     private volatile boolean isRetentionLocal;
@@ -108,9 +107,10 @@ private final GroupRates rates = new GroupRates();
                     : catchUp().thenApply(confirmed -> confirmed ? restores.start(restore) : this::unavailable);
         }
         if (request.goal() instanceof LayoutGoal.Splitting splitting) {
-            return catchUp().thenCompose(confirmed -> confirmed && !isRemoved()
-                    ? beginSplitting(splitting, request.isCheck())
-                    : CompletableFuture.completedFuture(this::unavailable));
+            return catchUp()
+                    .thenCompose(confirmed -> confirmed && !isRemoved()
+                            ? beginSplitting(splitting, request.isCheck())
+                            : CompletableFuture.completedFuture(this::unavailable));
         }
         LayoutGoal.Stored goal = (LayoutGoal.Stored) request.goal();
         if (request.isCheck() || isRemoved()) {
@@ -123,9 +123,11 @@ private final GroupRates rates = new GroupRates();
     private CompletableFuture<Supplier<MemberReply>> beginSplitting(LayoutGoal.Splitting goal, boolean isCheck) {
         if (goal instanceof LayoutGoal.CancelSplit cancel) {
             return isCheck
-                    ? CompletableFuture.completedFuture(() -> MemberReply.invalid("CANCEL ends at once, and has no CHECK"))
+                    ? CompletableFuture.completedFuture(
+                            () -> MemberReply.invalid("CANCEL ends at once, and has no CHECK"))
                     : host.cancelSplit(cancel.group(), PLACEMENT_TIMEOUT)
-                            .handle((wasOpen, failure) -> () -> failure == null ? replyToCancel(cancel.group(), wasOpen) : replyTo(failure));
+                            .handle((wasOpen, failure) ->
+                                    () -> failure == null ? replyToCancel(cancel.group(), wasOpen) : replyTo(failure));
         }
         Supplier<MemberReply> progress = goal instanceof LayoutGoal.SplitGroup one
                 ? splits.follow(one, isCheck)
@@ -139,7 +141,8 @@ private final GroupRates rates = new GroupRates();
     private static MemberReply replyToCancel(int group, boolean wasOpen) {
         return wasOpen
                 ? MemberReply.done("the split is cancelled, and group " + group + " keeps all its hash slots")
-                : MemberReply.invalid("group " + group + " has no split to cancel; a split that has founded its group is final");
+                : MemberReply.invalid(
+                        "group " + group + " has no split to cancel; a split that has founded its group is final");
     }
 
     private MemberReply progressOf(LayoutGoal.Stored goal) {

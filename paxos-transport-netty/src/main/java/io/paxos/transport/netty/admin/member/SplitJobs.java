@@ -75,7 +75,8 @@ final class SplitJobs {
                         .map(reason -> "the split was cancelled, and nothing is lost: " + reason)
                         .orElse("the placement has no such split; repeat the command"));
             }
-            return split.progress().map(MemberReply::pending).orElseGet(() -> start(goal).get());
+            return split.progress().map(MemberReply::pending).orElseGet(() -> start(goal)
+                    .get());
         };
     }
 
@@ -95,12 +96,16 @@ final class SplitJobs {
 
     private Optional<GroupSplit> splitOf(LayoutGoal.SplitGroup goal) {
         return host.layout().splits().stream()
-                .filter(split -> split.parent() == goal.group() && goal.boundary().equals(OptionalInt.of(split.hashSlots().first())))
+                .filter(split -> split.parent() == goal.group()
+                        && goal.boundary()
+                                .equals(OptionalInt.of(split.hashSlots().first())))
                 .findFirst();
     }
 
     private static long ownersIn(ClusterLayout layout) {
-        return layout.groups().stream().filter(group -> group.hashSlotCount() > 0).count();
+        return layout.groups().stream()
+                .filter(group -> group.hashSlotCount() > 0)
+                .count();
     }
 
     /** Omits a job that has ended without knowing its outcome. */
@@ -117,7 +122,10 @@ final class SplitJobs {
         }
         jobs.remove(goal);
         if (jobs.size() == JOBS_MAX) {
-            jobs.values().stream().filter(job -> job.outcome != null).findFirst().ifPresent(job -> jobs.remove(job.goal));
+            jobs.values().stream()
+                    .filter(job -> job.outcome != null)
+                    .findFirst()
+                    .ifPresent(job -> jobs.remove(job.goal));
         }
         if (jobs.size() == JOBS_MAX) {
             return () -> MemberReply.invalid(host.node() + " runs " + JOBS_MAX + " splits; wait for one of them");
@@ -146,7 +154,8 @@ final class SplitJobs {
             MemberReply result = MemberReply.failed("the split ended with an error; see the log of " + host.node());
             try {
                 String text = split();
-                boolean moves = host.layout().groups().stream().anyMatch(group -> group.state() == GroupLayout.State.MOVING);
+                boolean moves =
+                        host.layout().groups().stream().anyMatch(group -> group.state() == GroupLayout.State.MOVING);
                 result = MemberReply.done(text + (moves ? ". Groups now move to other hosts; see group list" : ""));
             } catch (IllegalArgumentException | IllegalStateException refused) {
                 boolean hasChanged = refused instanceof IllegalStateException || ownersIn(host.layout()) > ownersBefore;

@@ -18,9 +18,9 @@ class LayoutRequestFuzzTest {
                         "drain n2 FORCE CHECK",
                         "replace n3 n8 [::1]:1",
                         "move 7 n4,n5,n1",
-"split 7 AT 9000 CHECK",
-"split TO 64",
-"split 7 CANCEL",
+                        "split 7 AT 9000 CHECK",
+                        "split TO 64",
+                        "split 7 CANCEL",
                         "restore ALL /a%20b/%00",
                         "snapshot 99999999999 STALE",
                         "restore 1 /%")

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Splits the groups of hosts in this process. The key {@code b} is in the lower half, and {@code a} in the upper. */
 @Timeout(120)
-class GroupSplitTest {
+class KvSplitTest {
 
     @TempDir
     Path home;
@@ -48,7 +48,9 @@ class GroupSplitTest {
                     RespSocket root = hosts.connect(1)) {
                 ann.ask("AUTH ann " + PASSWORD);
                 root.ask("AUTH root " + PASSWORD);
-                ann.pipeline(IntStream.range(0, 200).mapToObj(key -> "SET key" + key + " v").toList());
+                ann.pipeline(IntStream.range(0, 200)
+                        .mapToObj(key -> "SET key" + key + " v")
+                        .toList());
                 assertEquals("+OK | :1 | +OK", ann.ask("SET a 1 EX 900", "ONCE {a}me 1 INCR {a}n", "WATCH a"));
                 Set<String> scanned = new HashSet<>();
                 String cursor = scan(root, "0", scanned);
@@ -56,7 +58,9 @@ class GroupSplitTest {
                 assertEquals(
                         "group 1 has given the hash slots 8192-16383 to group 2",
                         group(hosts, "split 1" + login).assertSucceeded().strip());
-                assertEquals("the cluster has 4 groups", group(hosts, "split --to 4" + login).assertSucceeded().strip());
+                assertEquals(
+                        "the cluster has 4 groups",
+                        group(hosts, "split --to 4" + login).assertSucceeded().strip());
 
                 assertEquals("+OK | +QUEUED | *1 :2", ann.ask("MULTI", "INCR a", "EXEC"));
                 assertHas("^:[89]\\d\\d$", ann.ask("TTL a"));
@@ -90,20 +94,27 @@ class GroupSplitTest {
             hosts.embedAll();
             hosts.move(1, 1, 2, 3);
             assertEquals(":1", hosts.ask(1, "ONCE {a}me 1 INCR {a}n"));
-            List<RespSocket> clients = IntStream.range(0, 3).mapToObj(any -> hosts.connect(1)).toList();
+            List<RespSocket> clients =
+                    IntStream.range(0, 3).mapToObj(any -> hosts.connect(1)).toList();
             for (int round = 1; round <= 2; round++) {
                 CompletableFuture<Boolean> mayFork = pauseUpperHalf(hosts);
                 try {
                     sendDuringPause(hosts, clients, round);
                     if (round == 1) {
-                        assertHas("(?s) 8192\\R.*waits for a copy of the state", group(hosts, "list").assertSucceeded());
+                        assertHas(
+                                "(?s) 8192\\R.*waits for a copy of the state",
+                                group(hosts, "list").assertSucceeded());
                         assertHas("cancelled", group(hosts, "split 1 --cancel").assertSucceeded());
-                        assertHas("was cancelled: an operator", group(hosts, "list").assertSucceeded());
+                        assertHas(
+                                "was cancelled: an operator",
+                                group(hosts, "list").assertSucceeded());
                     }
                 } finally {
                     mayFork.complete(true);
                 }
-                assertEquals(List.of(":" + (2 * round - 1), ":" + 2 * round, "$" + 2 * round + " " + "xy".repeat(round)), replies(clients.get(0), 3));
+                assertEquals(
+                        List.of(":" + (2 * round - 1), ":" + 2 * round, "$" + 2 * round + " " + "xy".repeat(round)),
+                        replies(clients.get(0), 3));
                 assertEquals(List.of(":" + 2 * round, ":" + (2 * round + 1)), replies(clients.get(1), 2));
                 assertHas("^:[12]$", clients.get(2).reply());
             }
@@ -122,12 +133,15 @@ class GroupSplitTest {
             replica.read(ReadLevel.LINEARIZABLE, () -> true).join();
             CompletableFuture<Boolean> isBlocked = new CompletableFuture<>();
             var unused = CompletableFuture.runAsync(
-                    () -> replica.read(ReadLevel.LOCAL, () -> isBlocked.complete(true) && mayFork.join()).join(),
+                    () -> replica.read(ReadLevel.LOCAL, () -> isBlocked.complete(true) && mayFork.join())
+                            .join(),
                     task -> new Thread(task).start());
             isBlocked.join();
         }
         group(hosts, "split 1 --wait=0").assertFailed(3, "is being split from group 1");
-        KvCluster.await("the cut", () -> hosts.host(1).group(1).orElseThrow().servedHashSlots().count() == 8_192);
+        KvCluster.await(
+                "the cut",
+                () -> hosts.host(1).group(1).orElseThrow().servedHashSlots().count() == 8_192);
         return mayFork;
     }
 
@@ -136,7 +150,8 @@ class GroupSplitTest {
         clients.get(1).send("ONCE {a}me " + 2 * round + " INCR {a}n\r\nONCE {a}me " + (2 * round + 1) + " INCR {a}n");
         try (RespSocket other = hosts.connect(1)) {
             assertEquals("+OK", other.ask("SET b 1 PXAT " + (System.currentTimeMillis() + 300)));
-            KvCluster.await("the expiry in the lower half", () -> other.ask("EXISTS b").equals(":0"));
+            KvCluster.await(
+                    "the expiry in the lower half", () -> other.ask("EXISTS b").equals(":0"));
         }
         clients.get(2).send("DBSIZE");
     }
