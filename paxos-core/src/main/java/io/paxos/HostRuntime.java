@@ -107,7 +107,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
                 HostConfiguration.JOURNAL,
                 HostDirectory.measuredIn(configuration.directory));
         this.placementNode = new PaxosNode(ofPlacement, started, true);
-        this.placementHandle = new NodeHandle<>(new HostedGroup<>(0, placementNode, machine));
+        this.placementHandle = new NodeHandle<>(new HostedGroup<>(0, placementNode, machine), this);
     }
 
     static <M extends StateMachine> HostRuntime<M> start(HostConfiguration<M> configuration) {
@@ -272,7 +272,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         NodeRuntime started = NodeStarter.startReplica(ofReplica, files, parts, placementNode::diskFreeBytes, threads);
         PaxosNode node = new PaxosNode(ofReplica, started, true);
         node.logReader.useOrigin(() -> relay.log(start.group()).reader().origin());
-        return new NodeHandle<>(new HostedGroup<>(start.group(), node, stateMachine));
+        return new NodeHandle<>(new HostedGroup<>(start.group(), node, stateMachine), this);
     }
 
     @Override

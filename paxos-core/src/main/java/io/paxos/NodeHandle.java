@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Presents a running node to the {@link HostCore}. */
-record NodeHandle<M extends StateMachine>(HostedGroup<M> group) implements HostedNode {
+record NodeHandle<M extends StateMachine>(HostedGroup<M> group, HostRuntime<?> host) implements HostedNode {
 
     NodeRuntime runtime() {
         return group.node().runtime();
@@ -84,7 +84,7 @@ record NodeHandle<M extends StateMachine>(HostedGroup<M> group) implements Hoste
 
     @Override
     public @Nullable String splitObstacle() {
-        return SplitObstacles.ofReplica(group);
+        return SplitObstacles.ofReplica(group, host);
     }
 
     @Override

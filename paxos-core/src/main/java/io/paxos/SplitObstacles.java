@@ -21,8 +21,18 @@ final class SplitObstacles {
     }
 
     /** Returns why this replica cannot fork, or null. Reads the disk. */
-    static @Nullable String ofReplica(HostedGroup<?> replica) {
+    static @Nullable String ofReplica(HostedGroup<?> replica, HostRuntime<?> host) {
         String obstacle = ofMachine(replica.stateMachine());
+        if (obstacle == null && !(replica.stateMachine() instanceof DiskStateMachine)) {
+            MeasuredCapacity<?> sizes = new MeasuredCapacity<>(host);
+            long hostBytes = host.groups().stream()
+                    .mapToLong(each -> sizes.stateBytes(each.number()).orElse(0))
+                    .sum();
+            obstacle = ofHeap(
+                    hostBytes,
+                    sizes.stateBytes(replica.number()).orElse(0),
+                    Runtime.getRuntime().maxMemory());
+        }
         if (obstacle != null) {
             return obstacle;
         }
@@ -31,6 +41,17 @@ final class SplitObstacles {
         return freeBytes >= neededBytes
                 ? null
                 : "the disk has " + freeBytes + " free bytes, and the new group needs " + neededBytes;
+    }
+
+    /**
+     * Returns why the heap cannot hold a second copy of the group, or null. All hosts of the group would run out of
+     * memory together. States that exceed the heap already are evidently stored elsewhere.
+     */
+    static @Nullable String ofHeap(long hostBytes, long groupBytes, long heapBytes) {
+        return hostBytes + groupBytes <= heapBytes / 4 * 3 || hostBytes > heapBytes
+                ? null
+                : "the states and a copy of the group need " + (hostBytes + groupBytes)
+                        + " bytes, which exceeds three quarters of the heap; raise -Xmx";
     }
 
     /** Hard links take no space at first. But both groups then rewrite their files, while the other keeps them. */
