@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * commands could take effect again. An opening is therefore valid for only one session timeout, and the session exists
  * for at least that long.
  *
- * <p>A split refuses a command and <em>fences</em> the session, so that the log skips all later ones. The calls then end
- * with {@link LogErrors#KEY_MOVED}, and their sender repeats them with the same numbers. The next command lifts the
+ * <p>A split refuses a command and <em>fences</em> the session, so that the log skips all later ones. The calls then
+ * end with {@link LogErrors#KEY_MOVED}, and their sender repeats them with the same numbers. The next command lifts the
  * fence, which a cancelled split leaves behind and a child can inherit.
  *
  * <p>One thread owns the session. The {@link SessionReceiver} methods pass their work to that thread.

@@ -35,7 +35,7 @@ final class SplitRetries {
     /** Sends a request once. */
     @FunctionalInterface
     interface Attempt {
-        /** @param isAlone whether no other request of the connection is in flight */
+        /** The argument is true if no other request of the connection is in flight. */
         CompletableFuture<byte[]> send(boolean isAlone);
     }
 

@@ -172,10 +172,10 @@ class HostSectionsTest {
     @Test
     void manyGroupsAreRankedByEachFigure() {
         SampleCluster cluster = new SampleCluster("a b c", 1_000);
-        assertShows(cluster.sections("/").html(), "most writes", "Writes/s |321|", "12 of 1,000 groups");
-        assertShows(cluster.sections("/groups-by-size").html(), "largest size", "Writes/s |1000|");
-        assertShows(cluster.sections("/groups-by-lag").html(), "largest lag", "Writes/s |970|");
-        assertShows(cluster.sections("/groups-64-126").html(), "Writes/s |64|", "|126|running|");
+        assertShows(cluster.sections("/").html(), "most writes", "Writes/s|Hash slots |321|", "12 of 1,000 groups");
+        assertShows(cluster.sections("/groups-by-size").html(), "largest size", "Writes/s|Hash slots |1000|");
+        assertShows(cluster.sections("/groups-by-lag").html(), "largest lag", "Writes/s|Hash slots |970|");
+        assertShows(cluster.sections("/groups-64-126").html(), "Writes/s|Hash slots |64|", "|126|running|");
     }
 
     @Test
