@@ -38,7 +38,7 @@ import picocli.CommandLine;
 class GoldenOutputsTest {
     private static final Path FOLDER = Path.of("src/test/resources/golden/outputs");
     private static final boolean REWRITES = Boolean.getBoolean("outputs.rewrite");
-    private static final Pattern STARTED_ON_DEMAND = Pattern.compile("callback|events|resolve|agent-disk");
+    private static final Pattern STARTED_ON_DEMAND = Pattern.compile("callback|events|resolve|agent-disk|hostlog");
 
     /** Matches an incarnation, the revision of a layout, and the commands per second of a group. */
     private static final Pattern VARYING = Pattern.compile(
