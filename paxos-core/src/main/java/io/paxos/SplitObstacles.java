@@ -36,7 +36,7 @@ final class SplitObstacles {
         if (obstacle != null) {
             return obstacle;
         }
-        long neededBytes = RESERVE_BYTES + stateBytesOf(replica);
+        long neededBytes = RESERVE_BYTES + copyBytesOf(replica);
         long freeBytes = replica.node().runtime().diskFreeBytes().orElse(Long.MAX_VALUE);
         return freeBytes >= neededBytes
                 ? null
@@ -54,14 +54,15 @@ final class SplitObstacles {
                         + " bytes, which exceeds three quarters of the heap; raise -Xmx";
     }
 
-    /** Hard links take no space at first. But both groups then rewrite their files, while the other keeps them. */
-    private static long stateBytesOf(HostedGroup<?> replica) {
+    /** Hard links take no space at first. But both groups then compact the whole store, and keep its old files. */
+    private static long copyBytesOf(HostedGroup<?> replica) {
         if (!(replica.stateMachine() instanceof DiskStateMachine)) {
             return replica.node().runtime().status().snapshots().bytes();
         }
         try {
-            return DirectoryProbes.storesIn(replica.node().configuration().directory())
-                    .estimateBytes(StoreArchive.CURRENT);
+            return 2
+                    * DirectoryProbes.storesIn(replica.node().configuration().directory())
+                            .estimateBytes(StoreArchive.CURRENT);
         } catch (IOException unreadable) {
             throw new UncheckedIOException("its store cannot be measured: " + unreadable, unreadable);
         }

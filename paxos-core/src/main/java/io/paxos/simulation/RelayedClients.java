@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import java.util.List;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -11,6 +10,7 @@ import io.paxos.relay.RelayCall;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;

@@ -240,7 +240,10 @@ final class MembershipMutants {
     private static List<Mutant> outsideTheProtocol() {
         return List.of(
                 Mutant.of("members-not-restored", "R8", "a restored node loses the member table")
-                        .in("apply/ReplicatedTables", "tables.members = MemberTableCodec.read(after(tables.range, encoded));", "")
+                        .in(
+                                "apply/ReplicatedTables",
+                                "tables.members = MemberTableCodec.read(after(tables.range, encoded));",
+                                "")
                         .inRunsWithChanges(),
                 Mutant.of("history-not-stored", "M1", "the journal does not store the membership history")
                         .in("journal/SegmentedJournal", "return storeHistory(updated.history());", "return true;")

@@ -93,7 +93,6 @@ final class HostBackend implements KvBackend {
         layout = new RedisLayout(service, settings.memberAccess());
         replicas = started;
         routes.start(started);
-        Optional.ofNullable(security.users()).ifPresent(file -> file.followSplits(host::layout));
         UsersComparison users = new UsersComparison(host, security.users());
         started.runAtRefresh(users::publish);
         host.clients().register(users);

@@ -89,12 +89,9 @@ public record UserRight(ClientRight level, List<GroupRange> groups) {
         return !groups.isEmpty();
     }
 
-    /** Returns whether the right covers the group, or one from which it was split. A split thus locks no user out. */
+    /** Returns whether the right covers the group's root. So a split neither widens nor narrows a user's access. */
     public boolean covers(int group, ClusterLayout layout) {
-        return covers(group)
-                || layout.splitThatCreated(group)
-                        .filter(split -> covers(split.parent(), layout))
-                        .isPresent();
+        return covers(layout.rootOf(group));
     }
 
     public boolean covers(int group) {

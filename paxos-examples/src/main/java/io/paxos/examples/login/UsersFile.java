@@ -3,7 +3,6 @@ package io.paxos.examples.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paxos.ClusterLayout;
 import io.paxos.EndpointStatus;
 import io.paxos.transport.RestartHazard;
 import io.paxos.transport.netty.ClientGuard;
@@ -20,8 +19,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +34,6 @@ public final class UsersFile implements ClientGuard, GroupGuard, EndpointStatus 
     private final Path file;
     private final boolean needsLogins;
     private final boolean hasGroups;
-    private volatile @Nullable Supplier<ClusterLayout> layout;
     private final RateLimitedLog refusals = new RateLimitedLog(AUDIT, System::nanoTime);
     private volatile UserList users;
     private volatile String rejection = "";
@@ -178,11 +174,6 @@ public final class UsersFile implements ClientGuard, GroupGuard, EndpointStatus 
         return right;
     }
 
-    /** Extends the right to a group to the groups that are split from it. */
-    public void followSplits(Supplier<ClusterLayout> ofHost) {
-        layout = ofHost;
-    }
-
     /** Writes a command that needs the right admin to the audit log. */
     public void auditCommand(String name, String command, String address) {
         AUDIT.info("user '{}' from {} sends {}", name, address, command);
@@ -198,9 +189,8 @@ public final class UsersFile implements ClientGuard, GroupGuard, EndpointStatus 
 
     @Override
     public Optional<ClientRight> check(ClientLogin login, int group) {
-        Supplier<ClusterLayout> layouts = layout;
         return rightOf(login.user(), hashOf(login))
-                .filter(right -> layouts == null ? right.covers(group) : right.covers(group, layouts.get()))
+                .filter(right -> right.covers(group))
                 .map(UserRight::level);
     }
 
