@@ -5,6 +5,7 @@ import io.paxos.model.Founding;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.WriteThrottle;
+import io.paxos.split.GroupRange;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.Storage;
 import java.io.IOException;

@@ -2,6 +2,7 @@
 package io.paxos.host;
 
 import io.paxos.apply.Fork;
+import io.paxos.apply.RangeKeeper;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
 import io.paxos.model.NodeId;

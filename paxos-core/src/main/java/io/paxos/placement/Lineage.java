@@ -7,6 +7,7 @@ import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.model.Slots;
 import io.paxos.model.range.AllowedRange;
+import io.paxos.split.GroupRange;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
