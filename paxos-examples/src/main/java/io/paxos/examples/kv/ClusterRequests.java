@@ -137,7 +137,7 @@ final class ClusterRequests {
             return CompletableFuture.completedFuture(LogErrors.KEY_MOVED);
         }
         KvReplica replica = replicaFor(map, slot);
-        if (replica == null && map != null && map.isStarting(map.rangeOf(slot))) {
+        if (replica == null && map != null && routes.awaitsChild(map, map.rangeOf(slot))) {
             return CompletableFuture.completedFuture(LogErrors.KEY_MOVED);
         }
         boolean needsLeader = !(action instanceof Action.Read) || level.equals(ReadLevel.LINEARIZABLE);

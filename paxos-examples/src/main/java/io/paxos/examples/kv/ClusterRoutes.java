@@ -124,7 +124,21 @@ final class ClusterRoutes {
         }
         SlotMap.Range range = current.rangeOf(slot);
         KvReplica replica = replicaFor(range);
-        return replica == null ? current.isStarting(range) : !replica.serves(slot);
+        return replica == null ? awaitsChild(current, range) : !replica.serves(slot);
+    }
+
+    /**
+     * Returns whether requests wait for the child of a split to start. With {@code --list-all-groups} they also wait
+     * for this host's own replica, because its clients may not understand a redirect.
+     */
+    boolean awaitsChild(SlotMap current, SlotMap.Range range) {
+        GroupLayout group = range.group();
+        return current.isStarting(range)
+                || (listsAllGroups
+                        && GroupOwner.hasVote(group, self)
+                        && runningVoter(group) == null
+                        && current.layout().splitThatCreated(group.number()).isPresent()
+                        && !Objects.requireNonNull(replicas).host.failedGroups().containsKey(group.number()));
     }
 
     /** Returns how long a request waits for a split, in nanoseconds. */

@@ -56,7 +56,7 @@ record ListingScope(ClusterRoutes routes, ClientRouting client, UserRight right,
         List<SlotMap.Range> allowed = map.ranges().stream()
                 .filter(range -> right.covers(range.group().number(), map.layout()))
                 .toList();
-        if (allowed.stream().anyMatch(map::isStarting)) {
+        if (allowed.stream().anyMatch(range -> routes.awaitsChild(map, range))) {
             return CompletableFuture.completedFuture(LogErrors.KEY_MOVED);
         }
         if (routes.listsAllGroups()) {
