@@ -8,6 +8,7 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import io.paxos.placement.KeyRanges;
 import io.paxos.split.GroupRange;
+import io.paxos.split.UncheckedKeys;
 import java.util.List;
 
 /** Checks the keys of a replica's commands and queries. Thread-safe. */
@@ -69,7 +70,8 @@ final class MachineKeys {
      * The log decides about the hash slots that a split has taken, so that their senders learn of it in order.
      */
     void validate(byte[] command) {
-        if (machine instanceof KeyedStateMachine && (atFounding.count() > 0 || ranges.range() != null)) {
+        boolean checksEarly = atFounding.count() > 0 && !(machine instanceof UncheckedKeys);
+        if (machine instanceof KeyedStateMachine && (checksEarly || ranges.range() != null)) {
             int hashSlot = hashSlotOf(of(machine, command));
             if (hashSlot >= 0 && atFounding.count() > 0 && !atFounding.contains(hashSlot)) {
                 throw new IllegalArgumentException(
@@ -100,5 +102,15 @@ final class MachineKeys {
         if (range != null) {
             throw new KeyMovedException(range.describeRefusal(), range.isChanging());
         }
+    }
+
+    /** Returns whether the group may have taken a key of another group. */
+    boolean admitsMisplacedKeys() {
+        return machine instanceof UncheckedKeys && ranges.range() == null && !atFounding.equals(HashSlotRange.ALL);
+    }
+
+    /** Returns whether the first split would delete a key of another group. Runs on the apply thread. */
+    boolean holdsMisplacedKey() {
+        return admitsMisplacedKeys() && ((UncheckedKeys) machine).holdsKeyOutside(atFounding);
     }
 }

@@ -36,6 +36,14 @@ final class SplitObstacles {
         if (obstacle != null) {
             return obstacle;
         }
+        PaxosNode node = replica.node();
+        if (node.keys.admitsMisplacedKeys()
+                && node.read(ReadLevel.LOCAL, node.keys::holdsMisplacedKey)
+                        .join()
+                        .value()) {
+            return "it holds keys outside its hash slots " + replica.servedHashSlots()
+                    + ", which a split would delete; move them to the groups that own them";
+        }
         long neededBytes = RESERVE_BYTES + copyBytesOf(replica);
         long freeBytes = replica.node().runtime().diskFreeBytes().orElse(Long.MAX_VALUE);
         return freeBytes >= neededBytes

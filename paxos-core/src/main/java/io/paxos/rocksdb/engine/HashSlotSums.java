@@ -96,6 +96,11 @@ public final class HashSlotSums {
         store.put(STAMP_ROW, bytesOf(stamp));
     }
 
+    /** Returns whether the column had a sum other than 0 outside the range, at the last {@link #save}. */
+    public boolean hasSavedAmountOutside(HashSlotRange range, int column) {
+        return sums.entrySet().stream().anyMatch(sum -> !range.contains(sum.getKey()) && sum.getValue()[column] != 0);
+    }
+
     private void applyChanges() {
         if (!changes.isEmpty()) {
             changes.forEach((hashSlot, values) -> sums.merge(hashSlot, values, (sum, change) -> {

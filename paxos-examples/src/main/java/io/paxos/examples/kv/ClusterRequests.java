@@ -183,7 +183,9 @@ final class ClusterRequests {
         }
         List<KvLog> logs =
                 replicas.values().stream().<KvLog>map(replica -> replica.log).toList();
-        return KeyEraser.eraseGroups(logs, channel.eventLoop()).thenApply(reply -> {
+        SlotMap map = routes.map();
+        boolean hasSplit = map == null || map.layout().hasSplit();
+        return KeyEraser.eraseGroups(logs, hasSplit, channel.eventLoop()).thenApply(reply -> {
             boolean hasMissedKeys = reply[0] != '-'
                     && !replicas.entrySet().stream()
                             .allMatch(each -> each.getValue().servesExactly(each.getKey()));

@@ -237,6 +237,11 @@ final class DiskKeyspace implements Keyspace {
     }
 
     @Override
+    public boolean holdsKeyOutside(HashSlotRange owned) {
+        return counters.hasKeyOutside(owned);
+    }
+
+    @Override
     public void retain(HashSlotRange kept) {
         rows.deselect();
         range.retain(kept);

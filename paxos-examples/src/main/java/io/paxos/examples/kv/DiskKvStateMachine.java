@@ -64,6 +64,11 @@ final class DiskKvStateMachine extends KvStateMachine implements KeyedDiskStateM
     }
 
     @Override
+    public synchronized boolean holdsKeyOutside(HashSlotRange range) {
+        return super.holdsKeyOutside(range);
+    }
+
+    @Override
     public synchronized void retain(HashSlotRange range) {
         isBetweenTransactions = false;
         super.retain(range);

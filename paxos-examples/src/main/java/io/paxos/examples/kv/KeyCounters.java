@@ -99,6 +99,11 @@ final class KeyCounters {
         }
     }
 
+    /** Counts only committed changes. */
+    boolean hasKeyOutside(HashSlotRange range) {
+        return sums.hasSavedAmountOutside(range, KEYS);
+    }
+
     private void add(int hashSlot, int column, long amount) {
         sums.add(hashSlot, column, amount);
         addToHeader(column, amount);

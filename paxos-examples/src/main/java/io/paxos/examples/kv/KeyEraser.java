@@ -26,15 +26,15 @@ final class KeyEraser {
     private static final byte[] ALL = {'*'};
 
     private final Iterator<KvLog> logs;
-    private final boolean areGroups;
+    private final boolean hasSplit;
     private final Executor eventLoop;
     private final CompletableFuture<byte[]> result = new CompletableFuture<>();
     private final ArrayDeque<byte[]> keys = new ArrayDeque<>();
     private long cursor;
     private boolean hasSubmitted;
 
-    private KeyEraser(List<KvLog> logs, boolean areGroups, Executor eventLoop) {
-        this.areGroups = areGroups;
+    private KeyEraser(List<KvLog> logs, boolean hasSplit, Executor eventLoop) {
+        this.hasSplit = hasSplit;
         this.logs = logs.iterator();
         this.eventLoop = eventLoop;
     }
@@ -43,9 +43,13 @@ final class KeyEraser {
         return start(new KeyEraser(logs, false, eventLoop));
     }
 
-    /** Ends with {@link LogErrors#KEY_MOVED} if a split interrupts it. Some keys may be deleted by then. */
-    static CompletableFuture<byte[]> eraseGroups(List<KvLog> logs, Executor eventLoop) {
-        return start(new KeyEraser(logs, true, eventLoop));
+    /**
+     * Ends with {@link LogErrors#KEY_MOVED} if a split interrupts it. Some keys may be deleted by then.
+     *
+     * @param hasSplit whether a group may refuse a plain {@code DEL} for the keys of several hash slots
+     */
+    static CompletableFuture<byte[]> eraseGroups(List<KvLog> logs, boolean hasSplit, Executor eventLoop) {
+        return start(new KeyEraser(logs, hasSplit, eventLoop));
     }
 
     private static CompletableFuture<byte[]> start(KeyEraser eraser) {
@@ -125,6 +129,6 @@ final class KeyEraser {
             bytes += keys.element().length;
             batch.add(keys.remove());
         }
-        return areGroups ? KvCommand.eraseInGroup(batch) : new KvCommand(Operation.DEL, batch);
+        return hasSplit ? KvCommand.eraseInGroup(batch) : new KvCommand(Operation.DEL, batch);
     }
 }

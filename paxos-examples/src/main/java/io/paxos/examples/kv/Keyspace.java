@@ -59,6 +59,8 @@ interface Keyspace {
      */
     void retain(HashSlotRange range);
 
+    boolean holdsKeyOutside(HashSlotRange range);
+
     /** Visits the keys in order until the visitor returns false. Returns whether it accepted all of them. */
     boolean visitKeysWhile(Predicate<byte[]> visitor);
 

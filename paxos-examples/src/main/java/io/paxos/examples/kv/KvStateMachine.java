@@ -7,6 +7,7 @@ import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
+import io.paxos.split.UncheckedKeys;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The state machine of the store. It decodes a command, executes it and returns the reply in RESP2. A malformed command
  * changes nothing, and gets the same error reply on every node.
  */
-sealed class KvStateMachine implements KeyedStateMachine permits DiskKvStateMachine {
+sealed class KvStateMachine implements KeyedStateMachine, UncheckedKeys permits DiskKvStateMachine {
 
     /**
      * Raise this number whenever the reply to a logged command changes. Release 1 has no {@link MatchBudget}. It
@@ -66,6 +67,11 @@ sealed class KvStateMachine implements KeyedStateMachine permits DiskKvStateMach
         } catch (CorruptCommandException e) {
             return List.of(); // a corrupt command has no effect
         }
+    }
+
+    @Override
+    public boolean holdsKeyOutside(HashSlotRange range) {
+        return keyspace.holdsKeyOutside(range);
     }
 
     @Override

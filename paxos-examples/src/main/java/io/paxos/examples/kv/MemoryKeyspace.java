@@ -133,6 +133,11 @@ final class MemoryKeyspace implements Keyspace {
     }
 
     @Override
+    public boolean holdsKeyOutside(HashSlotRange range) {
+        return !visitKeysWhile(range::containsKey);
+    }
+
+    @Override
     public void retain(HashSlotRange range) {
         values.retain(range::containsKey, (key, value) -> {
             keyBytes -= key.length;

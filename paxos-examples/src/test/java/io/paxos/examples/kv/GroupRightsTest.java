@@ -27,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class GroupRightsTest {
     private static final String USERS = userLine("root admin") + userLine("ann write:1,3") + userLine("bob admin:2");
+    private static final byte[] INCREMENT =
+            KvCommand.add("n".getBytes(UTF_8), 1).encode();
 
     @TempDir
     static Path home;
@@ -78,10 +80,6 @@ class GroupRightsTest {
         Stream<String> login = Stream.of("--user=" + user, "--password-file=" + home.resolve("password"));
         return CommandRun.of(
                 Stream.concat(Stream.of(command.split(" ", -1)), login).toArray(String[]::new));
-    }
-
-    private static byte[] incrementIn(int group) {
-        return KvCommand.add((hosts.tagOf(group) + "n").getBytes(UTF_8), 1).encode();
     }
 
     private static PaxosClient connect(String user) {
@@ -144,12 +142,12 @@ class GroupRightsTest {
     @Test
     void clientPortAppliesTheSameGroups() throws Exception {
         try (PaxosClient bob = connect("bob")) {
-            assertInstanceOf(Outcome.Done.class, bob.group(2).executeAndWait(incrementIn(2), KvHosts.TIMEOUT));
+            assertInstanceOf(Outcome.Done.class, bob.group(2).executeAndWait(INCREMENT, KvHosts.TIMEOUT));
             bob.group(2).reader().first().join();
             assertEquals(
                     new Outcome.Refused(
                             Outcome.Reason.INVALID, "NOPERM user 'bob' has no right in group 1, a command needs write"),
-                    bob.group(1).executeAndWait(incrementIn(1), KvHosts.TIMEOUT));
+                    bob.group(1).executeAndWait(INCREMENT, KvHosts.TIMEOUT));
         }
         assertHas(
                 "no right in group 1, the log needs admin",
@@ -160,15 +158,13 @@ class GroupRightsTest {
     void userWhoLosesAGroupLosesItOnOpenConnections() throws Exception {
         try (RespSocket redis = logIn("eve");
                 PaxosClient client = connect("eve")) {
-            assertInstanceOf(Outcome.Done.class, client.group(2).executeAndWait(incrementIn(2), KvHosts.TIMEOUT));
+            assertInstanceOf(Outcome.Done.class, client.group(2).executeAndWait(INCREMENT, KvHosts.TIMEOUT));
             Files.writeString(users, USERS + userLine("eve write:1"));
             assertTrue(redis.awaitEnd());
-            KvCluster.await("the denial", () -> client.group(2)
-                    .execute(incrementIn(2))
-                    .join()
-                    .toString()
-                    .contains("no right in group 2"));
-            assertInstanceOf(Outcome.Done.class, client.group(1).executeAndWait(incrementIn(1), KvHosts.TIMEOUT));
+            KvCluster.await(
+                    "the denial",
+                    () -> client.group(2).execute(INCREMENT).join().toString().contains("no right in group 2"));
+            assertInstanceOf(Outcome.Done.class, client.group(1).executeAndWait(INCREMENT, KvHosts.TIMEOUT));
         }
     }
 }

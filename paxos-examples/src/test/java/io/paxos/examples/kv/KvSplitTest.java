@@ -4,12 +4,17 @@ package io.paxos.examples.kv;
 import static io.paxos.examples.kv.SecuredServer.PASSWORD;
 import static io.paxos.examples.kv.SecuredServer.userLine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.InvalidCommandException;
+import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.HashSlots;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +27,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Splits the groups of hosts in this process. The key {@code b} is in the lower half, and {@code a} in the upper. */
 @Timeout(120)
@@ -38,11 +45,36 @@ class KvSplitTest {
         assertTrue(Pattern.compile(pattern).matcher(text).find(), text);
     }
 
-    @Test
-    void keysDeadlinesWatchesSessionsCursorsAndRightsSurviveSplits() throws Exception {
-        Path users = Files.writeString(home.resolve("users"), userLine("root admin") + userLine("ann write:1"));
+    @ParameterizedTest
+    @ValueSource(strings = {"memory", "disk"})
+    void aGroupTakesAnyKeysUntilItsFirstSplitWhichThenRefusesToDeleteThem(String store) throws Exception {
+        try (KvHosts hosts = new KvHosts(home, 1, "--groups=2", "--replicas=1", "--store=" + store)) {
+            hosts.embedAll();
+            PaxosHost<KvStateMachine> host = hosts.host(1);
+            byte[] ofSecond = (hosts.tagOf(2) + "n").getBytes(StandardCharsets.UTF_8);
+            host.log(1).submitAndWait(KvCommand.add(ofSecond, 1).encode(), KvHosts.TIMEOUT);
+
+            assertHas(
+                    "it holds keys outside its hash slots 0-8191, which a split would delete",
+                    assertThrows(IllegalStateException.class, () -> host.splitGroup(1, KvHosts.TIMEOUT))
+                            .getMessage());
+
+            byte[] ofFirst = hosts.tagOf(1).getBytes(StandardCharsets.UTF_8);
+            byte[] deletion = new KvCommand(Operation.DEL, List.of(ofFirst, ofSecond)).encode();
+            host.log(1).submitAndWait(deletion, KvHosts.TIMEOUT);
+            assertEquals(3, host.splitGroup(1, KvHosts.TIMEOUT));
+            assertThrows(InvalidCommandException.class, () -> host.log(3).submitAndWait(deletion, KvHosts.TIMEOUT));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"memory", "disk"})
+    void keysDeadlinesWatchesSessionsCursorsAndRightsSurviveSplits(String store) throws Exception {
+        Path users = Files.writeString(
+                home.resolve("users"), userLine("root admin") + userLine("ann write:1") + userLine("bob write:2-4"));
         String login = " --user=root --password-file=" + Files.writeString(home.resolve("password"), PASSWORD);
-        try (KvHosts hosts = new KvHosts(home, 1, "--groups=1", "--replicas=1", "--users=" + users)) {
+        try (KvHosts hosts =
+                new KvHosts(home, 1, "--groups=1", "--replicas=1", "--users=" + users, "--store=" + store)) {
             hosts.embedAll();
             try (RespSocket ann = hosts.connect(1);
                     RespSocket root = hosts.connect(1)) {
@@ -71,6 +103,7 @@ class KvSplitTest {
                 assertEquals(200, scanned.size());
                 assertHas("connected 0-4095 4096-8191 8192-12287 12288-16383", root.ask("CLUSTER NODES"));
                 assertHas("(?s)3 +running +4096-8191 .*can split is 4", listWithLargeKey(hosts, root, login));
+                assertHas("-NOPERM", hosts.ask(1, "AUTH bob " + PASSWORD, "GET a"));
                 assertEquals("+OK | :0", root.ask("FLUSHALL", "DBSIZE"));
             }
         }
