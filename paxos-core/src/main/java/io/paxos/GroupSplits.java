@@ -57,7 +57,7 @@ record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
 
     /** After the timeout, the planner states why the group cannot split. */
     private void awaitUnmoved(int group, Duration timeout) throws InterruptedException {
-        var unused = await(() -> recordOf(group).isAtTarget(), timeout);
+        var unused = await(() -> recordOf(group).isAtTarget() || recordOf(group).isStopped(), timeout);
     }
 
     private int splitOnce(int group, OptionalInt boundary, Duration timeout) throws InterruptedException {
@@ -109,7 +109,7 @@ record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
         unforked.removeAll(origin.forkedHosts());
         return origin.isCut()
                 ? subject + "for a copy of the state on " + unforked + "; its hash slots pause"
-                : subject + "for " + child.unreportedHosts();
+                : subject + "for the checks and the new directory on " + child.unreportedHosts();
     }
 
     /** A new plan would cancel the splits that others have ordered, so those callers spread the groups. */

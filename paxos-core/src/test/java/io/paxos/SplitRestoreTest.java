@@ -132,6 +132,10 @@ class SplitRestoreTest {
             Path backup = hosts.directory(1).resolveSibling("one-log");
             old.leader().backup(backup);
             hosts.await("the group is stopped", () -> host.layout().group(1).isPresent());
+            assertEquals(
+                    "cannot split group 1: it is stopped; restore it first",
+                    assertThrows(IllegalArgumentException.class, () -> host.splitUntil(2, Duration.ofDays(1)))
+                            .getMessage());
 
             host.restoreGroup(1, backup, LISTENER, TIMEOUT);
             host.splitGroup(1, TIMEOUT);

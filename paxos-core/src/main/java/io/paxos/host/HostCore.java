@@ -8,6 +8,7 @@ import io.paxos.journal.JournalException;
 import io.paxos.model.NodeId;
 import io.paxos.node.NodeEnvironment;
 import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Lineage;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
 import io.paxos.relay.Relay;
@@ -330,6 +331,17 @@ public final class HostCore<N extends HostedNode> {
             if (text != null) {
                 platform.logger().error("{}", text);
             }
+        }
+
+        @Override
+        public void onFork(int child, Lineage.Origin origin) {
+            platform.logger()
+                    .info(
+                            "{}: copying the hash slots {} of group {} into group {}",
+                            self,
+                            origin.hashSlots(),
+                            origin.parent(),
+                            child);
         }
 
         @Override

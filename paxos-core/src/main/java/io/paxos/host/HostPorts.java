@@ -5,6 +5,7 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.NodeId;
+import io.paxos.placement.Lineage;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
 import java.io.IOException;
@@ -73,4 +74,7 @@ public interface HostPorts {
      * withdraws the report. Any thread may call this method.
      */
     default void onUnlisted(String directory, String explanation) {}
+
+    /** Reports that the host begins to write its copy of the parent's state into a child. */
+    default void onFork(int child, Lineage.Origin origin) {}
 }

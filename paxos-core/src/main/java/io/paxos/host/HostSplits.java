@@ -162,6 +162,7 @@ final class HostSplits {
         Fork fork = forks.get(origin.parent());
         if (fork != null && fork.version() == origin.cutVersion()) {
             forks.remove(origin.parent());
+            ports.onFork(child.group(), origin);
             child.beginFork(fork, founding);
             return false;
         }

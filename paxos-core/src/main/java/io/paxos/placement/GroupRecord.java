@@ -127,6 +127,11 @@ public record GroupRecord(
         return phase == Phase.FOUNDING && lineage.origin() != null;
     }
 
+    /** Returns whether the group has no log until a restore ends. */
+    public boolean isStopped() {
+        return phase == Phase.STOPPED || phase == Phase.RESTORING;
+    }
+
     /** Returns the split in which the current log begins, or null. A restored log begins without its parent. */
     public Lineage.@Nullable Origin originOfLog() {
         Lineage.Origin origin = lineage.origin();

@@ -197,7 +197,8 @@ public final class PlacementPlanner {
                 refusal + "its hash slots are " + parent.hashSlots() + ", so a split at " + boundary
                         + " would leave a group without any");
         require(!parent.lineage().isSplitting(), refusal + "another split of it is in progress");
-        require(parent.isAtTarget(), refusal + "it is being founded, moved or restored; wait for that");
+        require(!parent.isStopped(), refusal + "it is stopped; restore it first");
+        require(parent.isAtTarget(), refusal + "it is being founded or moved; wait for that");
         for (NodeId host : parent.target()) {
             require(isReachable.test(host), refusal + "its host " + host + " does not answer");
             require(

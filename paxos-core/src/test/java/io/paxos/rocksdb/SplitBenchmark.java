@@ -98,7 +98,8 @@ public final class SplitBenchmark {
                 inFlight.remove().join();
             }
             // Ascending keys leave no compaction that would disturb the measurement.
-            inFlight.add(host.submit(Codec.STRING.encode(String.format(Locale.ROOT, "guest%012d", i))));
+            byte[] guest = Codec.STRING.encode(String.format(Locale.ROOT, "guest%012d", i));
+            inFlight.add(host.forCommand(guest).submit(guest, TIMEOUT));
         }
         inFlight.forEach(CompletableFuture::join);
     }

@@ -75,9 +75,12 @@ final class LayoutOptions {
         if (!listing.isConfirmed()) {
             throw new IOException("not sent: group 0, which stores the placement, has no quorum");
         }
-        return Long.toString(GroupLoads.boundaryOf(listing, Long.parseLong(group.strip()))
-                .orElseThrow(
-                        () -> new IOException("group " + group + " does not exist, or has fewer than two hash slots")));
+        long number = Long.parseLong(group.strip());
+        boolean exists =
+                listing.members().stream().anyMatch(row -> Long.toString(number).equals(row.get("group")));
+        String problem = exists ? " has fewer than two hash slots" : " does not exist";
+        return Long.toString(
+                GroupLoads.boundaryOf(listing, number).orElseThrow(() -> new IOException("group " + number + problem)));
     }
 
     /** Checks the arguments, stores the goal and follows it. Returns the exit code. */

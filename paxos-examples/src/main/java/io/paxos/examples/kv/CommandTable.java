@@ -89,7 +89,7 @@ final class CommandTable {
         define("LASTSAVE", 0, 0, a -> new Action.Describe(client -> saves.answerLastsave()));
         handshake.cluster().ifPresent(cluster -> {
             define("CLUSTER", 1, UNLIMITED, cluster::parse);
-            define("ASKING", 0, 0, a -> immediateReply(OK)); // without effect, because a slot never changes its group
+            define("ASKING", 0, 0, a -> immediateReply(OK)); // without effect, because a split never sends ASK
         });
     }
 

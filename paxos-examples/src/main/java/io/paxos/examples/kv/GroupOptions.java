@@ -72,7 +72,7 @@ final class GroupOptions {
             names = "--groups",
             paramLabel = "N",
             description = "Spread the keys over N logs, and speak Redis Cluster. --cluster then lists up to 100 hosts."
-                    + " N never changes, so choose twice the hosts that you expect (default: one log).")
+                    + " Later starts need the same N, even after group split (default: one log).")
     private @Nullable Integer groups;
 
     @Option(

@@ -5,7 +5,7 @@ import io.paxos.transport.netty.guard.OpenFiles;
 import java.util.Optional;
 
 /**
- * Checks whether a process can run its share of the replicas. The number of groups never changes, so a founding must
+ * Checks whether a process can run its share of the replicas. The number of groups never falls, so a founding must
  * not begin otherwise. The costs are those of idle replicas, with a small reserve.
  *
  * @param openFiles the limit of open files

@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import static io.paxos.examples.kv.SecuredServer.PASSWORD;
 import static io.paxos.examples.kv.SecuredServer.userLine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallRouter {
     private static final String HAS_GROUPS = "this cluster has groups; call forKey or group";
-    private static final String LACKS_KEYS = "the call has no keys with a common hash slot, and " + HAS_GROUPS;
+    private static final String LACKS_KEYS =
+            "the call has no keys with a common hash slot, or began while there was one log, but " + HAS_GROUPS;
 
     /** Limits the ticks of idle groups. With 10,000 groups, each still gets two a second. */
     private static final int IDLE_TICKS_PER_MILLI = 20;

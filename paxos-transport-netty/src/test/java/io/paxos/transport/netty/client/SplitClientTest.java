@@ -92,7 +92,8 @@ class SplitClientTest {
             assertEquals(hosts.host(1).groupOf(MOVED), client.groupOf(MOVED).join());
             Outcome keyless = client.execute(SocketHosts.bytesOf(1)).join();
             assertEquals(
-                    "the call has no keys with a common hash slot, and this cluster has groups; call forKey or group",
+                    "the call has no keys with a common hash slot, or began while there was one log, but this cluster"
+                            + " has groups; call forKey or group",
                     assertInstanceOf(Outcome.Refused.class, keyless).detail());
         }
     }

@@ -65,6 +65,7 @@ public final class GroupLoads {
                 NEXT,
                 layout.groups().stream()
                         .filter(group -> group.hashSlotCount() > 1 && !splits.containsKey(group.number()))
+                        .filter(group -> group.state() != GroupLayout.State.STOPPED)
                         .max(Comparator.comparingLong((GroupLayout group) -> sizes.getOrDefault(group.number(), 0L))
                                 .thenComparingInt(GroupLayout::hashSlotCount))
                         .map(group -> Integer.toString(group.number()))
