@@ -18,6 +18,9 @@ import org.sqlite.core.Codes;
 /** Divides the rows of the application's tables by the hash slot of one column each. */
 final class KeyColumns {
     private static final String HASH_SLOT = "paxos_hash_slot";
+    private static final String REFERRING_TABLES = """
+            SELECT child.name AS name FROM main.sqlite_schema AS child, pragma_foreign_key_list(child.name) AS link
+            WHERE child.type = 'table' AND link."table" = ? COLLATE NOCASE ORDER BY 1""";
 
     /** Ignores the case of a table's name, as SQLite does. */
     private final Map<String, String> declared = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -72,16 +75,27 @@ final class KeyColumns {
     void deleteOutside(HashSlotRange range, SqlConnection connection) throws SQLException {
         Map<String, String> columns = columnsIn(connection);
         connection.run("PRAGMA defer_foreign_keys = ON"); // A row may be deleted before those that refer to it.
-        for (Map.Entry<String, String> each : columns.entrySet()) {
-            if (!each.getValue().isEmpty()) {
-                connection.run(
-                        "DELETE FROM main." + quote(each.getKey()) + " WHERE " + hashSlotOf(quote(each.getValue()))
-                                + " NOT BETWEEN ? AND ?",
-                        range.first(),
-                        range.end() - 1);
-            }
+        for (String table : List.copyOf(columns.keySet())) {
+            deleteFrom(table, columns, range, connection);
         }
         connection.run("PRAGMA defer_foreign_keys = OFF"); // Later commands of the batch must not inherit it.
+    }
+
+    /** Begins with the tables that refer to this one, because {@code ON DELETE SET NULL} would erase their keys. */
+    private static void deleteFrom(
+            String table, Map<String, String> remaining, HashSlotRange range, SqlConnection connection)
+            throws SQLException {
+        String column = remaining.remove(table);
+        if (column == null || column.isEmpty()) {
+            return;
+        }
+        for (SqliteRow referring : connection.rows(REFERRING_TABLES, table)) {
+            deleteFrom(referring.text("name"), remaining, range, connection);
+        }
+        connection.run(
+                "DELETE FROM main." + quote(table) + " WHERE " + hashSlotOf(quote(column)) + " NOT BETWEEN ? AND ?",
+                range.first(),
+                range.end() - 1);
     }
 
     private static String hashSlotOf(String column) {

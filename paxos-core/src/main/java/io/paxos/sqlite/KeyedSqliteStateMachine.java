@@ -20,7 +20,8 @@ import java.util.Map;
  * hash slot. That includes foreign keys, triggers and unique constraints.
  *
  * <p><b>The whole group waits</b> while a split copies the database, and again while it deletes the other group's rows.
- * Both take longer as the database grows, so split early. The deletion fires the application's triggers.
+ * Both take longer as the database grows, so split early. The deletion fires the application's triggers. If the
+ * schema has any, the copy first tries the deletion. An error of a trigger then cancels the split.
  *
  * @param <C> commands
  * @param <R> results of commands

@@ -269,6 +269,24 @@ final class SqliteDatabase {
             keys.requireDivisible(source);
             copy(source, emptyDirectory);
         }
+        rehearseRetain(keys, emptyDirectory);
+    }
+
+    /** Deletes the rows of both groups in the copy, and rolls that back. A later failure would stop both groups. */
+    private static void rehearseRetain(KeyColumns keys, Path copyDirectory) throws SQLException {
+        try (SqlConnection copy = new SqlConnection(copyDirectory)) {
+            copy.requireDeterminism();
+            if (copy.run("SELECT 1 FROM main.sqlite_schema WHERE type = 'trigger'") != null) {
+                copy.run("PRAGMA foreign_keys = ON");
+                copy.run("PRAGMA recursive_triggers = ON");
+                copy.begin();
+                keys.deleteOutside(HashSlotRange.EMPTY, copy);
+            }
+        } catch (SQLException failed) {
+            throw DATA_ERRORS.contains(failed.getErrorCode())
+                    ? new SQLException("a trigger forbids the deletion of rows: " + failed.getMessage(), failed)
+                    : failed;
+        }
     }
 
     private static void copy(SqlConnection source, Path emptyDirectory) throws SQLException {

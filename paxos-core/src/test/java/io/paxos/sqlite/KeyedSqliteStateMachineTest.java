@@ -5,16 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.PaxosHost;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.simulation.StateMachineCheck;
 import io.paxos.testing.CountingSplit;
+import io.paxos.testing.TestHostCluster;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class KeyedSqliteStateMachineTest {
     private static final Map<String, String> KEYS = Map.of("guest", "name", "Visit", "guest", "room", "");
+    private static final String SCHEMA = """
+            CREATE TABLE room(id INTEGER PRIMARY KEY);
+            CREATE TABLE guest(name TEXT PRIMARY KEY);
+            CREATE TABLE visit(guest TEXT REFERENCES guest ON DELETE RESTRICT, number INTEGER,
+                room INTEGER REFERENCES room(id), PRIMARY KEY(guest, number));
+            INSERT INTO room VALUES(1)""";
 
     @TempDir
     Path directory;
@@ -32,12 +41,11 @@ class KeyedSqliteStateMachineTest {
     /** The machine of {@link CountingSplit}. A name that begins with ! gets no row, so its visit is refused. */
     private static final class Hotel extends KeyedSqliteStateMachine<String, Long, String, Long> {
         Hotel(Map<String, String> keyColumns) {
-            super(Codecs.of(Codec.STRING, Codec.LONG), keyColumns, """
-                    CREATE TABLE room(id INTEGER PRIMARY KEY);
-                    CREATE TABLE guest(name TEXT PRIMARY KEY);
-                    CREATE TABLE visit(guest TEXT REFERENCES guest ON DELETE RESTRICT, number INTEGER,
-                        room INTEGER REFERENCES room(id), PRIMARY KEY(guest, number));
-                    INSERT INTO room VALUES(1)""");
+            this(keyColumns, SCHEMA);
+        }
+
+        Hotel(Map<String, String> keyColumns, String schema) {
+            super(Codecs.of(Codec.STRING, Codec.LONG), keyColumns, schema);
         }
 
         @Override
@@ -103,6 +111,59 @@ class KeyedSqliteStateMachineTest {
             assertEquals(-1, hotel.visit("!unknown"));
             assertEquals(1, hotel.visit("ann"));
             hotel.commit(Map.of());
+        } finally {
+            hotel.close();
+        }
+    }
+
+    @Test
+    void retainDeletesARowWhoseKeyAForeignKeyWouldSetToNull() throws IOException {
+        Hotel hotel = new Hotel(KEYS, SCHEMA.replace("RESTRICT", "SET NULL"));
+        hotel.open(directory);
+        try {
+            hotel.visit("ann");
+
+            hotel.retain(HashSlotRange.EMPTY);
+            hotel.commit(Map.of());
+
+            assertEquals(0, hotel.answer("?"));
+        } finally {
+            hotel.close();
+        }
+    }
+
+    @Test
+    void triggerThatForbidsDeletionsCancelsTheSplit() {
+        String schema =
+                SCHEMA + "; CREATE TRIGGER keep BEFORE DELETE ON visit BEGIN SELECT RAISE(ABORT, 'append only'); END";
+        try (var hosts = TestHostCluster.of(1, 1, group -> new Hotel(KEYS, schema))) {
+            PaxosHost<?> host = hosts.host(1);
+            byte[] ann = Codec.STRING.encode("ann");
+            host.submit(ann).join();
+
+            String message = assertThrows(IllegalStateException.class, () -> host.splitGroup(1, Duration.ofSeconds(30)))
+                    .getMessage();
+
+            assertTrue(message.contains("a trigger forbids the deletion of rows"), message);
+            assertEquals(2, Codec.LONG.decode(host.submit(ann).join()));
+        }
+    }
+
+    @Test
+    void forkOfASchemaWithTriggersKeepsAllRows(@TempDir Path fork) throws IOException {
+        String schema = SCHEMA + "; CREATE TRIGGER free AFTER DELETE ON visit BEGIN INSERT INTO room VALUES(NULL); END";
+        Hotel hotel = new Hotel(KEYS, schema);
+        hotel.open(directory);
+        try {
+            hotel.visit("ann");
+            hotel.commit(Map.of());
+            hotel.fork(fork);
+        } finally {
+            hotel.close();
+        }
+        hotel.open(fork);
+        try {
+            assertEquals(1, hotel.answer("?"));
         } finally {
             hotel.close();
         }
