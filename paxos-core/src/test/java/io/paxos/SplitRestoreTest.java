@@ -123,6 +123,25 @@ class SplitRestoreTest {
     }
 
     @Test
+    void anOldBackupOfTheRootDoesNotCoverForAMissingGrandchild() throws Exception {
+        try (var hosts = oneHost().start()) {
+            PaxosHost<KeyedCounters> host = hosts.host(1);
+            increment(host, TOP);
+            Path mixed = backUp(hosts, "before");
+            host.splitGroup(1, TIMEOUT);
+            host.splitGroup(2, TIMEOUT);
+            host.log(2).submitAndWait(bytes(""), TIMEOUT); // waits until the parent has ended its split
+            Files.move(backUp(hosts, "after").resolve("group-2-n1.backup"), mixed.resolve("group-2-n1.backup"));
+
+            assertEquals(
+                    "no backup holds the hash slots from 12288 on, which a split has taken from group 2;"
+                            + " back up the new group too",
+                    assertThrows(IOException.class, () -> Backup.verifyGroups(mixed))
+                            .getMessage());
+        }
+    }
+
+    @Test
     void aClusterWithOneLogBecomesGroupOneAndThenSplits() throws Exception {
         try (var old = TestCluster.builder(KeyedCounters::new).voters(1).start();
                 var hosts =

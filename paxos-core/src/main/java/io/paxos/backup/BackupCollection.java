@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -120,7 +119,7 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
      * @param newest the newest backup of each group. The caller reports {@link #missingGroups}
      */
     public static void requireChildren(Collection<GroupBackup> newest) throws IOException {
-        Map<Integer, GroupBackup> byStart = new TreeMap<>();
+        TreeMap<Integer, GroupBackup> byStart = new TreeMap<>();
         for (GroupBackup backup : newest) {
             GroupBackup other = backup.hashSlots.count() == 0 ? null : byStart.put(backup.hashSlots.first(), backup);
             if (other != null) {
@@ -133,7 +132,9 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
             int groups = backup.name.hashSlotGroups();
             boolean isFoundingBoundary = IntStream.rangeClosed(1, groups)
                     .anyMatch(group -> KeyRanges.atFounding(group, groups).end() == end);
-            if (!isFoundingBoundary && byStart.values().stream().noneMatch(any -> any.hashSlots.contains(end))) {
+            // A restore gives the group all hash slots up to the next start, even if an older backup holds them.
+            Integer nextStart = byStart.higherKey(backup.hashSlots.first());
+            if (!isFoundingBoundary && (nextStart == null || nextStart > end)) {
                 throw new IOException("no backup holds the hash slots from " + end + " on, which a split has taken from"
                         + " group " + backup.name.group() + "; back up the new group too");
             }
