@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -138,6 +139,44 @@ class SplitRestoreTest {
                             + " back up the new group too",
                     assertThrows(IOException.class, () -> Backup.verifyGroups(mixed))
                             .getMessage());
+        }
+    }
+
+    @Test
+    void aBackupFromThePauseServesAllKeysInANewCluster() throws Exception {
+        CompletableFuture<Boolean> isForking = new CompletableFuture<>();
+        CompletableFuture<Boolean> mayFinish = new CompletableFuture<>();
+        IntFunction<KeyedCounters> machines = group -> new KeyedCounters() {
+            @Override
+            public Snapshot snapshot() {
+                Snapshot captured = super.snapshot();
+                return out -> {
+                    if (isForking.complete(true)) {
+                        mayFinish.join();
+                    }
+                    captured.writeTo(out);
+                };
+            }
+        };
+        try (var old = TestHostCluster.builder(machines).hosts(1).groups(1).start();
+                var next =
+                        oneHost().configure(builder -> builder.restoring(true)).build()) {
+            Path backups;
+            try {
+                increment(old.host(1), HIGH);
+                assertThrows(NoLeaderException.class, () -> old.host(1).splitGroup(1, Duration.ofSeconds(2)));
+                isForking.join();
+                backups = backUp(old, "paused");
+            } finally {
+                mayFinish.complete(true);
+            }
+            PaxosHost<KeyedCounters> host = next.start(1);
+            next.await("the group is stopped", () -> host.layout().group(1).isPresent());
+
+            host.restoreStoppedGroups(backups, LISTENER, TIMEOUT);
+
+            assertEquals(2, increment(host, HIGH));
+            assertEquals(2, host.splitGroup(1, TIMEOUT));
         }
     }
 

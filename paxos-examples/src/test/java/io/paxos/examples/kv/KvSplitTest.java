@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.examples.kv.ParsedCommands.parse;
 import static io.paxos.examples.kv.SecuredServer.PASSWORD;
 import static io.paxos.examples.kv.SecuredServer.userLine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,20 +10,27 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.InvalidCommandException;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.HostedGroup;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.HashSlots;
+import io.paxos.testing.TestHostCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -107,6 +115,24 @@ class KvSplitTest {
                 assertHas("-NOPERM", hosts.ask(1, "AUTH bob " + PASSWORD, "GET a"));
                 assertEquals("+OK | :0", root.ask("FLUSHALL", "DBSIZE"));
             }
+        }
+    }
+
+    /** A host reads from the parent until its slot map shows the split. */
+    @Test
+    void parentRefusesToReadAKeyOfItsChild() throws InterruptedException {
+        try (var hosts = TestHostCluster.<KvStateMachine>of(1, 1, group -> new KvStateMachine())) {
+            PaxosHost<KvStateMachine> host = hosts.host(1);
+            host.submit(parse("SET a 1").encode()).join();
+            host.splitGroup(1, Duration.ofSeconds(30));
+            HostedGroup<KvStateMachine> parent = host.group(1).orElseThrow();
+            NodeLog log = new NodeLog(parent.stateMachine(), new StoreBound(1 << 20));
+            log.startServingGroup(parent, null);
+
+            assertSame(
+                    LogErrors.KEY_MOVED,
+                    log.read(parse("GET a"), ReadLevel.LINEARIZABLE, Supplier::get)
+                            .join());
         }
     }
 

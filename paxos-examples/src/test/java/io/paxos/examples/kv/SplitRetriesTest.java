@@ -19,10 +19,16 @@ class SplitRetriesTest {
 
     private static final byte[] OK = RespReply.status("OK");
 
-    private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final EmbeddedChannel channel = new EmbeddedChannel() {
+        @Override
+        public boolean isActive() { // Closing this channel would also cancel its timers.
+            return !isDisconnected;
+        }
+    };
     private final List<String> sent = new ArrayList<>();
     private final Map<String, CompletableFuture<byte[]>> attempts = new HashMap<>();
     private boolean isPaused;
+    private boolean isDisconnected;
     private long pauseNanosMax = Long.MAX_VALUE;
     private final SplitRetries retries = new SplitRetries(channel, slot -> isPaused, () -> pauseNanosMax);
 
@@ -71,6 +77,17 @@ class SplitRetriesTest {
 
         assertSame(SplitRetries.OVERTAKEN, overtaken.getNow(null));
         assertEquals(List.of("a", "other slot", "b", "other slot"), sent);
+    }
+
+    @Test
+    void heldWriteOfAClosedConnectionIsNotRepeated() {
+        CompletableFuture<byte[]> reply = write("a", 1);
+        isDisconnected = true;
+
+        end("a", LogErrors.KEY_MOVED);
+
+        assertEquals(List.of("a"), sent);
+        assertSame(LogErrors.KEY_MOVED, reply.getNow(null));
     }
 
     @Test
