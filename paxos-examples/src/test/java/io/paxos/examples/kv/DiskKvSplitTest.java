@@ -108,6 +108,16 @@ class DiskKvSplitTest {
     }
 
     @Test
+    void lastUsedKeyStaysDroppedAfterTheSweep() throws IOException {
+        pair.apply("SET a 1");
+        pair.retain(LOWER);
+        pair.commit();
+        eventually("the dropped rows are deleted", () -> !pair.disk.hasDroppedRows());
+
+        assertEquals(":0", pair.apply("DEL a"));
+    }
+
+    @Test
     void storeOfFormatOneIsCountedAndSplits() throws IOException {
         Path sample = pair.newDirectory();
         Archives.extract(ARCHIVES.resolve("store-1.zip"), sample);
