@@ -27,7 +27,17 @@ record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
     /** Returns the child. An empty boundary selects the middle, or the split in progress. */
     int split(int group, OptionalInt boundary, Duration timeout) throws InterruptedException {
         int child = splitOnce(group, boundary, timeout);
-        spread(timeout);
+        try {
+            spread(timeout);
+        } catch (PaxosException failed) {
+            // After an exception, the caller would repeat the call, and split the group again.
+            host.logger()
+                    .info(
+                            "{}: group {} is split, but the groups are not spread: {}",
+                            host.configuration.node,
+                            group,
+                            failed.getMessage());
+        }
         return child;
     }
 

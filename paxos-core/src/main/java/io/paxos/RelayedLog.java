@@ -10,6 +10,7 @@ import io.paxos.placement.GroupRecord;
 import io.paxos.relay.RelaySettings;
 import io.paxos.session.client.ClientRefusals;
 import io.paxos.session.client.CommandOutcome;
+import io.paxos.split.GroupRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -101,9 +102,27 @@ final class RelayedLog implements ReplicatedLog {
         long timeoutMillis = millisOf(timeout);
         if (command.length > bytesMax - Command.OVERHEAD_BYTES) {
             completion.accept(ClientRefusals.tooLarge(command.length, bytesMax - Command.OVERHEAD_BYTES));
+            return;
+        }
+        GroupRange excluding = hashSlot == NO_HASH_SLOT ? rangeThatExcludes(command) : null;
+        if (excluding != null) {
+            completion.accept(new CommandOutcome.Move(excluding, true).toRefusal());
         } else {
             relay.submit(group, hashSlot, commands, command.clone(), timeoutMillis, completion);
         }
+    }
+
+    /**
+     * Returns the group's range if it will never include the command's keys again, and otherwise null. A refusal by the
+     * log costs a session, so a caller that keeps naming the parent would fill its session table.
+     */
+    private @Nullable GroupRange rangeThatExcludes(byte[] command) {
+        GroupRecord known = record();
+        GroupRange range = known == null || known.isUnborn() ? null : known.range();
+        if (range == null || range.isChanging()) {
+            return null;
+        }
+        return range.serves(MachineKeys.of(relay.host.relayMachineOf(group).latest(), command)) ? null : range;
     }
 
     private Outcome outcomeOf(CommandOutcome outcome) {

@@ -42,6 +42,29 @@ class GroupSplitTest {
     }
 
     @Test
+    void commandsThatKeepNamingTheParentUseNoSessions() throws Exception {
+        try (var hosts = TestHostCluster.builder(group -> new KeyedCounters())
+                .hosts(1)
+                .groups(1)
+                .start()) {
+            PaxosHost<KeyedCounters> host = hosts.host(1);
+            host.splitGroup(1, TIMEOUT);
+            host.log(1).submitAndWait(bytes(""), TIMEOUT);
+
+            for (int i = 0; i < 20; i++) {
+                Throwable thrown =
+                        assertThrows(CompletionException.class, host.log(1).submit(bytes(HIGH))::join);
+                assertInstanceOf(KeyMovedException.class, thrown.getCause());
+            }
+
+            host.log(1).submitAndWait(bytes(LOW), TIMEOUT);
+            int sessions =
+                    host.group(1).orElseThrow().node().clients().sessionCensus().size();
+            assertTrue(sessions < 10, sessions + " sessions");
+        }
+    }
+
+    @Test
     void pipelinedCommandsKeepTheirOrderWhileOneGroupBecomesFour() throws Exception {
         try (var hosts = start(group -> new KeyedCounters())) {
             PaxosHost<KeyedCounters> host = hosts.host(2);

@@ -77,7 +77,7 @@ public sealed interface CommandOutcome {
      */
     record Move(GroupRange range, boolean isCause) {
 
-        Refused toRefusal() {
+        public Refused toRefusal() {
             return new Refused(
                     range.isChanging() || !isCause ? Reason.OVERLOADED : Reason.INVALID,
                     isCause ? range.describeRefusal() : "an earlier command had a key of another group; try again",
