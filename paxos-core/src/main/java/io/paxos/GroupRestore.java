@@ -20,6 +20,7 @@ import io.paxos.placement.Plan;
 import io.paxos.placement.PlannedHost;
 import io.paxos.placement.ReplicaRecord;
 import io.paxos.runtime.FileHostStorage;
+import io.paxos.split.GroupRange;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
@@ -73,10 +74,21 @@ record GroupRestore(
     }
 
     private RestoreReport stageAndStop(Path source) throws IOException, InterruptedException {
+        GroupRange staged = range();
         RestoreReport report = stage(source);
         awaitCapacity(StateSizes.of(replicas().pathOf(stagedName())));
         stopReplicas();
-        return report;
+        if (Objects.equals(staged, range())) {
+            return report;
+        }
+        // A split has changed the group's hash slots meanwhile. The group is stopped now, so they stay.
+        replicas().delete(stagedName());
+        return stage(source);
+    }
+
+    private @Nullable GroupRange range() {
+        GroupRecord known = host.placement().groups().get(group);
+        return known == null ? null : known.range();
     }
 
     /** Waits, because the groups that this host has just restored may be moving on to their own hosts. */

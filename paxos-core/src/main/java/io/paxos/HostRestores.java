@@ -53,7 +53,8 @@ final class HostRestores {
             if (source.groups().isEmpty()) {
                 throw new IllegalArgumentException(path + " is no directory with backups of groups");
             }
-            addChildren(source, timeout);
+            addChildren(
+                    source.isHostDirectory() ? childrenOfHost(path, listener, timeout) : childrenOf(source), timeout);
             SortedMap<Integer, RestoreReport> reports = restoreEach(source, listener, timeout);
             requireComplete(path, source, reports);
             return Collections.unmodifiableSortedMap(reports);
@@ -62,14 +63,27 @@ final class HostRestores {
         }
     }
 
-    /** Repeats the old cluster's splits, while their parents are still stopped. */
-    private void addChildren(RestoreSource source, Duration timeout) throws InterruptedException {
-        SortedMap<Integer, Integer> children;
+    private static SortedMap<Integer, Integer> childrenOf(RestoreSource source) {
         try {
-            children = source.children();
+            return source.children();
         } catch (IOException unusable) {
             throw new IllegalArgumentException(IoFailures.describe(unusable), unusable);
         }
+    }
+
+    /** The groups of a cluster without splits do not need the placement, so its loss must not stop their restore. */
+    private static SortedMap<Integer, Integer> childrenOfHost(Path path, BackupListener listener, Duration timeout) {
+        try {
+            return SurvivingPlacement.childrenIn(path, timeout);
+        } catch (IOException | PaxosException unusable) {
+            listener.warning("cannot read the old placement: " + IoFailures.describe(unusable)
+                    + ". If the old cluster had splits, start again with another source");
+            return new TreeMap<>();
+        }
+    }
+
+    /** Repeats the old cluster's splits, while their parents are still stopped. */
+    private void addChildren(SortedMap<Integer, Integer> children, Duration timeout) throws InterruptedException {
         if (!children.isEmpty()) {
             host.placementNode.prepareToBlock();
             PaxosNode.await(plans.submit(planner -> planner.restoreChildren(children), timeout));

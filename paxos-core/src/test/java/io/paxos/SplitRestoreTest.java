@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -177,6 +178,52 @@ class SplitRestoreTest {
 
             assertEquals(2, increment(host, HIGH));
             assertEquals(2, host.splitGroup(1, TIMEOUT));
+        }
+    }
+
+    @Test
+    void aNewClusterRepeatsTheSplitsOfASurvivingHost() throws Exception {
+        try (var old = oneHost().start();
+                var next =
+                        oneHost().configure(builder -> builder.restoring(true)).build()) {
+            PaxosHost<KeyedCounters> survivor = old.host(1);
+            List.of(LOW, HIGH, TOP).forEach(key -> increment(survivor, key));
+            survivor.splitGroup(1, TIMEOUT);
+            survivor.splitGroup(2, TIMEOUT);
+            List.of(LOW, HIGH, TOP).forEach(key -> increment(survivor, key));
+            old.kill(survivor);
+            PaxosHost<KeyedCounters> host = next.start(1);
+            next.await("the group is stopped", () -> host.layout().group(1).isPresent());
+
+            assertEquals(
+                    Set.of(1, 2, 3),
+                    host.restoreStoppedGroups(old.directory(1), LISTENER, TIMEOUT)
+                            .keySet());
+
+            List.of(LOW, HIGH, TOP).forEach(key -> assertEquals(3, increment(host, key)));
+            assertEquals(4, host.splitGroup(1, TIMEOUT));
+        }
+    }
+
+    @Test
+    void aSplitDuringTheCopyOfARestoreLeavesTheParentOnlyItsOwnKeys() throws Exception {
+        try (var hosts = oneHost().start()) {
+            PaxosHost<KeyedCounters> host = hosts.host(1);
+            List.of(LOW, HIGH).forEach(key -> increment(host, key));
+            Path backup = backUp(hosts, "before").resolve("group-1-n1.backup");
+            FutureTask<Integer> split = new FutureTask<>(() -> host.splitGroup(1, TIMEOUT));
+            BackupListener splitsOnce = new BackupListener() {
+                @Override
+                public void progress(long bytes, long totalBytes) {
+                    split.run();
+                }
+            };
+
+            host.restoreGroup(1, backup, splitsOnce, TIMEOUT);
+
+            assertEquals(2, split.get());
+            assertEquals(1, numberOf(host.log(1).submitAndWait(bytes(""), TIMEOUT)));
+            assertEquals(2, increment(host, HIGH));
         }
     }
 

@@ -46,8 +46,12 @@ public final class RestoreSource {
         return candidates.keySet();
     }
 
+    public boolean isHostDirectory() {
+        return !isCollection && !candidates.isEmpty();
+    }
+
     /**
-     * Returns the first hash slot of each group that a split has created, by group. Only backups state that.
+     * Returns the first hash slot of each group that a split has created, by group. Empty unless the path holds backups.
      *
      * @throws IOException if the backup of such a group is missing
      */
