@@ -90,7 +90,7 @@ public record GroupRange(long version, HashSlotRange owned, int pausedCount, boo
                 .array();
     }
 
-    /** @throws CorruptValueException if the bytes are not the output of {@link #encode} */
+    /** Reads the output of {@link #encode}. Throws {@link CorruptValueException} for other bytes. */
     public static GroupRange decode(byte[] bytes) {
         try {
             AllowedRange.require("length", bytes.length, "bytes", BYTES, BYTES);
