@@ -3,6 +3,7 @@ package io.paxos.placement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.model.HashSlotRange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
