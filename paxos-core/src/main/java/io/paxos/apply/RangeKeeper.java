@@ -5,7 +5,6 @@ import io.paxos.model.Position;
 import io.paxos.split.GroupRange;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 public final class RangeKeeper {
 
     private final Application application;
-    private final AtomicReference<@Nullable Fork> fork = new AtomicReference<>();
+
+    /** Guarded by this object. */
+    private @Nullable Fork fork;
+
     private volatile @Nullable GroupRange visible;
 
     RangeKeeper(Application application) {
@@ -32,7 +34,7 @@ public final class RangeKeeper {
      * before this call, a null result means that this start of the replica has no further fork of that cut.
      */
     public @Nullable Fork takeFork() {
-        return fork.getAndSet(null);
+        return swapFork(null);
     }
 
     /** Returns the range if it excludes a read of these keys, and otherwise null. Call it when the read runs. */
@@ -107,8 +109,14 @@ public final class RangeKeeper {
         replaceFork(new Fork(cut.version(), slot, content));
     }
 
+    private synchronized @Nullable Fork swapFork(@Nullable Fork next) {
+        Fork previous = fork;
+        fork = next;
+        return previous;
+    }
+
     private void replaceFork(@Nullable Fork next) {
-        Fork replaced = fork.getAndSet(next);
+        Fork replaced = swapFork(next);
         if (replaced != null) {
             replaced.content().release();
         }

@@ -51,7 +51,7 @@ public final class RestoreSource {
     }
 
     /**
-     * Returns the first hash slot of each group that a split has created, by group. Empty unless the path holds backups.
+     * Returns the first hash slot of each group that a split has created, by group. Only backups state that.
      *
      * @throws IOException if the backup of such a group is missing
      */
