@@ -102,8 +102,8 @@ class PlacementFormatTest {
     @Test
     void aLaterFormatLevelIsNamed() {
         assertEquals(
-                "placement: format level 3 is unknown to this release",
-                assertThrows(CorruptValueException.class, () -> PlacementCodec.decodeCommand(new byte[] {3, 1}))
+                "placement: format level 4 is unknown to this release",
+                assertThrows(CorruptValueException.class, () -> PlacementCodec.decodeCommand(new byte[] {4, 1}))
                         .getMessage());
     }
 
