@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** A command counts up the keys that it lists, separated by spaces. The empty query returns the number of keys. */
-class KeyedCounters implements KeyedStateMachine {
+public class KeyedCounters implements KeyedStateMachine {
 
     private TreeMap<String, Long> counts = new TreeMap<>();
 
