@@ -285,7 +285,7 @@ final class HostOperator {
     /** A restore waits for each host of the group, until that is drained by force. */
     private boolean blocksRestore(NodeId dead) {
         return latest().groups().values().stream()
-                .filter(group -> group.phase() == Phase.STOPPED || group.phase() == Phase.RESTORING)
+                .filter(GroupRecord::isStopped)
                 .anyMatch(group -> group.replicas().containsKey(dead));
     }
 

@@ -99,10 +99,7 @@ public final class KeyedValueMachine<S, C, R, Q, A> extends KeyedTypedStateMachi
             values.set(key, Arrays.equals(next, initial) ? null : next);
             return transition.result();
         } catch (RuntimeException thrown) {
-            EmittedEvents.LimitException oversized = EmittedEvents.LimitException.causing(thrown);
-            if (oversized != null) {
-                oversized.markUndoneBy(this);
-            }
+            EmittedEvents.LimitException.markCauseUndone(thrown, this);
             throw thrown;
         }
     }

@@ -155,10 +155,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
             state = transition.state();
             return transition.result();
         } catch (RuntimeException thrown) {
-            EmittedEvents.LimitException oversized = EmittedEvents.LimitException.causing(thrown);
-            if (oversized != null) {
-                oversized.markUndoneBy(this);
-            }
+            EmittedEvents.LimitException.markCauseUndone(thrown, this);
             throw thrown;
         }
     }

@@ -49,6 +49,14 @@ public final class EmittedEvents extends AbstractList<byte[]> {
             undoneBy = machine;
         }
 
+        /** Calls {@link #markUndoneBy} on the refusal that has caused the exception, if there is one. */
+        public static void markCauseUndone(Throwable thrown, Object machine) {
+            LimitException limit = causing(thrown);
+            if (limit != null) {
+                limit.markUndoneBy(machine);
+            }
+        }
+
         /** Returns false also if only an inner state machine has undone its changes. */
         @SuppressWarnings("ReferenceEquality") // Two state machines may be equal.
         public boolean isUndoneBy(Object machine) {

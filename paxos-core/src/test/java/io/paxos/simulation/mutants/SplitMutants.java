@@ -25,15 +25,16 @@ final class SplitMutants {
                         .in(
                                 HOST,
                                 "release(forks.put(parent, fork));",
-                                "release(forks.put(parent, fork));"
-                                        + " node.submitRange(GroupRange.settled(fork.version() + 1, applied.owned()));"),
+                                "release(forks.put(parent, fork));" + " node.submitRange("
+                                        + "GroupRange.settled(fork.version() + 1, applied.owned()));"),
                 Mutant.of("old-range-step-counts", "M9", "a late step opens the range of the next split")
                         .in(RANGES, "step.version() > current.version() && ", ""),
                 Mutant.of("parent-forgets-at-cut", "M9", "a cancelled split loses the paused keys")
                         .in(
                                 RANGES,
                                 "replaceFork(new Fork(cut.version(), slot, content));",
-                                "replaceFork(new Fork(cut.version(), slot, content)); application.retain(cut.served());"),
+                                "replaceFork(new Fork(cut.version(), slot, content));"
+                                        + " application.retain(cut.served());"),
                 Mutant.of("fork-into-founded-child", "M9", "a replay of the cut writes into a child that runs")
                         .in(HOST, "!owner.isActivated() && ", ""),
                 Mutant.of("read-ignores-range", "M9", "the parent answers from the state that it had at the cut")
@@ -49,7 +50,8 @@ final class SplitMutants {
                         .in(
                                 "apply/ReplicatedTables",
                                 "sessions.writeClientsTo(out);",
-                                "if (members != null) { MemberTableCodec.write(members, out); } sessions.writeTo(out);"),
+                                "if (members != null) { MemberTableCodec.write(members, out); }"
+                                        + " sessions.writeTo(out);"),
                 Mutant.of("restore-keeps-old-range", "M9", "an old backup of the parent serves the child's keys")
                         .in("GroupRestore", "Optional.ofNullable(known.range()).ifPresent(writer::restrictTo);", "")
                         .caughtBy(
