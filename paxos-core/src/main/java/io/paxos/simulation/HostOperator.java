@@ -3,6 +3,7 @@ package io.paxos.simulation;
 
 import io.paxos.host.PlacementMembers;
 import io.paxos.host.ReplicaDirectory;
+import io.paxos.model.HoldName;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
@@ -318,7 +319,18 @@ final class HostOperator {
             group.logReaders().freezeHolds();
             if (known != null && !known.holds().blocking().isEmpty()) {
                 group.logReaders().releaseHolds();
+                if (known.originOfLog() != null) {
+                    known.holds().blocking().forEach((host, names) -> releaseInherited(group, host, names));
+                }
             }
+        }
+    }
+
+    /** The simulated readers stay with the parent, so none of them releases the holds of a child. */
+    private static void releaseInherited(SimulatedGroup<?, ?, ?> child, NodeId host, List<String> names) {
+        SimulatedProcess replica = child.cluster().node(host).process();
+        if (replica != null) {
+            names.forEach(name -> replica.enqueue(driver -> driver.log().release(new HoldName(name), answer -> {})));
         }
     }
 

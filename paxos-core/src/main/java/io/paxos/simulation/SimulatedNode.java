@@ -247,7 +247,8 @@ final class SimulatedNode {
 
     /** Returns whether an injected fault would explain a stop of this node. */
     boolean hasCauseToStop() {
-        return disk.hasFailed() || disk.volume().isSlow || damaged || formattedByMistake;
+        boolean awaitsSlowForce = cluster.nowMicros() <= disk.volume().slowForceEndMicros;
+        return disk.hasFailed() || disk.volume().isSlow || awaitsSlowForce || damaged || formattedByMistake;
     }
 
     /** Draws the duration of the next force (fsync). */

@@ -9,6 +9,9 @@ final class SimulatedVolume {
     long capacityBytes = Long.MAX_VALUE;
     boolean isSlow;
 
+    /** When the last force ends that was requested while the disk was slow. The fault itself can end earlier. */
+    long slowForceEndMicros = -1;
+
     // The last force that was requested.
     private long startMicros;
     private long endMicros;
@@ -30,6 +33,7 @@ final class SimulatedVolume {
         if (startMicros <= nowMicros) {
             startMicros = Math.max(nowMicros, endMicros);
             endMicros = startMicros + durationMicros;
+            slowForceEndMicros = isSlow ? endMicros : slowForceEndMicros;
         }
         return endMicros - nowMicros;
     }

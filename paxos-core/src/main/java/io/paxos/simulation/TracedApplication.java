@@ -153,7 +153,9 @@ final class TracedApplication implements Application {
         machine = cluster.newStateMachine();
         counts = counts == null ? null : counts.newEmpty();
         if (snapshot != null) {
+            long hashOfLog = appliedHash; // The replay begins at the store's base, which can precede the snapshot.
             restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
+            appliedHash = hashOfLog;
         }
         for (Entry entry : laterEntries) {
             KeyedCommand keyed = KeyedCommand.in(entry.command());
