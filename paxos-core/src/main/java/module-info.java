@@ -40,9 +40,16 @@ module io.paxos {
     exports io.paxos.snapshot;
     exports io.paxos.sqlite;
     exports io.paxos.testing;
+    exports io.paxos.transaction;
     exports io.paxos.transport;
     exports io.paxos.typed;
     exports io.paxos.callback to
+            io.paxos.transport.netty;
+    exports io.paxos.commit to
+            io.paxos.transport.netty;
+    exports io.paxos.commit.run to
+            io.paxos.transport.netty;
+    exports io.paxos.exchange to
             io.paxos.transport.netty;
     exports io.paxos.pass to
             io.paxos.transport.netty;

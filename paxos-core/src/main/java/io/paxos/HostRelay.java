@@ -2,6 +2,9 @@
 package io.paxos;
 
 import io.paxos.callback.CallbackDispatcher;
+import io.paxos.commit.TransactionBuilder;
+import io.paxos.commit.run.TransactionPort;
+import io.paxos.commit.run.TransactionRun;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.host.HostedNode;
 import io.paxos.model.FoundingId;
@@ -15,6 +18,8 @@ import io.paxos.runtime.RelayThread;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.OutcomeQuery;
 import io.paxos.session.client.PendingCommand;
+import io.paxos.transaction.TransactionOutcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Gives the {@link Relay} of a host its thread, its limits, and the executor of its futures. Thread-safe. */
-final class HostRelay implements RelayThread.Work {
+final class HostRelay implements RelayThread.Work, TransactionBuilder.Runner {
 
     /** Maximum number of open reads of all groups together. */
     private static final int CALLS_MAX = 65_536;
@@ -41,6 +46,7 @@ final class HostRelay implements RelayThread.Work {
     private final Map<Integer, RelayedLog> logs = new ConcurrentHashMap<>();
     private final SubmissionLimiter allCommands;
     private final SubmissionLimiter allCalls;
+    private final SubmissionLimiter transactions;
     private final TimedOutCommands timedOut;
     private final AtomicLong lastCallId = new AtomicLong();
 
@@ -57,6 +63,7 @@ final class HostRelay implements RelayThread.Work {
                 "paxos-" + configuration.node + "-relay", configuration.relayExecutor(), this::onFailure);
         this.allCommands = new SubmissionLimiter(Integer.MAX_VALUE, configuration.backlogBytesMax);
         this.allCalls = new SubmissionLimiter(CALLS_MAX, configuration.backlogBytesMax);
+        this.transactions = new SubmissionLimiter(CALLS_MAX, configuration.backlogBytesMax);
         this.timedOut = new TimedOutCommands(
                 allCommands, (group, query) -> execute(() -> host.core.relay().query(group, query)));
     }
@@ -187,6 +194,43 @@ final class HostRelay implements RelayThread.Work {
         } else {
             execute(() -> host.core.relay().query(group, query));
         }
+    }
+
+    // ---- transactions ----
+
+    @Override
+    public List<byte[]> keysOf(byte[] command) {
+        return MachineKeys.of(host.relayMachineOf(1).latest(), command);
+    }
+
+    @Override
+    public Duration defaultTimeout() {
+        return host.configuration.submitTimeout();
+    }
+
+    @Override
+    public TransactionPort port() {
+        return host.core.relay().exchange().transactions();
+    }
+
+    @Override
+    public boolean start(TransactionRun run, int bytes, long timeoutMillis, Consumer<TransactionOutcome> completion) {
+        if (!reserve(transactions, allCommands, bytes)) {
+            return false;
+        }
+        executeInExchange(() -> run.start(
+                timeoutMillis,
+                outcome -> completions.add(() -> {
+                    transactions.release(bytes);
+                    allCommands.release(bytes);
+                    completion.accept(outcome);
+                })));
+        return true;
+    }
+
+    /** Runs the action where it may use the host's {@link RelayedExchange}. */
+    void executeInExchange(Runnable action) {
+        thread.executeAndRun(() -> host.core.relay().exchange().execute(action));
     }
 
     // ---- calls ----

@@ -21,6 +21,9 @@ public record HostedGroup<M extends StateMachine>(int number, PaxosNode node, M 
      * Checks that a split has neither paused these keys, nor given them to another group. Call it first inside each
      * {@link PaxosNode#read} of a {@link KeyedStateMachine}. Queries and commands are checked without this call.
      *
+     * <p>A linearizable read then waits only for the transactions that have locked these keys. Without this call, it
+     * waits until the group has no lock. Name all keys that must be consistent in one call.
+     *
      * @param keys empty if the read concerns all keys of the group
      * @throws KeyMovedException if the state of a key is outdated or missing here
      */

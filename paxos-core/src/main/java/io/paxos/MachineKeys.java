@@ -2,6 +2,7 @@
 package io.paxos;
 
 import io.paxos.apply.RangeKeeper;
+import io.paxos.exchange.ReadGuard;
 import io.paxos.model.ClusterId;
 import io.paxos.model.GroupName;
 import io.paxos.model.HashSlotRange;
@@ -16,13 +17,15 @@ final class MachineKeys {
 
     private final StateMachine machine;
     private final RangeKeeper ranges;
+    private final ReadGuard reads;
 
     /** The group's hash slots at the cluster's founding. Empty for a later group, and for a cluster with one log. */
     private final HashSlotRange atFounding;
 
-    MachineKeys(StateMachine machine, ClusterId cluster, RangeKeeper ranges) {
+    MachineKeys(StateMachine machine, ClusterId cluster, RangeKeeper ranges, ReadGuard reads) {
         this.machine = machine;
         this.ranges = ranges;
+        this.reads = reads;
         this.atFounding = GroupName.parse(cluster)
                 .map(name -> KeyRanges.atFounding(name.group(), name.hashSlotGroups()))
                 .orElse(HashSlotRange.EMPTY);
@@ -82,7 +85,7 @@ final class MachineKeys {
 
     /** Runs a query on the apply thread, unless a split has taken one of its keys. */
     byte[] query(byte[] query) {
-        if (ranges.range() != null) {
+        if (ranges.range() != null || reads.isGuarding()) {
             requireServed(ofQuery(machine, query));
         }
         byte[] answer = machine.query(query);
@@ -98,6 +101,7 @@ final class MachineKeys {
     }
 
     void requireServed(List<byte[]> keys) {
+        reads.name(keys);
         GroupRange range = ranges.refusalOf(keys);
         if (range != null) {
             throw new KeyMovedException(range.describeRefusal(), range.isChanging());

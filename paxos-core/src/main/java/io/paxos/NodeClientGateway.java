@@ -97,8 +97,15 @@ final class NodeClientGateway implements ClientGateway {
             boolean allowedForClients =
                     switch (command.kind()) {
                         case COMMAND, SESSION_OPEN, SESSION_CLOSE -> true;
-                        case NO_OP, MEMBERSHIP, TICK, FEATURE_LEVEL, MEMBERSHIP_COMPLETE, NODE_ADDRESS, RANGE_STEP ->
-                            false;
+                        case NO_OP,
+                                MEMBERSHIP,
+                                TICK,
+                                FEATURE_LEVEL,
+                                MEMBERSHIP_COMPLETE,
+                                NODE_ADDRESS,
+                                RANGE_STEP,
+                                TRANSACTION,
+                                EXCHANGE -> false;
                     };
             if (!allowedForClients) {
                 throw new IllegalArgumentException("kind: a client cannot send " + command);

@@ -83,6 +83,11 @@ record NodeHandle<M extends StateMachine>(HostedGroup<M> group, HostRuntime<?> h
     }
 
     @Override
+    public void setCourier(Runnable wake) {
+        runtime().exchange().setCourier(wake);
+    }
+
+    @Override
     public @Nullable String splitObstacle() {
         return SplitObstacles.ofReplica(group, host);
     }

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.exchange.Exchange;
 import io.paxos.message.MalformedFrameException;
+import io.paxos.message.buffer.FieldBuffer;
+import io.paxos.model.Ballot;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
@@ -9,7 +12,6 @@ import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.model.range.AllowedRange;
 import io.paxos.relay.CheckExecutor;
-import io.paxos.relay.RelayFields;
 import io.paxos.relay.RelayTarget;
 import io.paxos.runtime.ClientSessions;
 import io.paxos.runtime.RetryTimer;
@@ -45,6 +47,18 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
     @Override
     public int commandBytesMax() {
         return node.configuration().commandBytesMax();
+    }
+
+    @Override
+    public Exchange exchange() {
+        return node.runtime().exchange();
+    }
+
+    @Override
+    public boolean followsOther() {
+        Ballot leader = node.runtime().status().replica().leader();
+        return !leader.isNone()
+                && !leader.owner().node().equals(node.configuration().node());
     }
 
     @Override
@@ -92,7 +106,7 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
         try {
             Duration timeout = Duration.ofMillis(Math.max(1, Math.min(timeoutMillis, TimeUnit.DAYS.toMillis(1))));
             Supplier<CompletableFuture<?>> call =
-                    RelayFields.read(ByteBuffer.wrap(request), in -> decode(in, timeout, reply));
+                    FieldBuffer.read(ByteBuffer.wrap(request), in -> decode(in, timeout, reply));
             CompletableFuture<?> started = call.get();
             return () -> started.cancel(false);
         } catch (MalformedFrameException malformed) {
@@ -102,9 +116,9 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
     }
 
     /** Reads the whole request, and returns the action that begins it. */
-    private Supplier<CompletableFuture<?>> decode(RelayFields in, Duration timeout, Reply reply) {
+    private Supplier<CompletableFuture<?>> decode(FieldBuffer in, Duration timeout, Reply reply) {
         LogReader reader = node.reader();
-        BiConsumer<Position, RelayFields> putPosition = (position, out) -> out.putPosition(position);
+        BiConsumer<Position, FieldBuffer> putPosition = (position, out) -> out.putPosition(position);
         return switch (ReplicaCall.getKind(in)) {
             case QUERY -> {
                 ReadLevel level = ReplicaCall.getLevel(in);
@@ -143,7 +157,7 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
                 : node.reader().read(from, wait);
     }
 
-    private static long getWaitMillis(RelayFields in) {
+    private static long getWaitMillis(FieldBuffer in) {
         return AllowedRange.require("wait", in.getLong(), 0, WAIT_MILLIS_MAX);
     }
 
@@ -177,10 +191,10 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
     }
 
     private static <T> CompletableFuture<T> answer(
-            CompletableFuture<T> call, BiConsumer<T, RelayFields> writer, boolean isQuery, Reply reply) {
+            CompletableFuture<T> call, BiConsumer<T, FieldBuffer> writer, boolean isQuery, Reply reply) {
         var unused = call.whenComplete((value, thrown) -> {
             if (thrown == null) {
-                RelayFields out = ReplicaCall.begin(ReplicaCall.Status.DONE);
+                FieldBuffer out = ReplicaCall.begin(ReplicaCall.Status.DONE);
                 writer.accept(value, out);
                 reply.answer(out.toArray());
             } else {

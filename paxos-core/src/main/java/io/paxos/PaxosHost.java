@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.commit.TransactionBuilder;
 import io.paxos.driver.MembersView;
 import io.paxos.model.ClusterId;
 import io.paxos.model.HashSlots;
@@ -10,6 +11,7 @@ import io.paxos.placement.HostRecord;
 import io.paxos.placement.HostUsage;
 import io.paxos.placement.Placement;
 import io.paxos.runtime.HostFiles;
+import io.paxos.transaction.Transaction;
 import io.paxos.transport.RestartHazard;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -172,6 +174,11 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
             throw new NoLeaderException("this host does not know the groups yet; call awaitReady, or try again");
         }
         return new HashSlotLog(runtime.relay, hashSlot, ownerOf(hashSlot, layout), this::layout);
+    }
+
+    @Override
+    public Transaction transaction() {
+        return new TransactionBuilder(runtime.relay);
     }
 
     @Override

@@ -72,7 +72,11 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
         this.runtime = runtime;
         this.statusSource = new StatusSource(runtime, configuration.transport());
         this.outcomeMapper = new OutcomeMapper(this::health);
-        this.keys = new MachineKeys(configuration.stateMachine(), configuration.cluster(), runtime.ranges());
+        this.keys = new MachineKeys(
+                configuration.stateMachine(),
+                configuration.cluster(),
+                runtime.ranges(),
+                runtime.exchange().reads());
         this.validator = new CommandValidator(configuration.stateMachine(), keys, runtime);
         this.submitter = new CommandSubmitter(configuration, runtime, outcomeMapper, validator);
         this.logReader = new NodeLogReader(this, runtime, outcomeMapper);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Entry;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.range.AllowedRange;
 import io.paxos.relay.RelayCall;
-import io.paxos.relay.RelayFields;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * @param <T> the decoded answer
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record ReplicaCall<T>(byte[] request, long waitMillis, Function<RelayFields, T> reader) {
+record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuffer, T> reader) {
 
     /** The first byte of a request. The ordinals are codes, so only append to this list. */
     enum Kind {
@@ -69,14 +69,14 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<RelayFields, T> 
     // ---- the caller ----
 
     static ReplicaCall<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
-        RelayFields request = begin(Kind.QUERY).putByte(LEVELS.indexOf(level.kind()));
+        FieldBuffer request = begin(Kind.QUERY).putByte(LEVELS.indexOf(level.kind()));
         request.putLong(level.slot()).putLong(level.ageMillisMax()).putBytes(query);
         return new ReplicaCall<>(request.toArray(), 0, ReplicaCall::getResult);
     }
 
     /** Answers as soon as the answer differs from the known one, and otherwise after the wait. */
     static ReplicaCall<ReadResult<byte[]>> awaitChange(byte[] query, byte[] knownAnswer, long waitMillis) {
-        RelayFields request =
+        FieldBuffer request =
                 begin(Kind.AWAIT_CHANGE).putLong(waitMillis).putBytes(query).putBytes(knownAnswer);
         return new ReplicaCall<>(request.toArray(), waitMillis, ReplicaCall::getResult);
     }
@@ -88,11 +88,11 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<RelayFields, T> 
     }
 
     static ReplicaCall<Position> first() {
-        return new ReplicaCall<>(begin(Kind.FIRST).toArray(), 0, RelayFields::getPosition);
+        return new ReplicaCall<>(begin(Kind.FIRST).toArray(), 0, FieldBuffer::getPosition);
     }
 
     static ReplicaCall<Position> end() {
-        return new ReplicaCall<>(begin(Kind.END).toArray(), 0, RelayFields::getPosition);
+        return new ReplicaCall<>(begin(Kind.END).toArray(), 0, FieldBuffer::getPosition);
     }
 
     static ReplicaCall<Boolean> hold(HoldName name, Position from) {
@@ -106,7 +106,7 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<RelayFields, T> 
 
     /** Returns the answer, or throws the replica's refusal. */
     T decode(RelayCall.Answered answered) {
-        Supplier<T> outcome = RelayFields.read(ByteBuffer.wrap(answered.answer()), in -> {
+        Supplier<T> outcome = FieldBuffer.read(ByteBuffer.wrap(answered.answer()), in -> {
             Status status = ofCode(List.of(Status.values()), in.getByte());
             if (status == Status.DONE) {
                 T value = reader.apply(in);
@@ -128,7 +128,7 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<RelayFields, T> 
         return outcome.get();
     }
 
-    private static ReadResult<byte[]> getResult(RelayFields in) {
+    private static ReadResult<byte[]> getResult(FieldBuffer in) {
         byte[] value = in.getBytes();
         long slot = in.getLong();
         long ageMillis = in.getLong();
@@ -136,26 +136,26 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<RelayFields, T> 
                 value, slot, ageMillis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(ageMillis)));
     }
 
-    private static Entry getEntry(RelayFields in) {
+    private static Entry getEntry(FieldBuffer in) {
         return new Entry(in.getPosition(), in.getLong(), in.getSession(), in.getBytes(), in.getList(in::getBytes));
     }
 
     // ---- the server ----
 
-    static Kind getKind(RelayFields in) {
+    static Kind getKind(FieldBuffer in) {
         return ofCode(List.of(Kind.values()), in.getByte());
     }
 
-    static ReadLevel getLevel(RelayFields in) {
+    static ReadLevel getLevel(FieldBuffer in) {
         return new ReadLevel(ofCode(LEVELS, in.getByte()), in.getLong(), in.getLong());
     }
 
-    static void putResult(ReadResult<byte[]> result, RelayFields out) {
+    static void putResult(ReadResult<byte[]> result, FieldBuffer out) {
         out.putBytes(result.value()).putLong(result.slot());
         out.putLong(result.age().map(Duration::toMillis).orElse(UNKNOWN_AGE));
     }
 
-    static void putPage(LogPage page, RelayFields out) {
+    static void putPage(LogPage page, FieldBuffer out) {
         out.putList(page.entries(), entry -> out.putPosition(entry.position())
                 .putLong(entry.agreedTimeMillis())
                 .putSession(entry.session())
@@ -166,8 +166,8 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<RelayFields, T> 
 
     /** Begins a request or an answer. */
     @SuppressWarnings("EnumOrdinal") // The ordinals are the codes.
-    static RelayFields begin(Enum<?> kindOrStatus) {
-        return RelayFields.empty().putByte(kindOrStatus.ordinal());
+    static FieldBuffer begin(Enum<?> kindOrStatus) {
+        return FieldBuffer.empty().putByte(kindOrStatus.ordinal());
     }
 
     private static <E> E ofCode(List<E> values, int code) {

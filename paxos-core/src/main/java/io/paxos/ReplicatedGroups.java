@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.transaction.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -41,5 +42,15 @@ public interface ReplicatedGroups {
     default CompletableFuture<Map<Integer, Integer>> groupRoots() {
         return groupNumbers()
                 .thenApply(numbers -> numbers.stream().collect(Collectors.toMap(group -> group, group -> group)));
+    }
+
+    /**
+     * Begins a transaction over several keys or groups. Their state machines must implement
+     * {@link TransactionalStateMachine}.
+     *
+     * @throws UnsupportedOperationException in an implementation outside the library, by default
+     */
+    default Transaction transaction() {
+        throw new UnsupportedOperationException(getClass().getName() + " runs no transactions");
     }
 }

@@ -90,6 +90,18 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
     }
 
     @Override
+    public boolean isTransactional() {
+        return machine instanceof TransactionalStateMachine;
+    }
+
+    @Override
+    public Optional<String> check(List<byte[]> commands) {
+        return machine instanceof TransactionalStateMachine transactional
+                ? Objects.requireNonNull(transactional.check(commands), "check() returned null")
+                : Optional.empty();
+    }
+
+    @Override
     public void retain(HashSlotRange range) {
         ((KeyedStateMachine) machine).retain(range);
     }

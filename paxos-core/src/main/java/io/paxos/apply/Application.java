@@ -79,4 +79,14 @@ public interface Application {
     default void retain(HashSlotRange range) {
         throw new UnsupportedOperationException("this application has no keys");
     }
+
+    /** Whether the application implements {@link #check}. */
+    default boolean isTransactional() {
+        return false;
+    }
+
+    /** Returns why it refuses its part of a transaction, or a message. Any exception stops the node. */
+    default Optional<String> check(List<byte[]> commands) {
+        return Optional.empty();
+    }
 }

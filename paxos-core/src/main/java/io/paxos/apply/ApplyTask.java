@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.exchange.ReadGuard;
 import io.paxos.model.Founding;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
@@ -100,28 +101,38 @@ public sealed interface ApplyTask {
          * @param leaseEndMillis when the permission to read expires, by the driver's clock. It comes from a leader
          *     lease or a reused read index. 0 if the read relies on neither
          * @param freshAsOfMillis when the state was last known to be current, by the same clock; -1 if unknown
+         * @param lock what held the read back at its last run, or null
          */
-        public record Ready(ReadTask read, long leaseEndMillis, long freshAsOfMillis) {}
+        public record Ready(ReadTask read, long leaseEndMillis, long freshAsOfMillis, ReadGuard.@Nullable Wait lock) {}
 
         /**
          * Runs the reads in order.
          *
          * @param appliedSlot the last applied slot
+         * @param stateSlot see {@link LogApplier#stateSlot}
          * @param clock reads the driver's clock directly, not the cached time of an iteration
          */
-        public ReadBatchResult readAll(long appliedSlot, LongSupplier clock) {
+        public ReadBatchResult readAll(long appliedSlot, long stateSlot, ReadGuard guard, LongSupplier clock) {
             List<ReadTask> readsToRepeat = new ArrayList<>();
+            List<ReadBatchResult.HeldBack> heldBack = new ArrayList<>();
             for (Ready each : ready) {
                 ReadTask.Reader reader = each.read.reader();
-                reader.read();
+                ReadGuard.Wait lock = null;
+                if (each.read.isCurrent()) {
+                    lock = guard.run(reader::read, each.lock, appliedSlot, stateSlot);
+                } else {
+                    reader.read();
+                }
                 long nowMillis = clock.getAsLong();
                 if (each.leaseEndMillis != 0 && nowMillis >= each.leaseEndMillis) {
                     readsToRepeat.add(each.read); // another member may lead, or the state may be too old
+                } else if (lock != null) {
+                    heldBack.add(new ReadBatchResult.HeldBack(each.read, lock));
                 } else {
-                    reader.answered(appliedSlot, ageOf(each, nowMillis));
+                    reader.answered(stateSlot, ageOf(each, nowMillis));
                 }
             }
-            return new ReadBatchResult(id, readsToRepeat);
+            return new ReadBatchResult(id, readsToRepeat, heldBack, appliedSlot);
         }
 
         private static long ageOf(Ready each, long nowMillis) {

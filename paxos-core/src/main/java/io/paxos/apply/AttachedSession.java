@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.exchange.TransactionId;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
@@ -19,6 +20,10 @@ final class AttachedSession {
     private final @Nullable SessionReceiver receiver;
     private List<SessionResult> results = new ArrayList<>();
     private long gap;
+
+    /** The transaction whose lock has postponed the session's next command, or null. */
+    @Nullable
+    TransactionId awaited;
 
     /** @param receiver null for the node's own session, whose results go to the driver */
     AttachedSession(SessionId id, long boot, @Nullable SessionReceiver receiver) {
@@ -45,6 +50,7 @@ final class AttachedSession {
     }
 
     void add(SessionResult result) {
+        awaited = null;
         results.add(result);
     }
 

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.exchange.TransactionId;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,9 @@ final class AttachedSessions {
 
     /** Client sessions with undelivered updates, in order of their first update. */
     private final List<AttachedSession> updatedSessions = new ArrayList<>();
+
+    /** The sessions whose next command waits for a lock. */
+    private final Set<AttachedSession> postponed = new LinkedHashSet<>();
 
     /** The total size of the results in {@link #updatedSessions}. */
     private long undeliveredBytes;
@@ -50,14 +56,14 @@ final class AttachedSessions {
     }
 
     void put(AttachedSession session) {
-        clients.put(session.id(), session);
+        postponed.remove(clients.put(session.id(), session));
         resetCache();
     }
 
     void remove(SessionId id, SessionReceiver receiver) {
         AttachedSession current = clients.get(id);
         if (current != null && current.receiver() == receiver) {
-            clients.remove(id);
+            postponed.remove(clients.remove(id));
             resetCache();
         }
     }
@@ -78,9 +84,35 @@ final class AttachedSessions {
         }
     }
 
+    /** A session that waits for a lock learns of its gap only afterwards, because an earlier retry is useless. */
     void onGap(AttachedSession session, long expectedSequence) {
-        markUpdated(session);
-        session.gap(expectedSequence);
+        if (session.awaited == null) {
+            markUpdated(session);
+            session.gap(expectedSequence);
+        }
+    }
+
+    void onPostponed(AttachedSession session, TransactionId owner) {
+        session.awaited = owner;
+        postponed.add(session);
+    }
+
+    /** The tables were replaced. All sessions then send their commands again. */
+    void forgetPostponed() {
+        postponed.forEach(session -> session.awaited = null);
+        postponed.clear();
+    }
+
+    /** Reports a gap to each postponed session whose lock has ended, so that it sends its commands again. */
+    void resumePostponed(ReplicatedTables tables) {
+        postponed.removeIf(session -> {
+            TransactionId owner = session.awaited;
+            if (owner != null && (tables.exchange == null || !tables.exchange.isLockedBy(owner))) {
+                session.awaited = null;
+                onGap(session, tables.sessions.nextSequence(session.id(), session.boot()));
+            }
+            return session.awaited == null;
+        });
     }
 
     private void markUpdated(AttachedSession session) {

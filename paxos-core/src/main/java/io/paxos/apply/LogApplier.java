@@ -3,10 +3,15 @@ package io.paxos.apply;
 
 import io.paxos.event.EventLog;
 import io.paxos.event.EventRecord;
+import io.paxos.exchange.Admission;
+import io.paxos.exchange.Exchange;
+import io.paxos.exchange.ExchangeCodec;
+import io.paxos.exchange.ExchangeCommand;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.Entry;
+import io.paxos.model.GroupMessage;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
@@ -66,6 +71,7 @@ public final class LogApplier {
     private final AttachedSessions attached;
     private final EventRecording events = new EventRecording();
     private final RangeKeeper ranges;
+    private final ExchangeApplier exchange;
     private volatile ReplicatedTables tables = new ReplicatedTables();
     private StateHashChain chain = new StateHashChain(0, true);
 
@@ -74,6 +80,11 @@ public final class LogApplier {
 
     /** Whether the commands of the current slot hold stored results in place of their payloads. */
     private boolean isReplaying;
+
+    /** The index of the current command in its batch. Its position also counts the entries of earlier commands. */
+    private int commandIndex;
+
+    private boolean hasPostponed;
 
     private volatile @Nullable Membership foundingMembership;
     private long applied;
@@ -105,6 +116,7 @@ public final class LogApplier {
     public LogApplier(Application application, SessionId ownSession, long ownBoot, long digestEverySlots) {
         this.application = application;
         this.ranges = new RangeKeeper(application);
+        this.exchange = new ExchangeApplier(application, new CarriedEntries());
         this.ownSession = ownSession;
         this.ownBoot = ownBoot;
         this.release = application.release();
@@ -137,6 +149,10 @@ public final class LogApplier {
         }
         events.endBatch();
         broken = false;
+        if (tables.exchange != null) {
+            attached.resumePostponed(tables);
+            exchange.exchange().publish(tables.exchange, applied, agreedTimeMillis);
+        }
         AppliedReport report = new AppliedReport(
                 applied,
                 bytes,
@@ -180,19 +196,19 @@ public final class LogApplier {
             throw new IllegalStateException("slot " + slot + " was passed to apply after slot " + applied);
         }
         if (stored != null && slot <= stored.storeSlot()) {
-            applyBatch(proposal, stored.readResultsOf(proposal, events::add), true);
+            applyBatch(proposal, stored.readResultsOf(proposal, events::add), stored.lastTape());
             continueHashesOfStore();
             return;
         }
         Batch batch = Batch.decode(proposal.value());
-        applyBatch(proposal, batch, false);
+        applyBatch(proposal, batch, null);
         GroupRange range = tables.range;
         GroupRange newRange = range == null || range.equals(ranges.range()) ? null : range;
         if (stored != null) {
             if (newRange != null) {
                 stored.addRange(slot, newRange);
             }
-            stored.endSlot(proposal, batch, chain);
+            stored.endSlot(proposal, batch, exchange.tape.take(), chain);
         }
         if (newRange != null) {
             endSlotWith(newRange);
@@ -214,6 +230,9 @@ public final class LogApplier {
         if (!isReplaying) {
             ranges.forgetOthers(slot, tables.range, next);
         }
+        if (tables.exchange != null) {
+            tables.exchange.onRangeChanged(slot, tables.range, next);
+        }
         tables.range = next;
     }
 
@@ -225,10 +244,16 @@ public final class LogApplier {
         }
     }
 
-    /** @param holdsResults whether the batch comes from a {@link StoredSlot}, so that the state includes it already */
-    private void applyBatch(Proposal proposal, Batch batch, boolean holdsResults) {
+    /** @param tape null unless the batch comes from a {@link StoredSlot}, so that the state includes it already */
+    private void applyBatch(Proposal proposal, Batch batch, byte @Nullable [] tape) {
         long slot = proposal.slot();
+        boolean holdsResults = tape != null;
         isReplaying = holdsResults;
+        if (tape == null) {
+            exchange.tape.beginLive(stored != null);
+        } else {
+            exchange.tape.beginReplay(tape);
+        }
         if (batch.group() != 0 || batch.featureLevel() > MembershipHistory.FEATURE_LEVEL) {
             throw new IllegalStateException("slot " + slot + ": group " + batch.group() + " at feature level "
                     + batch.featureLevel() + " is unknown to this version");
@@ -238,6 +263,7 @@ public final class LogApplier {
         // takes the same maximum, so the cluster's clock (agreed time) never decreases.
         agreedTimeMillis = Math.max(agreedTimeMillis, batch.agreedTimeMillis());
         tables.sessions.timeIs(agreedTimeMillis);
+        exchange.beginSlot(tables, slot, agreedTimeMillis);
         GroupRange range = tables.range;
         if (range != null && range.isNewborn()) {
             changeRange(slot, GroupRange.settled(range.version(), range.owned()));
@@ -245,9 +271,11 @@ public final class LogApplier {
         List<Command> commands = batch.commands();
         boolean nodeReturned = false;
         long executedBefore = executedCommands;
-        for (int index = 0; index < commands.size(); index++) {
-            applyCommand(new Position(slot, index), commands.get(index));
-            nodeReturned |= isOpeningAfterRestart(commands.get(index));
+        int index = 0;
+        for (commandIndex = 0; commandIndex < commands.size(); commandIndex++) {
+            Command command = commands.get(commandIndex);
+            index += 1 + applyCommand(new Position(slot, index), command);
+            nodeReturned |= isOpeningAfterRestart(command);
         }
         logIndex.addBytes(events.endSlot());
         logIndex.endSlot(
@@ -282,36 +310,49 @@ public final class LogApplier {
         return command.kind() == Command.Kind.SESSION_OPEN && command.boot() > 1;
     }
 
-    private void applyCommand(Position position, Command command) {
+    /** Returns the number of {@linkplain ExchangeCommand#entries entries} that the command carries. */
+    private int applyCommand(Position position, Command command) {
         switch (command.kind()) {
             case NO_OP, TICK -> {}
-            case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS -> applySessionCommand(position, command);
+            case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS -> applySessionCommand(position, command, null);
             case RANGE_STEP -> {
                 if (command.session().isNone()) {
                     tables.range = RangeKeeper.afterRestore(tables.range, GroupRange.decode(command.payload()));
                 } else {
-                    applySessionCommand(position, command);
+                    applySessionCommand(position, command, null);
                 }
             }
             case MEMBERSHIP, MEMBERSHIP_COMPLETE, FEATURE_LEVEL ->
                 tables.changeMembers(position.slot(), command, foundingMembership);
+            case TRANSACTION, EXCHANGE -> {
+                ExchangeCommand carrier = ExchangeCodec.decode(command);
+                applySessionCommand(position, command, carrier);
+                return carrier.entries().size();
+            }
         }
+        return 0;
     }
 
-    private void applySessionCommand(Position position, Command command) {
+    /** @param carrier the decoded payload, if the command belongs to the exchange */
+    private void applySessionCommand(Position position, Command command, @Nullable ExchangeCommand carrier) {
         SessionTable.Verdict verdict = tables.sessions.judge(command, agreedTimeMillis);
         chain.addVerdict(verdict);
         if (verdict != SessionTable.Verdict.APPLY && command.kind() == Command.Kind.COMMAND) {
             logIndex.onSkipped(position, agreedTimeMillis);
+        } else if (verdict != SessionTable.Verdict.APPLY && carrier != null) {
+            exchange.skip(position, carrier);
         }
         if (command.kind() == Command.Kind.SESSION_OPEN && command.session().owner() != 0) {
             tables.processes.onOpening(command);
         }
         AttachedSession local = attached.find(command.session());
         if (verdict == SessionTable.Verdict.APPLY) {
-            SessionResult result = execute(position, command);
-            if (local != null && local.boot() == command.boot()) {
-                attached.result(local, result);
+            AttachedSession owner = local != null && local.boot() == command.boot() ? local : null;
+            SessionResult result = carrier == null
+                    ? execute(position, command, owner)
+                    : tables.sessions.applied(position, exchange.apply(position, command.session(), carrier));
+            if (owner != null && result != null) {
+                attached.result(owner, result);
             }
             // A later boot means that another process runs on a copy of this directory and has replaced this one.
             superseded |= local == ownAttachment && command.boot() > ownBoot;
@@ -325,8 +366,8 @@ public final class LogApplier {
         }
     }
 
-    /** Executes a command that is the next in its session. */
-    private SessionResult execute(Position position, Command command) {
+    /** Executes a command that is the next in its session. Returns null if it must wait for a lock. */
+    private @Nullable SessionResult execute(Position position, Command command, @Nullable AttachedSession owner) {
         if (command.kind() == Command.Kind.SESSION_CLOSE) {
             if (command.session().owner() != 0) {
                 throw new IllegalStateException("position " + position + ": this version cannot apply " + command);
@@ -337,36 +378,69 @@ public final class LogApplier {
             tables.changeAddress(command);
         } else if (command.kind() == Command.Kind.RANGE_STEP) {
             GroupRange step = GroupRange.decode(command.payload());
-            if (RangeKeeper.isNewer(step, tables.range)) {
+            if (RangeKeeper.isNewer(step, tables.range)
+                    && (tables.exchange == null || tables.exchange.admitsStep(step, agreedTimeMillis))) {
                 changeRange(position.slot(), step);
             }
         }
-        byte[] result = NO_RESULT;
-        if (command.kind() == Command.Kind.COMMAND) {
-            GroupRange range = tables.range;
-            if (range != null
-                    && (isReplaying ? StoredSlot.isRefused(command) : !ranges.serves(range, command.payload()))) {
-                return refuse(position, range);
-            }
-            executedCommands++;
-            try {
-                result = isReplaying ? StoredSlot.resultOf(command) : callStateMachine(position, command);
-            } catch (EventOverflowException ended) {
-                return endWithoutResult(position, ended.overflow().encode());
-            }
+        return command.kind() == Command.Kind.COMMAND
+                ? executeOrdinary(position, command, owner)
+                : applied(position, NO_RESULT);
+    }
+
+    private @Nullable SessionResult executeOrdinary(
+            Position position, Command command, @Nullable AttachedSession owner) {
+        GroupRange range = tables.range;
+        if (range != null && (isReplaying ? StoredSlot.isRefused(command) : !ranges.serves(range, command.payload()))) {
+            return refuse(position, range);
         }
-        if (result == null) {
-            return tables.sessions.appliedWithoutResult(position, StoredSlot.causeOf(command));
+        Admission admission = tables.exchange == null ? null : tables.exchange.admit(command.payload(), exchange);
+        if (admission != null) {
+            return holdBack(position, admission, owner);
         }
+        executedCommands++;
+        if (isReplaying) {
+            exchange.sendRecorded(position);
+            byte[] result = StoredSlot.resultOf(command);
+            return result == null
+                    ? tables.sessions.appliedWithoutResult(position, StoredSlot.causeOf(command))
+                    : applied(position, result);
+        }
+        try {
+            byte[] result = callStateMachine(position, command.session(), command.payload());
+            if (stored != null) {
+                stored.addResult(commandIndex, result);
+            }
+            return applied(position, result);
+        } catch (EventOverflowException ended) {
+            return endWithoutResult(position, ended.overflow().encode());
+        }
+    }
+
+    private SessionResult applied(Position position, byte[] result) {
         chain.addResult(result);
         return tables.sessions.applied(position, result);
+    }
+
+    private @Nullable SessionResult holdBack(Position position, Admission admission, @Nullable AttachedSession owner) {
+        chain.addVerdict(SessionTable.Verdict.GAP);
+        logIndex.onSkipped(position, agreedTimeMillis);
+        if (admission instanceof Admission.Declined declined) {
+            return tables.sessions.declined(position, declined.cause());
+        }
+        tables.sessions.postpone();
+        hasPostponed = true;
+        if (owner != null) {
+            attached.onPostponed(owner, ((Admission.Waits) admission).owner());
+        }
+        return null;
     }
 
     private SessionResult refuse(Position position, GroupRange range) {
         chain.addVerdict(SessionTable.Verdict.FENCED);
         logIndex.onSkipped(position, agreedTimeMillis);
         if (stored != null && !isReplaying) {
-            stored.addRefusal(position.index());
+            stored.addRefusal(commandIndex);
         }
         return tables.sessions.refused(position, range.encode());
     }
@@ -374,7 +448,7 @@ public final class LogApplier {
     private SessionResult endWithoutResult(Position position, byte[] cause) {
         chain.addResult(cause);
         if (stored != null) {
-            stored.addCause(position.index(), cause);
+            stored.addCause(commandIndex, cause);
         }
         return tables.sessions.appliedWithoutResult(position, cause);
     }
@@ -403,12 +477,11 @@ public final class LogApplier {
         return status == null ? null : new SessionResult(command.sequence(), status, position, NO_RESULT);
     }
 
-    private byte[] callStateMachine(Position position, Command command) {
+    private byte[] callStateMachine(Position position, SessionId session, byte[] command) {
         EmittedEvents emitted = new EmittedEvents();
         byte[] result;
         try {
-            result = application.apply(
-                    new Entry(position, agreedTimeMillis, command.session(), command.payload(), emitted));
+            result = application.apply(new Entry(position, agreedTimeMillis, session, command, emitted));
         } catch (EventOverflowException ended) {
             endCommand(position, emitted);
             throw ended;
@@ -419,9 +492,6 @@ public final class LogApplier {
             throw new IllegalStateException("position " + position + ": the state machine returned null");
         }
         endCommand(position, emitted);
-        if (stored != null) {
-            stored.addResult(position.index(), result);
-        }
         return result;
     }
 
@@ -430,6 +500,36 @@ public final class LogApplier {
         emitted.seal();
         if (!emitted.isEmpty()) {
             recordEvents(new EventRecord(position, emitted));
+        }
+        List<GroupMessage> messages = emitted.messages();
+        if (!messages.isEmpty()) {
+            chain.addEvents(messages.stream().map(GroupMessage::command).toList());
+            exchange.send(position, messages);
+        }
+    }
+
+    private final class CarriedEntries implements ExchangeApplier.Entries {
+        @Override
+        public byte[] apply(Position position, SessionId session, byte[] command) {
+            byte[] result = callStateMachine(position, session, command);
+            chain.addResult(result);
+            return result;
+        }
+
+        /** The hash leaves out the replies, because a repeated one can hold the results of an earlier release. */
+        @Override
+        public void onChecked(boolean isAccepted) {
+            chain.addResult(new byte[] {(byte) (isAccepted ? 1 : 0)});
+        }
+
+        @Override
+        public void onExecuted() {
+            executedCommands++;
+        }
+
+        @Override
+        public void onSkipped(Position position) {
+            logIndex.onSkipped(position, agreedTimeMillis);
         }
     }
 
@@ -593,14 +693,15 @@ public final class LogApplier {
         requireIntact();
         broken = true;
         while (applied < lastSlot) {
-            replayUnreported(Objects.requireNonNull(stored).read(applied + 1).results(), applied + 1, true);
+            ResultBatches results = Objects.requireNonNull(stored);
+            replayUnreported(results.read(applied + 1).results(), applied + 1, results.lastTape());
         }
         continueAfter(lastSlot, 0);
     }
 
     /** Applies a slot of which the driver gets no report. */
-    private void replayUnreported(Value value, long slot, boolean holdsResults) {
-        applyBatch(new Proposal(slot, ANY_BALLOT, value), Batch.decode(value), holdsResults);
+    private void replayUnreported(Value value, long slot, byte @Nullable [] tape) {
+        applyBatch(new Proposal(slot, ANY_BALLOT, value), Batch.decode(value), tape);
         digests.clear();
         ownAttachment.takeResults();
         ownAttachment.takeGap();
@@ -615,6 +716,8 @@ public final class LogApplier {
         digests.clear(); // they describe the replaced state
         GroupRange ofStore = stored == null ? null : stored.rangeAfter(slot);
         ranges.publish(ofStore == null ? tables.range : ofStore);
+        exchange.exchange().publish(tables.exchange, slot, agreedTimeMillis);
+        attached.forgetPostponed();
         continueHashesOfStore();
         broken = false;
     }
@@ -670,7 +773,7 @@ public final class LogApplier {
     /** Replays all results of an old cluster's store. */
     void replayOldSlots(ResultBatches results, long baseSlot) {
         for (long slot = baseSlot + 1; slot <= results.storeSlot(); slot++) {
-            replayUnreported(withoutMembers(results.read(slot).results()), slot, true);
+            replayUnreported(withoutMembers(results.read(slot).results()), slot, results.lastTape());
         }
     }
 
@@ -678,7 +781,7 @@ public final class LogApplier {
     void applyOldLog(SnapshotReader reader, long afterSlot, Consumer<Proposal> onApplied) throws IOException {
         try {
             reader.readLog(new OldLogFilter(afterSlot, old -> {
-                replayUnreported(withoutMembers(old.value()), old.slot(), false);
+                replayUnreported(withoutMembers(old.value()), old.slot(), null);
                 onApplied.accept(old);
             }));
         } catch (ApplyFailedException | RangeKeeper.MissingKeysException failed) {
@@ -706,6 +809,18 @@ public final class LogApplier {
     /** Returns the group's hash slots and forks. Any thread may call this. */
     public RangeKeeper ranges() {
         return ranges;
+    }
+
+    /** Returns the group's messages and transactions. Any thread may call this. */
+    public Exchange exchange() {
+        return exchange.exchange();
+    }
+
+    /** Returns whether a command has waited for a lock since the last call. */
+    public boolean takeHasPostponed() {
+        boolean had = hasPostponed;
+        hasPostponed = false;
+        return had;
     }
 
     /** Returns the cluster's clock, which is the highest timestamp in the applied slots. */

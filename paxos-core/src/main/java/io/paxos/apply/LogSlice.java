@@ -2,6 +2,7 @@
 package io.paxos.apply;
 
 import io.paxos.event.EventLog;
+import io.paxos.exchange.ExchangeCodec;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.Entry;
@@ -59,12 +60,17 @@ public record LogSlice(List<Proposal> slots, LogIndex index) {
                 agreedTimeMillis = note.agreedTimeMillis();
                 skipped.set(note.firstSkipped(), note.firstSkipped() + note.skippedCount());
             }
-            List<Command> commands = batch.commands();
-            for (int i = chosen.slot() == from.slot() ? from.index() : 0; i < commands.size(); i++) {
-                Command command = commands.get(i);
-                if (command.kind() == Command.Kind.COMMAND && !skipped.get(i)) {
-                    Position position = new Position(chosen.slot(), i);
-                    entries.add(new Entry(position, agreedTimeMillis, command.session(), command.payload(), List.of()));
+            int first = chosen.slot() == from.slot() ? from.index() : 0;
+            int next = 0;
+            for (Command command : batch.commands()) {
+                boolean isOrdinary = command.kind() == Command.Kind.COMMAND;
+                next += isOrdinary ? 0 : 1;
+                for (byte[] payload : isOrdinary ? List.of(command.payload()) : ExchangeCodec.entriesOf(command)) {
+                    if (next >= first && !skipped.get(next)) {
+                        Position position = new Position(chosen.slot(), next);
+                        entries.add(new Entry(position, agreedTimeMillis, command.session(), payload, List.of()));
+                    }
+                    next++;
                 }
             }
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.exchange.ReadGuard;
 import java.util.List;
 
 /**
@@ -9,5 +10,10 @@ import java.util.List;
  * @param id the id of the {@link ApplyTask.Reads} task
  * @param readsToRepeat the reads that must be repeated, because the leader lease or cached read index that they relied
  *     on expired before they finished
+ * @param heldBack the reads that wait for the lock of a transaction
+ * @param appliedSlot the last applied slot
  */
-public record ReadBatchResult(long id, List<ReadTask> readsToRepeat) {}
+public record ReadBatchResult(long id, List<ReadTask> readsToRepeat, List<HeldBack> heldBack, long appliedSlot) {
+    /** A read whose answer does not count. */
+    public record HeldBack(ReadTask read, ReadGuard.Wait lock) {}
+}

@@ -12,6 +12,11 @@ package io.paxos.apply;
  * @param reader performs the read and receives the outcome
  */
 public record ReadTask(Kind kind, long slot, long ageMillisMax, long timeoutMillis, Reader reader) {
+    /** Returns whether the read must see every command and transaction that completed before it was requested. */
+    public boolean isCurrent() {
+        return kind == Kind.LEASED || (kind == Kind.LINEARIZABLE && ageMillisMax == 0);
+    }
+
     /** The consistency level of a read. */
     public enum Kind {
         /** Sees every command that completed before the read was requested. */
@@ -26,7 +31,8 @@ public record ReadTask(Kind kind, long slot, long ageMillisMax, long timeoutMill
 
     /**
      * The callbacks of a read: {@link #read} once or more, then {@link #answered}. {@link #failed} may be called at any
-     * time. The read is repeated if the leader's lease or the allowed age expires before {@code read} returns.
+     * time. The read is repeated if the leader's lease or the allowed age expires before {@code read} returns,
+     * or if a transaction has locked its keys.
      */
     public interface Reader {
 

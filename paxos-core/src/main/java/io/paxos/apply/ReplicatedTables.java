@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.exchange.ExchangeTables;
+import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.Membership;
@@ -38,6 +40,10 @@ final class ReplicatedTables {
     @Nullable
     GroupRange range;
 
+    /** Null until the group sends or gets a message or a transaction. */
+    @Nullable
+    ExchangeTables exchange;
+
     /** Creates the tables of an empty log. */
     ReplicatedTables() {
         this(new SessionTable(), new NodeProcesses());
@@ -48,27 +54,37 @@ final class ReplicatedTables {
         this.processes = processes;
     }
 
+    ExchangeTables exchangeInUse() {
+        exchange = exchange == null ? new ExchangeTables() : exchange;
+        return exchange;
+    }
+
     static ReplicatedTables decode(byte[] encoded) throws IOException {
-        ReplicatedTables tables = decodeWithoutMembers(encoded);
-        tables.members = MemberTableCodec.read(after(tables.range, encoded));
-        return tables;
+        return decode(encoded, true);
     }
 
     static ReplicatedTables decodeWithoutMembers(byte[] encoded) throws IOException {
-        GroupRange range;
-        try {
-            range = GroupRange.ofTables(encoded);
-        } catch (CorruptValueException malformed) {
-            throw new IOException(malformed.getMessage(), malformed);
-        }
-        var in = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(after(range, encoded))));
-        ReplicatedTables tables = new ReplicatedTables(SessionTable.readFrom(in), NodeProcesses.readFrom(in));
-        tables.range = range;
-        return tables;
+        return decode(encoded, false);
     }
 
-    private static byte[] after(@Nullable GroupRange section, byte[] encoded) {
-        return section == null ? encoded : Arrays.copyOfRange(encoded, GroupRange.SECTION_BYTES, encoded.length);
+    private static ReplicatedTables decode(byte[] encoded, boolean withMembers) throws IOException {
+        GroupRange range;
+        ExchangeTables exchange;
+        ByteBuffer sections = ByteBuffer.wrap(encoded);
+        try {
+            range = GroupRange.ofTables(encoded);
+            exchange = ExchangeTables.readSection(sections.position(range == null ? 0 : GroupRange.SECTION_BYTES));
+        } catch (CorruptValueException | MalformedFrameException malformed) {
+            throw new IOException(malformed.getMessage(), malformed);
+        }
+        byte[] rest =
+                sections.position() == 0 ? encoded : Arrays.copyOfRange(encoded, sections.position(), encoded.length);
+        var in = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(rest)));
+        ReplicatedTables tables = new ReplicatedTables(SessionTable.readFrom(in), NodeProcesses.readFrom(in));
+        tables.range = range;
+        tables.exchange = exchange;
+        tables.members = withMembers ? MemberTableCodec.read(rest) : null;
+        return tables;
     }
 
     /**
@@ -80,6 +96,9 @@ final class ReplicatedTables {
         DataOutputStream out = new DataOutputStream(bytes);
         try {
             out.write(ofChild.encodeSection());
+            if (exchange != null) {
+                out.write(exchange.forChild().encodeSection());
+            }
             sessions.writeClientsTo(out);
         } catch (IOException impossible) {
             throw new IllegalStateException("a table in memory could not be written", impossible);
@@ -94,6 +113,9 @@ final class ReplicatedTables {
         try {
             if (range != null) {
                 out.write(range.encodeSection());
+            }
+            if (exchange != null) {
+                out.write(exchange.encodeSection());
             }
             if (members != null) {
                 MemberTableCodec.write(members, out);

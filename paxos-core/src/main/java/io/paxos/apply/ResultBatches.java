@@ -43,6 +43,7 @@ final class ResultBatches {
     private ByteBuffer unread = ByteBuffer.allocate(0);
 
     private long nextToRead;
+    private byte[] lastTape = MachineTape.EMPTY;
 
     // The open transaction.
     private final List<StoredSlot> slots = new ArrayList<>();
@@ -103,7 +104,13 @@ final class ResultBatches {
         return read(slot, events -> {});
     }
 
+    /** Returns the {@link MachineTape} of the slot that was read last. */
+    byte[] lastTape() {
+        return lastTape;
+    }
+
     private StoredSlot read(long slot, Consumer<EventRecord> events) {
+        lastTape = MachineTape.EMPTY;
         try {
             while (true) {
                 if (!unread.hasRemaining()) {
@@ -114,6 +121,8 @@ final class ResultBatches {
                     return stored;
                 } else if (stored.holdsEventsOf(slot)) {
                     stored.readEvents(events);
+                } else if (stored.holdsTapeOf(slot)) {
+                    lastTape = stored.results().bytes();
                 } else if (stored.slot() > slot) {
                     throw new IOException("the result batches continue with slot " + stored.slot());
                 }
@@ -167,7 +176,12 @@ final class ResultBatches {
         slotEvents.add(record);
     }
 
-    void endSlot(Proposal chosen, Batch batch, StateHashChain chain) {
+    void endSlot(Proposal chosen, Batch batch, byte[] tape, StateHashChain chain) {
+        if (tape.length > 0) {
+            slots.add(StoredSlot.ofTape(chosen.slot(), tape));
+            batchBytes += slots.get(slots.size() - 1).encodedLength();
+            uncountedBytes += tape.length + COMMAND_WEIGHT_BYTES;
+        }
         if (!slotEvents.isEmpty()) {
             StoredSlot events = StoredSlot.ofEvents(chosen.slot(), slotEvents);
             slotEvents.clear();

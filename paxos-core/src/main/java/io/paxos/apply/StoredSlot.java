@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * omitted. Other commands are unchanged.
  *
  * <p>If a slot has events, another record precedes it. That has the negated slot, which older releases skip, the
- * checksum 0, and {@link EventRecord}s instead of a batch.
+ * checksum 0, and {@link EventRecord}s instead of a batch. A {@link MachineTape} precedes it in the same way, with the
+ * checksum 1.
  *
  * @param valueChecksum the checksum of the chosen value
  */
@@ -37,6 +38,7 @@ record StoredSlot(long slot, int valueChecksum, Value results) {
     private static final byte RESULT = 1;
     private static final byte CAUSE = 2;
     private static final byte REFUSAL = 3;
+    private static final int TAPE = 1;
 
     /** @param payloads the output of {@link #payloadOf}, by the index of the command */
     static StoredSlot of(Proposal chosen, Batch batch, Map<Integer, byte[]> payloads) {
@@ -67,8 +69,16 @@ record StoredSlot(long slot, int valueChecksum, Value results) {
         return new StoredSlot(-slot, 0, Value.of(bytes.array()));
     }
 
+    static StoredSlot ofTape(long slot, byte[] tape) {
+        return new StoredSlot(-slot, TAPE, Value.of(tape));
+    }
+
     boolean holdsEventsOf(long otherSlot) {
-        return slot == -otherSlot;
+        return slot == -otherSlot && valueChecksum != TAPE;
+    }
+
+    boolean holdsTapeOf(long otherSlot) {
+        return slot == -otherSlot && valueChecksum == TAPE;
     }
 
     void readEvents(Consumer<EventRecord> receiver) throws IOException {

@@ -374,6 +374,18 @@ public final class Driver {
         parts.session.submitRange(range);
     }
 
+    /** On the leader of a lone log, submits a delivery of its messages, unless one is pending. */
+    public void submitDelivery(byte[] payload) {
+        if (isLeading()) {
+            parts.session.submitExchange(payload);
+        }
+    }
+
+    /** Reports that the log has postponed a command for a lock. */
+    public void onCommandPostponed() {
+        core.step(new Event.CommandPostponed());
+    }
+
     /** Reports applied slots. */
     public void onApplied(AppliedReport report) {
         progress.onApplied(report);

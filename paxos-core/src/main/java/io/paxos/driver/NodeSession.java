@@ -91,6 +91,13 @@ final class NodeSession {
         commands.submitOnce(Command.Kind.RANGE_STEP, range.encode());
     }
 
+    /** Submits an {@code EXCHANGE} command, unless one is pending. */
+    void submitExchange(byte[] payload) {
+        if (!commands.hasPending(Command.Kind.EXCHANGE)) {
+            commands.submitOnce(Command.Kind.EXCHANGE, payload);
+        }
+    }
+
     // ---- sending --------------------------------------------------------------------------------------------
 
     /**

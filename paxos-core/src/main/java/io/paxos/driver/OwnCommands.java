@@ -64,6 +64,12 @@ final class OwnCommands {
         }
     }
 
+    /** Returns whether a command of this kind is not applied yet. */
+    boolean hasPending(Command.Kind kind) {
+        return waiting.stream().anyMatch(each -> each.kind == kind)
+                || sent.stream().anyMatch(each -> each.kind == kind);
+    }
+
     // ---- sending --------------------------------------------------------------------------------------------
 
     /**
@@ -155,7 +161,7 @@ final class OwnCommands {
     /** Completes the commands below this sequence number. Their results are lost unless the list has them. */
     void completeBelow(long sequence, List<SessionResult> cachedResults) {
         long lastRefused = cachedResults.stream()
-                .filter(result -> result.status() == SessionResult.Status.KEY_MOVED)
+                .filter(result -> result.status().isRefusal())
                 .mapToLong(SessionResult::sequence)
                 .max()
                 .orElse(0);
@@ -175,11 +181,11 @@ final class OwnCommands {
         }
     }
 
-    /** A command before one that was refused for its keys may have been refused too. */
+    /** A command before one that its group has refused may have been refused too. */
     private CommandOutcome outcomeWithoutResult(long sequence, long lastRefused) {
         return sequence > lastRefused
                 ? new CommandOutcome.ResultGone(null)
-                : new CommandOutcome.Unknown(id, boot, sequence, "a split may have refused it", false);
+                : new CommandOutcome.Unknown(id, boot, sequence, "its group may have refused it", false);
     }
 
     /**

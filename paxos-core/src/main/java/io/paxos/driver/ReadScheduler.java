@@ -6,12 +6,14 @@ import io.paxos.apply.ReadBatchResult;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
 import io.paxos.driver.RecentReadPoints.ConfirmedPoint;
+import io.paxos.exchange.ReadGuard;
 import io.paxos.protocol.Event;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -52,6 +54,9 @@ final class ReadScheduler {
 
         private @Nullable ConfirmedPoint reused;
 
+        /** Null unless a lock has held the read back. */
+        private ReadGuard.@Nullable Wait wait;
+
         Waiting(ReadTask read, long deadlineMillis) {
             this.read = read;
             this.deadlineMillis = deadlineMillis;
@@ -60,6 +65,10 @@ final class ReadScheduler {
 
     /** Maximum number of dispatched, unfinished groups. Bounds the queue while the state machine is stalled. */
     static final int DISPATCHED_MAX = 16;
+
+    private static final ReadFailure LOCKED = ReadFailure.of(
+            ReadFailure.Kind.TIMED_OUT,
+            "a transaction kept the read's keys locked until the deadline; try again, and see transaction list");
 
     /** Steps the core, which may call {@link #ready} during the step. */
     private final Consumer<Event.ReadPointWanted> step;
@@ -175,7 +184,13 @@ final class ReadScheduler {
     /** Removes a finished group. Reads whose lease or read point has expired start again as linearizable reads. */
     void done(ReadBatchResult report) {
         List<Waiting> group = dispatched.remove(report.id());
-        if (group == null || report.readsToRepeat().isEmpty()) {
+        if (group == null) {
+            return;
+        }
+        if (!report.heldBack().isEmpty()) {
+            parkHeldBack(group, report);
+        }
+        if (report.readsToRepeat().isEmpty()) {
             return;
         }
         Set<ReadTask> again = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -184,6 +199,20 @@ final class ReadScheduler {
             if (again.contains(each.read)) {
                 each.leaseEndMillis = 0;
                 arrived.add(each);
+                nextDeadlineMillis = Math.min(nextDeadlineMillis, each.deadlineMillis);
+            }
+        }
+    }
+
+    /** A read that has met a lock keeps its read point, and runs again after the next slot. */
+    private void parkHeldBack(List<Waiting> group, ReadBatchResult report) {
+        Map<ReadTask, ReadGuard.Wait> waits = new IdentityHashMap<>();
+        report.heldBack().forEach(held -> waits.put(held.read(), held.lock()));
+        for (Waiting each : group) {
+            if (waits.containsKey(each.read)) {
+                each.wait = waits.get(each.read);
+                each.leaseEndMillis = 0;
+                park(report.appliedSlot() + 1, each);
                 nextDeadlineMillis = Math.min(nextDeadlineMillis, each.deadlineMillis);
             }
         }
@@ -251,7 +280,7 @@ final class ReadScheduler {
         List<ApplyTask.Reads.Ready> ready = new ArrayList<>(group.size());
         for (Waiting each : group) {
             long currentAtMillis = each.reused == null ? freshMillis : each.reused.requestedAtMillis();
-            ready.add(new ApplyTask.Reads.Ready(each.read, each.leaseEndMillis, currentAtMillis));
+            ready.add(new ApplyTask.Reads.Ready(each.read, each.leaseEndMillis, currentAtMillis, each.wait));
         }
         dispatched.put(++lastGroupId, group);
         execute.accept(new ApplyTask.Reads(lastGroupId, ready));
@@ -285,7 +314,7 @@ final class ReadScheduler {
             Waiting each = all.next();
             if (nowMillis >= each.deadlineMillis) {
                 all.remove();
-                each.read.reader().failed(failure);
+                each.read.reader().failed(each.wait == null ? failure : LOCKED);
             } else {
                 nextDeadlineMillis = Math.min(nextDeadlineMillis, each.deadlineMillis);
             }

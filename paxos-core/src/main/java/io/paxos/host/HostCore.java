@@ -302,6 +302,8 @@ public final class HostCore<N extends HostedNode> {
             N replica = platform.start(start, partsFor(start));
             replicas.set(start.group(), replica);
             platform.onStarted(replica);
+            replica.setCourier(
+                    () -> platform.executeInRelay(() -> relay.exchange().wakeCourier(start.group())));
             return replica;
         }
 

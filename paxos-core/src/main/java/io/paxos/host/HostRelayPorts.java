@@ -5,6 +5,7 @@ import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.placement.Placement;
+import io.paxos.placement.PlacementCommand;
 import io.paxos.relay.Relay;
 import io.paxos.relay.RelayMachine;
 import io.paxos.relay.RelayPorts;
@@ -65,5 +66,10 @@ record HostRelayPorts<N extends HostedNode>(HostCore<N> core, HostPlatform<N> pl
     @Override
     public void flush() {
         core.links().flush();
+    }
+
+    @Override
+    public void enableExchange() {
+        var unused = platform.submit(new PlacementCommand.EnableExchange());
     }
 }

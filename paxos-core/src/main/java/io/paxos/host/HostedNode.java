@@ -68,6 +68,9 @@ public interface HostedNode {
         throw new UnsupportedOperationException("this node cannot split");
     }
 
+    /** Sets the action that wakes the replica's courier. It runs only when there is work. */
+    default void setCourier(Runnable wake) {}
+
     /** Returns why the replica cannot fork, or null. It may read the disk, so call it in the background. */
     default @Nullable String splitObstacle() {
         return "it cannot split";

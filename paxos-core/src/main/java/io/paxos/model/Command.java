@@ -35,7 +35,13 @@ public final class Command {
         /** Records the addresses of a node. */
         NODE_ADDRESS(9),
         /** Sets the hash slots of a group, as a step of a split. */
-        RANGE_STEP(10);
+        RANGE_STEP(10),
+
+        /** Begins a transaction, which this group coordinates. */
+        TRANSACTION(11),
+
+        /** Carries messages, or steps of transactions, from one group to another. */
+        EXCHANGE(12);
 
         private static final Kind[] ALL = values();
 

@@ -51,6 +51,31 @@ public record Entry(Position position, long agreedTimeMillis, SessionId session,
         events.add(event);
     }
 
+    /**
+     * Sends a command to a key or a group. Call it during {@code apply}, as deterministically as {@link #emit}. The
+     * command takes effect there exactly once, later, and also if hosts crash meanwhile. Messages from one hash slot to
+     * another keep their order, and so do those between two groups. In a cluster with one log, they return to that log.
+     *
+     * <p>The target's {@code validate} and {@code check} can refuse a message. See {@link GroupMessage#ifRefused}.
+     * Messages count against {@link #EVENT_BYTES_MAX}, and {@code events().clear()} withdraws them too.
+     *
+     * @throws IllegalArgumentException beyond that limit or {@link GroupMessage#BYTES_MAX}, with the effects that
+     *     {@link #emit} describes
+     * @throws IllegalStateException after {@code apply} has returned
+     * @throws UnsupportedOperationException if the entry comes from a reader
+     */
+    public void send(GroupMessage message) {
+        if (!(events instanceof EmittedEvents emitted)) {
+            throw new UnsupportedOperationException("only an entry that apply handles can send messages");
+        }
+        emitted.send(message);
+    }
+
+    /** During {@code apply}, returns the messages that were {@linkplain #send sent} so far. Readers get none. */
+    public List<GroupMessage> messages() {
+        return events instanceof EmittedEvents emitted ? emitted.messages() : List.of();
+    }
+
     @Override
     public String toString() {
         return "Entry[position=" + position + ", agreedTimeMillis=" + agreedTimeMillis + ", session=" + session

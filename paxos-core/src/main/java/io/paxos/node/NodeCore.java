@@ -5,6 +5,8 @@ import io.paxos.driver.Driver;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverPorts;
 import io.paxos.driver.SubmissionLimiter;
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
 import io.paxos.model.FoundingPlan;
 import io.paxos.protocol.Replica;
 import java.util.List;
@@ -18,6 +20,8 @@ public final class NodeCore {
 
     private final IterationOutput output;
     private final Driver driver;
+    private final TaskApplier applier;
+    private final int commandBytesMax;
     private boolean wasBrief;
 
     /**
@@ -44,6 +48,8 @@ public final class NodeCore {
                 seeds.replica(),
                 joining);
         this.output = new IterationOutput(workers);
+        this.applier = workers.applier();
+        this.commandBytesMax = options.limits().batchBytesMax() - Batch.HEADER_BYTES - Command.OVERHEAD_BYTES;
         this.driver = new Driver(
                 replica,
                 workers.recovered(),
@@ -61,6 +67,13 @@ public final class NodeCore {
                 .restore(
                         workers.applier().state().logIndex(),
                         workers.snapshots().logFiles().holds());
+    }
+
+    /** Lets a node that belongs to no host deliver its own messages. Call it before the first iteration. */
+    public void deliverMessagesIfAlone(NodeEnvironment environment) {
+        if (environment.isAlone()) {
+            applier.deliverAloneUpTo(commandBytesMax);
+        }
     }
 
     public Driver driver() {

@@ -23,4 +23,9 @@ public record NodeEnvironment(
     public static NodeEnvironment unshared(String name, String operatorCommand, NodeTicks ticks) {
         return new NodeEnvironment(name, operatorCommand, Journal.OWNERSHIP_CHECK_MILLIS, ticks, SharedLimits.NONE);
     }
+
+    /** Returns false for the replica of a group. Its host changes its members, and delivers its messages. */
+    public boolean isAlone() {
+        return !operatorCommand.isEmpty();
+    }
 }

@@ -10,11 +10,15 @@ import io.paxos.apply.LogApplier;
 import io.paxos.apply.PreparedRestore;
 import io.paxos.apply.ReadBatchResult;
 import io.paxos.apply.StoreFailedException;
+import io.paxos.driver.Driver;
+import io.paxos.exchange.LoneDelivery;
+import io.paxos.exchange.Outbox;
 import io.paxos.model.Founding;
 import io.paxos.model.Proposal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +80,9 @@ public final class TaskApplier {
     private final LongSupplier clockMillis;
 
     private volatile boolean reportsAtOnce;
+
+    /** The size limit of a command, or 0 in a replica of a host. */
+    private volatile int loneCommandBytesMax;
 
     /** @param clockMillis the clock that also times the driver's iterations */
     public TaskApplier(LogApplier logApplier, SnapshotTasks snapshots, ReportInbox inbox, LongSupplier clockMillis) {
@@ -148,12 +155,40 @@ public final class TaskApplier {
             if (eventBytes > 0) { // Only a snapshot lets the node delete events, so they bring it forward.
                 inbox.putWithoutWakeup(driver -> driver.snapshots().onResultsStored(eventBytes));
             }
+            if (logApplier.takeHasPostponed()) {
+                inbox.put(Driver::onCommandPostponed);
+            }
             // The core completes the futures, so it must run at once if a caller waits for these results.
             if ((report.concernsOwnSession() || reportsAtOnce) && !host.runsCoreNext()) {
                 inbox.putAndRun(driver -> driver.onApplied(report));
             } else {
                 inbox.putWithoutWakeup(driver -> driver.onApplied(report));
             }
+            if (loneCommandBytesMax > 0 && logApplier.exchange().hasWork()) {
+                deliverAlone(
+                        Objects.requireNonNull(logApplier.exchange().tables()).outbox());
+            }
+        }
+    }
+
+    /** Lets the node deliver its own messages, because no host does. Any thread may call this, before the first slot. */
+    void deliverAloneUpTo(int commandBytesMax) {
+        loneCommandBytesMax = commandBytesMax;
+    }
+
+    private void deliverAlone(Outbox outbox) {
+        byte[] payload = LoneDelivery.next(outbox, loneCommandBytesMax, this::isValid);
+        if (payload != null) {
+            inbox.put(driver -> driver.submitDelivery(payload));
+        }
+    }
+
+    private boolean isValid(byte[] command) {
+        try {
+            logApplier.application().validate(command);
+            return true;
+        } catch (RuntimeException | AssertionError | StackOverflowError refusal) {
+            return false;
         }
     }
 
@@ -184,7 +219,11 @@ public final class TaskApplier {
             host.afterCall();
         } else if (task instanceof ApplyTask.Reads reads) {
             host.beforeCall("a query");
-            ReadBatchResult report = reads.readAll(logApplier.stateSlot(), clockMillis);
+            ReadBatchResult report = reads.readAll(
+                    logApplier.applied(),
+                    logApplier.stateSlot(),
+                    logApplier.exchange().reads(),
+                    clockMillis);
             host.afterCall();
             inbox.putAndRun(driver -> driver.onReadsDone(report));
         } else if (task instanceof ApplyTask.Attach attach) {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings null until the first plan
  * @param formerHosts the hosts that were drained, so that a repeated drain differs from a mistyped one
  * @param deletedGroups numbers that are never used again
+ * @param hasExchange whether groups may have exchanged messages or transactions. Older releases cannot take part then
  */
 public record Placement(
         long revision,
@@ -28,11 +29,12 @@ public record Placement(
         SortedMap<NodeId, HostRecord> hosts,
         SortedMap<Integer, GroupRecord> groups,
         SortedSet<NodeId> formerHosts,
-        SortedSet<Integer> deletedGroups) {
+        SortedSet<Integer> deletedGroups,
+        boolean hasExchange) {
 
     /** The placement before the first plan. */
     public static final Placement EMPTY =
-            new Placement(0, 0, null, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
+            new Placement(0, 0, null, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), false);
 
     /** Takes ownership of the collections. */
     public Placement {
@@ -47,7 +49,9 @@ public record Placement(
         PlacementUpdate update = new PlacementUpdate(this);
         boolean isAccepted = command instanceof Plan plan
                 ? update.applyPlan(plan)
-                : update.applyReports(((PlacementCommand.Reports) command).reports());
+                : command instanceof PlacementCommand.Reports reports
+                        ? update.applyReports(reports.reports())
+                        : update.enableExchange();
         return isAccepted ? update.result() : this;
     }
 

@@ -23,8 +23,12 @@ public final class PlacementCodec {
     /** The level of plans with splits, and of snapshots with a {@link Lineage}. */
     private static final int SPLIT_LEVEL = 3;
 
+    /** The level of {@link PlacementCommand.EnableExchange}, and of all later snapshots. They are like level 3. */
+    private static final int EXCHANGE_LEVEL = 4;
+
     private static final int PLAN = 1;
     private static final int REPORTS = 2;
+    private static final int ENABLE_EXCHANGE = 3;
 
     private static final int FORMATTED = 1;
     private static final int SETTLED = 2;
@@ -59,10 +63,10 @@ public final class PlacementCodec {
                         plan.splits(),
                         order -> out.u32(order.parent()).u32(order.child()).u32(order.boundary()));
             }
+        } else if (command instanceof PlacementCommand.Reports reports) {
+            out.u8(LEVEL).u8(REPORTS).list(reports.reports(), report -> write(report, out));
         } else {
-            out.u8(LEVEL)
-                    .u8(REPORTS)
-                    .list(((PlacementCommand.Reports) command).reports(), report -> write(report, out));
+            out.u8(EXCHANGE_LEVEL).u8(ENABLE_EXCHANGE);
         }
         return out.toBytes();
     }
@@ -100,8 +104,11 @@ public final class PlacementCodec {
     public static PlacementCommand decodeCommand(byte[] bytes) {
         return decode(bytes, (in, level) -> {
             int kind = in.u8();
-            if (kind == PLAN) {
+            if (kind == PLAN && level <= SPLIT_LEVEL) {
                 return readPlan(in, level);
+            }
+            if (kind == ENABLE_EXCHANGE && level == EXCHANGE_LEVEL) {
+                return new PlacementCommand.EnableExchange();
             }
             if (kind != REPORTS || level != LEVEL) {
                 throw new IllegalArgumentException("unknown kind of command");
@@ -146,23 +153,28 @@ public final class PlacementCodec {
     }
 
     public static byte[] encode(Placement placement) {
-
-        boolean hasSplits = placement.hasSplits();
-        PlacementWriter out =
-                new PlacementWriter().u8(hasSplits ? SPLIT_LEVEL : placement.isLarge() ? LARGE_LEVEL : LEVEL);
+        int level = levelOf(placement);
+        PlacementWriter out = new PlacementWriter().u8(level);
         out.u64(placement.revision()).u64(placement.planVersion()).optional(placement.settings(), out::settings);
         out.list(
                 placement.hosts().values(),
                 host -> out.host(host.plan()).u64(host.replaceOrder()).services(host.services()));
         out.list(placement.groups().values(), group -> {
             write(group, out);
-            if (hasSplits) {
+            if (level >= SPLIT_LEVEL) {
                 out.lineage(group.lineage());
             }
         });
         return out.list(placement.formerHosts(), out::node)
                 .list(placement.deletedGroups(), out::u32)
                 .toBytes();
+    }
+
+    private static int levelOf(Placement placement) {
+        if (placement.hasExchange()) {
+            return EXCHANGE_LEVEL;
+        }
+        return placement.hasSplits() ? SPLIT_LEVEL : placement.isLarge() ? LARGE_LEVEL : LEVEL;
     }
 
     private static void write(GroupRecord group, PlacementWriter out) {
@@ -196,7 +208,8 @@ public final class PlacementCodec {
                             return Map.entry(group.number(), group);
                         }),
                         new TreeSet<>(in.list(in::node)),
-                        new TreeSet<>(in.list(in::u32))));
+                        new TreeSet<>(in.list(in::u32)),
+                        level == EXCHANGE_LEVEL));
     }
 
     private static GroupRecord readGroup(PlacementReader in, int level) {
@@ -208,14 +221,14 @@ public final class PlacementCodec {
                 in.flag(),
                 in.optional(() -> new GroupRecord.Log(in.founding(), in.membership(), in.ballot(), in.holdNames())),
                 in.map(() -> Map.entry(in.node(), new ReplicaRecord(in.u64(), new Incarnation(in.u64()), in.holds()))),
-                level == SPLIT_LEVEL ? in.lineage() : Lineage.NONE);
+                level >= SPLIT_LEVEL ? in.lineage() : Lineage.NONE);
     }
 
     private static <T> T decode(byte[] bytes, BiFunction<PlacementReader, Integer, T> body) {
         try {
             PlacementReader in = new PlacementReader(bytes);
             int level = in.u8();
-            if (level < LEVEL || level > SPLIT_LEVEL) {
+            if (level < LEVEL || level > EXCHANGE_LEVEL) {
                 throw new IllegalArgumentException("format level " + level + " is unknown to this release");
             }
             T result = body.apply(in, level);

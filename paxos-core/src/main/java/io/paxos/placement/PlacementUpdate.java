@@ -30,11 +30,13 @@ final class PlacementUpdate {
     private final SortedSet<Integer> deletedGroups;
     private final SplitUpdate splits;
     private long planVersion;
+    private boolean hasExchange;
     private @Nullable PlacementSettings settings;
 
     PlacementUpdate(Placement base) {
         this.revision = base.revision() + 1;
         this.planVersion = base.planVersion();
+        this.hasExchange = base.hasExchange();
         this.settings = base.settings();
         this.hosts = new TreeMap<>(base.hosts());
         this.groups = new TreeMap<>(base.groups());
@@ -51,7 +53,14 @@ final class PlacementUpdate {
                         && groups.values().stream()
                                 .noneMatch(group -> group.replicas().containsKey(host.node())));
         formerHosts.removeAll(hosts.keySet());
-        return new Placement(revision, planVersion, settings, hosts, groups, formerHosts, deletedGroups);
+        return new Placement(revision, planVersion, settings, hosts, groups, formerHosts, deletedGroups, hasExchange);
+    }
+
+    /** Returns false if that changes nothing. */
+    boolean enableExchange() {
+        boolean isNew = !hasExchange && settings != null;
+        hasExchange = true;
+        return isNew;
     }
 
     // ---- plans ----

@@ -202,4 +202,7 @@ public sealed interface Event {
 
     /** The host allows one canvass. See {@link Replica#electionNeed}. */
     record ElectionPermitted() implements Event {}
+
+    /** The applied log has skipped a command that was next in its session. The leader must accept its retry. */
+    record CommandPostponed() implements Event {}
 }

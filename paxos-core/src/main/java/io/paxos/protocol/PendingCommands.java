@@ -140,7 +140,7 @@ final class PendingCommands {
 
     /**
      * Lets retries of already proposed commands into the queue again. Called when the ballot changes, because proposals
-     * of the old ballot may never be chosen. Queued commands stay.
+     * of the old ballot may never be chosen, and when the log has postponed a command. Queued commands stay.
      */
     void forgetProposed() {
         sessions.forgetProposed();

@@ -135,6 +135,11 @@ final class Proposer {
 
     // ---- phase 1 ---------------------------------------------------------------------------------------------
 
+    /** Lets retries of proposed commands into the queue again. */
+    void forgetProposed() {
+        pending.forgetProposed();
+    }
+
     /**
      * Starts an attempt. The prepares wait until the local promise is durable, so a crash cannot cause a ballot to be
      * reused.

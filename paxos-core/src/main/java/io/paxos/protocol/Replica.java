@@ -172,6 +172,8 @@ public final class Replica {
                 shared.memberships.adoptIfNewer(applied.history(), out);
             } else if (event instanceof Event.HostViewChanged changed) {
                 onHostView(changed.view(), out);
+            } else if (event instanceof Event.CommandPostponed && voter != null) {
+                voter.onCommandPostponed();
             } else if (event instanceof Event.ElectionPermitted && voter != null) {
                 voter.election().onPermit(out);
             } else {

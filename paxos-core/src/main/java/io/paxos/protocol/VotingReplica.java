@@ -179,6 +179,10 @@ final class VotingReplica {
         election.onBacklog(peer, out.nowMillis());
     }
 
+    void onCommandPostponed() {
+        proposer.forgetProposed();
+    }
+
     void onCongestion(Event.LinkCongested link, EffectsBuilder out) {
         proposer.onCongestion(link, out);
         election.onCongestion(link, out.nowMillis());

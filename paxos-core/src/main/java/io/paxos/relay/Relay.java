@@ -35,13 +35,16 @@ public final class Relay {
 
     /** A group that this host has used recently. */
     private final class UsedGroup {
+        private final int key;
         private final int number;
         private final ReplicaChoice choice = new ReplicaChoice(parts.self(), settings, ports);
         private @Nullable RelayedSession session;
         private long usedMillis;
 
-        UsedGroup(int number) {
-            this.number = number;
+        /** @param key the number, negated for the session of the couriers */
+        UsedGroup(int key) {
+            this.key = key;
+            this.number = Math.abs(key);
         }
     }
 
@@ -53,6 +56,8 @@ public final class Relay {
     private final OpenCalls calls;
     private final UnlistedGroups unlisted;
     private final KeyRouter router;
+    private final Routes routes = new Routes();
+    private final RelayedExchange exchange;
     private final ArrayDeque<RelayMessage> ownRequests = new ArrayDeque<>();
     private final ArrayDeque<RelayMessage> ownAnswers = new ArrayDeque<>();
     private final TreeMap<Integer, UsedGroup> groups = new TreeMap<>();
@@ -72,7 +77,8 @@ public final class Relay {
         this.ownServer = new RelayServer(ports, ownAnswers::add);
         this.calls = new OpenCalls(parts);
         this.unlisted = new UnlistedGroups(ports);
-        this.router = new KeyRouter(new Routes(), settings.retransmitMillis());
+        this.router = new KeyRouter(routes, settings.retransmitMillis());
+        this.exchange = new RelayedExchange(this, parts);
     }
 
     // ---- inputs ----
@@ -93,6 +99,21 @@ public final class Relay {
         } else {
             router.submitToOwner(hashSlot, command, nowMillis);
         }
+    }
+
+    /** Submits a command of a courier, in a session of its own. */
+    void submitApart(int group, PendingCommand command, long nowMillis) {
+        accept(new Submission(group, true, command), nowMillis);
+    }
+
+    /** Returns the group that owns the hash slot, or 0 if that is unknown. */
+    int ownerOf(int hashSlot) {
+        return routes.ownerOf(hashSlot);
+    }
+
+    /** Any thread may call this method. */
+    public RelayedExchange exchange() {
+        return exchange;
     }
 
     /** Reports the outcome of a command that this relay has reported as unknown, if it learns that in time. */
@@ -137,8 +158,8 @@ public final class Relay {
         }
     }
 
-    private UsedGroup use(int number, long nowMillis) {
-        UsedGroup used = groups.computeIfAbsent(number, UsedGroup::new);
+    private UsedGroup use(int key, long nowMillis) {
+        UsedGroup used = groups.computeIfAbsent(key, UsedGroup::new);
         used.usedMillis = nowMillis;
         sweepDueMillis = Math.min(sweepDueMillis, nowMillis + settings.idleMillis());
         return used;
@@ -163,16 +184,18 @@ public final class Relay {
 
         @Override
         public void send(int group, PendingCommand command, long nowMillis) {
-            accept(new Submission(group, command), nowMillis);
+            accept(new Submission(group, false, command), nowMillis);
         }
     }
 
     private final class Submission implements UnlistedGroups.Request {
         private final int group;
+        private final boolean isApart;
         private final PendingCommand command;
 
-        Submission(int group, PendingCommand command) {
+        Submission(int group, boolean isApart, PendingCommand command) {
             this.group = group;
+            this.isApart = isApart;
             this.command = command;
         }
 
@@ -188,7 +211,7 @@ public final class Relay {
 
         @Override
         public void proceed(GroupRecord listed, long nowMillis) {
-            UsedGroup used = use(group, nowMillis);
+            UsedGroup used = use(isApart ? -group : group, nowMillis);
             if (used.session == null) {
                 used.session = new RelayedSession(parts, listed, used.choice, () -> changed.add(used), nowMillis);
             }
@@ -249,21 +272,23 @@ public final class Relay {
             tick(nowMillis);
         }
         long routerDueMillis;
+        long exchangeDueMillis;
         do {
             for (RelayMessage answer = ownAnswers.poll(); answer != null; answer = ownAnswers.poll()) {
                 parts.hosts().onAnswer(parts.self(), answer, nowMillis);
             }
+            exchangeDueMillis = exchange.run(nowMillis);
             routerDueMillis = router.run(nowMillis);
             flushSessions(nowMillis);
             calls.run(nowMillis);
             for (RelayMessage request = ownRequests.poll(); request != null; request = ownRequests.poll()) {
                 ownServer.receive(request);
             }
-        } while (!ownAnswers.isEmpty());
+        } while (!ownAnswers.isEmpty() || exchange.hasReadyActions());
         long streamsDueMillis = Math.min(parts.hosts().flush(nowMillis), callers.flush(nowMillis));
         ports.flush();
         long dueMillis = Math.min(Math.min(streamsDueMillis, calls.dueMillis()), routerDueMillis);
-        return Math.min(dueMillis, nextTickMillis(nowMillis));
+        return Math.min(Math.min(dueMillis, exchangeDueMillis), nextTickMillis(nowMillis));
     }
 
     /** A call that waits needs only a check that its host is still reachable. */
@@ -323,7 +348,7 @@ public final class Relay {
     }
 
     private void drop(UsedGroup used, CommandOutcome.Refused refusal) {
-        groups.remove(used.number);
+        groups.remove(used.key);
         busy.remove(used);
         if (used.session != null) {
             used.session.end(refusal);
@@ -337,6 +362,7 @@ public final class Relay {
         unlisted.close(CLOSED);
         List.copyOf(groups.values()).forEach(used -> drop(used, CLOSED));
         calls.close();
+        exchange.close();
         ownServer.close();
         callers.close();
         ports.flush();

@@ -2,6 +2,7 @@
 package io.paxos.relay;
 
 import io.paxos.message.MalformedFrameException;
+import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Position;
 import io.paxos.relay.RelayMessage.Answer;
 import io.paxos.relay.RelayMessage.Attach;
@@ -44,7 +45,7 @@ final class RelayCodec {
     private RelayCodec() {}
 
     static byte[] encode(RelayMessage message) {
-        RelayFields out = RelayFields.empty();
+        FieldBuffer out = FieldBuffer.empty();
         out.putByte(KINDS.indexOf(message.getClass()) + 1).putLong(message.id());
         if (message instanceof Join join) {
             out.putInt(join.group()).putFounding(join.founding());
@@ -61,7 +62,7 @@ final class RelayCodec {
         return out.toArray();
     }
 
-    private static void encodeAnswer(RelayMessage message, RelayFields out) {
+    private static void encodeAnswer(RelayMessage message, FieldBuffer out) {
         if (message instanceof Joined joined) {
             out.putInt(joined.commandBytesMax()).putInt(joined.release());
         } else if (message instanceof Attached attached) {
@@ -82,7 +83,7 @@ final class RelayCodec {
         }
     }
 
-    private static void encode(SessionResult result, RelayFields out) {
+    private static void encode(SessionResult result, FieldBuffer out) {
         Position position = result.position();
         out.putLong(result.sequence()).putByte(result.status().code()).putBoolean(position != null);
         if (position != null) {
@@ -93,10 +94,10 @@ final class RelayCodec {
 
     /** @throws MalformedFrameException if the bytes are not exactly one message */
     static RelayMessage decode(ByteBuffer bytes) {
-        return RelayFields.read(bytes, in -> decode(in.getByte(), in.getLong(), in));
+        return FieldBuffer.read(bytes, in -> decode(in.getByte(), in.getLong(), in));
     }
 
-    private static RelayMessage decode(int code, long id, RelayFields in) {
+    private static RelayMessage decode(int code, long id, FieldBuffer in) {
         return switch (code) {
             case 1 -> new Join(id, in.getInt(), in.getFounding());
             case 2 -> new Attach(id, in.getSession());
@@ -116,7 +117,7 @@ final class RelayCodec {
         };
     }
 
-    private static SessionResult decodeResult(RelayFields in) {
+    private static SessionResult decodeResult(FieldBuffer in) {
         return new SessionResult(
                 in.getLong(),
                 SessionResult.Status.ofCode((byte) in.getByte()),

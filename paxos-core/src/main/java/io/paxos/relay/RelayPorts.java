@@ -32,4 +32,7 @@ public interface RelayPorts {
     void send(NodeId to, Message.Relayed message);
 
     void flush();
+
+    /** Asks the placement to enable messages and transactions. */
+    void enableExchange();
 }

@@ -82,7 +82,7 @@ final class RelayServer {
             return;
         }
         long id = call.id();
-        calls.put(id, replica.call(call.request(), call.timeoutMillis(), new RelayTarget.Reply() {
+        var reply = new RelayTarget.Reply() {
             @Override
             public void answer(byte[] answer) {
                 ports.execute(() -> endCall(new Answer(id, answer)));
@@ -92,7 +92,9 @@ final class RelayServer {
             public void unavailable(String reason) {
                 ports.execute(() -> endCall(new Ended(id, reason)));
             }
-        }));
+        };
+        Runnable cancel = RelayedExchange.serve(call.request(), replica, reply);
+        calls.put(id, cancel == null ? replica.call(call.request(), call.timeoutMillis(), reply) : cancel);
     }
 
     private void endCall(RelayMessage answer) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.relay;
 
+import io.paxos.courier.CourierSource;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * One start of a replica, as it serves the relays of all hosts. Only {@link #validate} may block. Any thread may run
  * the callbacks.
  */
-public interface RelayTarget {
+public interface RelayTarget extends CourierSource {
 
     /** Receives the one answer to a call. */
     interface Reply {
@@ -24,8 +25,6 @@ public interface RelayTarget {
     }
 
     FoundingId founding();
-
-    int commandBytesMax();
 
     /** Returns the release of the replica's state machine. */
     int release();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.relay;
 
+import io.paxos.exchange.ExchangeValidator;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
@@ -27,8 +28,12 @@ import org.jspecify.annotations.Nullable;
 /** The link of one host's session to a replica of this host. */
 final class ServedLink {
 
-    private static final Set<Command.Kind> KINDS_OF_CLIENTS =
-            EnumSet.of(Command.Kind.SESSION_OPEN, Command.Kind.COMMAND, Command.Kind.SESSION_CLOSE);
+    private static final Set<Command.Kind> KINDS_OF_CLIENTS = EnumSet.of(
+            Command.Kind.SESSION_OPEN,
+            Command.Kind.COMMAND,
+            Command.Kind.SESSION_CLOSE,
+            Command.Kind.TRANSACTION,
+            Command.Kind.EXCHANGE);
 
     private final long id;
     private final RelayTarget replica;
@@ -112,8 +117,12 @@ final class ServedLink {
             List<Command> commands = submit.commands();
             List<Command> accepted = new ArrayList<>(commands.size());
             for (int index = 0; index < commands.size(); index++) {
-                if (accepts(commands.get(index), submit.requiredRelease(index))) {
-                    accepted.add(commands.get(index));
+                Command command = commands.get(index);
+                if (accepts(command, submit.requiredRelease(index))) {
+                    accepted.add(
+                            command.kind() == Command.Kind.EXCHANGE
+                                    ? exchangeValidator().mark(command)
+                                    : command);
                 }
             }
             if (!accepted.isEmpty() && !replica.submit(accepted)) {
@@ -127,13 +136,24 @@ final class ServedLink {
                 return false;
             }
             String problem =
-                    command.kind() == Command.Kind.COMMAND ? problemOf(command.payload(), requiredRelease) : null;
+                    switch (command.kind()) {
+                        case COMMAND -> problemOf(command.payload(), requiredRelease);
+                        case TRANSACTION, EXCHANGE -> exchangeValidator().problemOf(command);
+                        default -> null;
+                    };
             if (problem == null) {
                 fence.onForwarded(sequence);
             } else {
                 answer(new Rejected(id, session, sequence, fence.block(sequence), problem));
             }
             return problem == null;
+        }
+
+        private ExchangeValidator exchangeValidator() {
+            return new ExchangeValidator(
+                    command -> replica.validate(command, 0),
+                    replica.exchange().isTransactional(),
+                    replica.commandBytesMax());
         }
 
         /** A command that another replica has accepted can exceed this one's limit. */

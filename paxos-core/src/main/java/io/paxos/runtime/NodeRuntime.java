@@ -12,6 +12,7 @@ import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.event.EventLog;
+import io.paxos.exchange.Exchange;
 import io.paxos.journal.JournalDamage;
 import io.paxos.model.DurableState;
 import io.paxos.model.NodeId;
@@ -83,6 +84,7 @@ public final class NodeRuntime {
     private final JournalTasks journalTasks;
     private final EventLog events;
     private final RangeKeeper ranges;
+    private final Exchange exchange;
 
     /**
      * Assembles a node and restores the state machine from the newest snapshot. Starts no thread.
@@ -145,6 +147,7 @@ public final class NodeRuntime {
                 workers.tasks().applier().diskState());
         shutdown.runAtEnd(volume::close);
         this.ranges = workers.tasks().applier().state().ranges();
+        this.exchange = workers.tasks().applier().state().exchange();
         shutdown.runAtEnd(ranges::releaseFork);
         this.journalTasks = workers.tasks().journal();
         this.events = workers.tasks().snapshots().events();
@@ -216,6 +219,7 @@ public final class NodeRuntime {
                 ports,
                 NodeSeeds.draw(new SecureRandom()));
         core.driver().log().useVolume(volume);
+        core.deliverMessagesIfAlone(components.environment());
         return new CoreLoop(core, inbox, workers, ports, stop, callbacks, submissions, instruments, tickMillis);
     }
 
@@ -358,6 +362,11 @@ public final class NodeRuntime {
 
     public RangeKeeper ranges() {
         return ranges;
+    }
+
+    /** Returns the group's messages and transactions. */
+    public Exchange exchange() {
+        return exchange;
     }
 
     private void openRead(ReadTask.Reader reader, boolean onExecutor, Function<OpenReads.Ticket, DriverInput> input) {

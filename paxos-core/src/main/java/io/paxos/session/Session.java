@@ -59,7 +59,11 @@ final class Session {
     @Nullable
     SessionResult refusal;
 
-    /** The sequence number of the {@link #refusal} of the previous boot, or 0. */
+    /** The last command that was declined, or null. It outlasts its cached result. */
+    @Nullable
+    SessionResult declined;
+
+    /** The {@link #lastSkippedSequence} of the previous boot. */
     long previousBootRefusedSequence;
 
     Session(SessionId id) {
@@ -73,7 +77,8 @@ final class Session {
     void begin(long newBoot) {
         previousBoot = boot;
         previousBootLastSequence = last;
-        previousBootRefusedSequence = refusedSequence();
+        previousBootRefusedSequence = lastSkippedSequence();
+        declined = null;
         refusal = null;
         boot = newBoot;
         last = 1;
@@ -86,6 +91,11 @@ final class Session {
 
     long refusedSequence() {
         return refusal == null ? 0 : refusal.sequence();
+    }
+
+    /** Returns the highest sequence number up to {@link #last} whose command had no effect, or 0. */
+    long lastSkippedSequence() {
+        return Math.max(isFenced() ? 0 : refusedSequence(), declined == null ? 0 : declined.sequence());
     }
 
     boolean isFenced() {

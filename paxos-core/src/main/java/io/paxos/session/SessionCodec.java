@@ -24,6 +24,9 @@ final class SessionCodec {
     /** The level of a table in which a command was refused for its keys. Other sections use the numbers between. */
     private static final int REFUSALS_LEVEL = 5;
 
+    /** The level of a table in which a command was declined. */
+    private static final int DECLINED_LEVEL = 6;
+
     private static final int CLOSED = 1;
 
     private SessionCodec() {}
@@ -47,9 +50,10 @@ final class SessionCodec {
     }
 
     static void write(List<Session> sessions, DataOutput out) throws IOException {
-        boolean hasRefusals =
-                sessions.stream().anyMatch(each -> each.refusal != null || each.previousBootRefusedSequence > 0);
-        out.writeInt(hasRefusals ? -REFUSALS_LEVEL : -LEVEL);
+        boolean hasDeclined = sessions.stream().anyMatch(each -> each.declined != null);
+        boolean hasRefusals = hasDeclined
+                || sessions.stream().anyMatch(each -> each.refusal != null || each.previousBootRefusedSequence > 0);
+        out.writeInt(hasDeclined ? -DECLINED_LEVEL : hasRefusals ? -REFUSALS_LEVEL : -LEVEL);
         out.writeInt(sessions.size());
         for (Session session : sessions) {
             out.writeLong(session.id.owner());
@@ -74,6 +78,12 @@ final class SessionCodec {
                     writeResult(session.refusal, out);
                 }
             }
+            if (hasDeclined) {
+                out.writeLong(session.declined == null ? 0 : session.declined.sequence());
+                if (session.declined != null) {
+                    writeResult(session.declined, out);
+                }
+            }
         }
     }
 
@@ -90,7 +100,7 @@ final class SessionCodec {
     static void read(DataInput in, Predicate<Session> sink) throws IOException {
         int countOrNegatedLevel = in.readInt();
         long level = countOrNegatedLevel < 0 ? -(long) countOrNegatedLevel : 1;
-        if (level > LEVEL && level != REFUSALS_LEVEL) {
+        if (level > LEVEL && level != REFUSALS_LEVEL && level != DECLINED_LEVEL) {
             throw new IOException("session table: level " + level + " is unknown to this version");
         }
         int count = level == 1 ? countOrNegatedLevel : in.readInt();
@@ -104,11 +114,13 @@ final class SessionCodec {
             if (level > 1) {
                 readLevel2Fields(session, in);
             }
-            if (level == REFUSALS_LEVEL) {
+            if (level >= REFUSALS_LEVEL) {
                 session.previousBootRefusedSequence = in.readLong();
                 long refusedSequence = in.readLong();
                 session.refusal = refusedSequence == 0 ? null : readResult(refusedSequence, in);
             }
+            long declinedSequence = level == DECLINED_LEVEL ? in.readLong() : 0;
+            session.declined = declinedSequence == 0 ? null : readResult(declinedSequence, in);
             boolean valid = session.boot >= 1 && session.last >= 1 && !session.id.isNone();
             if (!valid || !sink.test(session)) {
                 throw new IOException("session table: entry " + i + " of " + count + ", session " + session.id

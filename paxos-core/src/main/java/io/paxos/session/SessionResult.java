@@ -43,7 +43,14 @@ public record SessionResult(
          * The command has no effect, because its group does not serve one of its keys. The bytes state the group's hash
          * slots. A client's session is then <em>fenced</em>: neither this command nor a later one can take effect.
          */
-        KEY_MOVED(7);
+        KEY_MOVED(7),
+
+        /**
+         * The command has no effect, because a transaction has locked its keys for long, or the group's outbox is full.
+         * The bytes state which. The session continues. If the result of an earlier command is missing, that command
+         * may have been declined too.
+         */
+        DECLINED(8);
 
         private static final Status[] ALL = values();
 
@@ -51,6 +58,11 @@ public record SessionResult(
 
         Status(int code) {
             this.code = (byte) code;
+        }
+
+        /** Returns whether the group has refused a command that was next in its session. */
+        public boolean isRefusal() {
+            return this == KEY_MOVED || this == DECLINED;
         }
 
         /** Returns the code used in snapshots and on the wire. It never changes. */

@@ -2,6 +2,7 @@
 package io.paxos.session;
 
 import io.paxos.model.Command;
+import io.paxos.model.Decline;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionResult.Status;
@@ -9,6 +10,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -217,6 +219,19 @@ public final class SessionTable {
         return refusal;
     }
 
+    /** Declines the command that was just accepted. Its sequence number is used up, and the session continues. */
+    public SessionResult declined(Position position, Decline cause) {
+        var declined = new SessionResult(currentSession.last, Status.DECLINED, position, cause.encode());
+        currentSession.declined = declined;
+        cacheAndEvict(declined);
+        return declined;
+    }
+
+    /** Takes back the acceptance of a command that must wait. The session's later commands then follow a gap. */
+    public void postpone() {
+        currentSession.last--;
+    }
+
     /** Returns the refusal that has fenced the session of the last {@link Verdict#FENCED}. */
     public SessionResult fence() {
         return Objects.requireNonNull(currentSession.refusal);
@@ -406,8 +421,8 @@ public final class SessionTable {
     }
 
     /**
-     * Returns the cached results of the session at this boot, in sequence order. They include its last refusal for
-     * keys, even if that is no longer cached.
+     * Returns the cached results of the session at this boot, in sequence order. They include its last refusal of
+     * each kind, even if that is no longer cached.
      */
     public List<SessionResult> resultsOf(SessionId id, long boot) {
         Session session = sessions.get(id);
@@ -415,11 +430,12 @@ public final class SessionTable {
             return List.of();
         }
         List<SessionResult> results = new ArrayList<>(session.results);
-        SessionResult refusal = session.refusal;
-        if (refusal != null && session.isFenced()) {
-            results.add(refusal);
-        } else if (refusal != null && refusal.sequence() <= session.last - results.size()) {
-            results.add(0, refusal);
+        long lastEvicted = session.last - results.size();
+        for (SessionResult refusal : Arrays.asList(session.refusal, session.declined)) {
+            if (refusal != null && (refusal.sequence() <= lastEvicted || refusal.sequence() > session.last)) {
+                results.add(refusal);
+                results.sort(Comparator.comparingLong(SessionResult::sequence));
+            }
         }
         return Collections.unmodifiableList(results);
     }
@@ -448,16 +464,16 @@ public final class SessionTable {
         return Fate.FORGOTTEN;
     }
 
-    /** Up to a node's last refusal, only a cached result shows whether a command was refused too. */
+    /** Up to a session's last refusal, only a cached result shows whether a command was refused too. */
     private static Fate pastFateOf(Session session, long sequence) {
-        if (session.isFenced() || sequence > session.refusedSequence()) {
+        if (sequence > session.lastSkippedSequence()) {
             return Fate.TOOK_EFFECT;
         }
         return session.results.stream()
                 .filter(result -> result.sequence() == sequence)
-                .map(result -> result.status() == Status.KEY_MOVED ? Fate.NEVER : Fate.TOOK_EFFECT)
+                .map(result -> result.status().isRefusal() ? Fate.NEVER : Fate.TOOK_EFFECT)
                 .findFirst()
-                .orElse(sequence == session.refusedSequence() ? Fate.NEVER : Fate.FORGOTTEN);
+                .orElse(sequence == session.lastSkippedSequence() ? Fate.NEVER : Fate.FORGOTTEN);
     }
 
     /** Returns the number of sessions, including closed ones that are still in the table. */

@@ -78,6 +78,11 @@ record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, Simulat
     }
 
     @Override
+    public void setCourier(Runnable wake) {
+        process.exchange().setCourier(wake);
+    }
+
+    @Override
     public @Nullable Fork takeFork() {
         return process.ranges().takeFork();
     }

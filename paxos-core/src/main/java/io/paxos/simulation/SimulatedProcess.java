@@ -22,6 +22,7 @@ import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.event.EventLog;
+import io.paxos.exchange.Exchange;
 import io.paxos.journal.Journal;
 import io.paxos.message.Frame;
 import io.paxos.model.Ballot;
@@ -146,6 +147,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
                 new SimulatedPorts(this, node, cluster, parts, recovered.boot()),
                 NodeSeeds.draw(node.random()));
         this.driver = core.driver();
+        core.deliverMessagesIfAlone(parts.environment());
         this.volume = new VolumeShare(
                 0, OptionalLong::empty, parts.environment().limits().volumeUsage());
         driver.log().useVolume(volume);
@@ -437,6 +439,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
         readers.removeIf(SimulatedReads.Caller::isCompleted);
         readers.add(caller);
         caller.bindTo(query -> {
+            exchange().reads().name(keys);
             if (ranges().refusalOf(keys) != null) {
                 throw new IllegalStateException("a split has taken a key");
             }
@@ -461,6 +464,10 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
 
     int countOf(int key) {
         return application.counts().countOf(key);
+    }
+
+    Exchange exchange() {
+        return workers.applier().state().exchange();
     }
 
     RangeKeeper ranges() {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.exchange.Exchange;
 import io.paxos.model.Ballot;
+import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
@@ -54,7 +56,18 @@ final class SimulatedRelayTarget implements RelayTarget {
 
     @Override
     public int commandBytesMax() {
-        return Integer.MAX_VALUE;
+        return replica.cluster().driverOptions().limits().batchBytesMax() - Batch.HEADER_BYTES - Command.OVERHEAD_BYTES;
+    }
+
+    @Override
+    public Exchange exchange() {
+        return process.exchange();
+    }
+
+    @Override
+    public boolean followsOther() {
+        return !process.leader().isNone()
+                && !process.leader().owner().node().equals(replica.node().id());
     }
 
     @Override

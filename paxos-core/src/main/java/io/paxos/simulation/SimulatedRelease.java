@@ -70,7 +70,7 @@ record SimulatedRelease(int number) {
 
     private List<SessionResult> unmark(List<SessionResult> results) {
         return results.stream()
-                .map(each -> each.status() == SessionResult.Status.KEY_MOVED
+                .map(each -> each.status().isRefusal()
                         ? each
                         : new SessionResult(each.sequence(), each.status(), each.position(), unmark(each.result())))
                 .toList();

@@ -73,6 +73,11 @@ public record GroupRange(long version, HashSlotRange owned, int pausedCount, boo
         return !keys.isEmpty() || !isChanging();
     }
 
+    /** Like {@link #serves}, for the hash slots of the keys. */
+    public boolean servesHashSlots(List<Integer> hashSlots) {
+        return hashSlots.isEmpty() ? !isChanging() : hashSlots.stream().allMatch(served()::contains);
+    }
+
     /** Explains a refusal to the caller. */
     public String describeRefusal() {
         return isChanging()

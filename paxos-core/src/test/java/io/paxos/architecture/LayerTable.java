@@ -31,8 +31,19 @@ final class LayerTable {
     static final String HOST = "(root)";
 
     /** The packages that use no clock, thread, file, socket, logger, global randomness or hash order. */
-    static final Set<String> PURE =
-            Set.of("model", "message", "protocol", "synod", "session.client", "figures", "placement", "relay", "split");
+    static final Set<String> PURE = Set.of(
+            "model",
+            "message",
+            "protocol",
+            "synod",
+            "session.client",
+            "figures",
+            "placement",
+            "relay",
+            "split",
+            "exchange",
+            "courier",
+            "commit.run");
 
     private static final Map<String, Set<String>> MAY_USE = new LinkedHashMap<>();
 
@@ -52,8 +63,13 @@ final class LayerTable {
         MAY_USE.put("session", Set.of("model", "split"));
         MAY_USE.put("transport", Set.of("model", "message"));
         MAY_USE.put("event", Set.of("model", "storage"));
-        MAY_USE.put("apply", Set.of("model", "session", "storage", "snapshot", "event", "split"));
-        MAY_USE.put("driver", Set.of("model", "message", "protocol", "session", "transport", "apply", "split"));
+        MAY_USE.put("exchange", Set.of("model", "message", "split"));
+        MAY_USE.put("transaction", Set.of());
+        MAY_USE.put("commit", Set.of("model", "session", "exchange", "transaction"));
+        MAY_USE.put(
+                "apply", Set.of("model", "message", "session", "storage", "snapshot", "event", "split", "exchange"));
+        MAY_USE.put(
+                "driver", Set.of("model", "message", "protocol", "session", "transport", "apply", "split", "exchange"));
         MAY_USE.put(
                 "node",
                 Set.of(
@@ -66,12 +82,14 @@ final class LayerTable {
                         "journal",
                         "snapshot",
                         "event",
+                        "exchange",
                         "apply",
                         "driver"));
         // The simulator and the runtime both run the node, and do not know each other.
         MAY_USE.put("beat", Set.of("model", "message", "protocol", "transport", "driver", "node"));
         MAY_USE.put("placement", Set.of("model", "split"));
-        MAY_USE.put("relay", Set.of("model", "message", "session", "placement"));
+        MAY_USE.put("courier", Set.of("model", "session", "placement", "exchange"));
+        MAY_USE.put("relay", Set.of("model", "message", "session", "placement", "exchange", "courier", "commit"));
         MAY_USE.put(
                 "host",
                 Set.of(
@@ -100,7 +118,7 @@ final class LayerTable {
         MAY_USE.put("wallclock", Set.of());
         simulated.add("wallclock");
         MAY_USE.put("store", Set.of("storage"));
-        MAY_USE.put("typed", Set.of(HOST, "model", "store"));
+        MAY_USE.put("typed", Set.of(HOST, "model", "store", "transaction"));
         simulated.add("typed");
         MAY_USE.put("consumer", Set.of(HOST, "model", "callback"));
         MAY_USE.put("testing", Set.of(HOST, "model", "transport", "instance"));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
+import io.paxos.exchange.Exchange;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,7 @@ class BoundedReadTest {
     }
 
     private void execute(long nowMillis) {
-        dispatched.forEach(group -> reads.done(group.readAll(7, () -> nowMillis)));
+        dispatched.forEach(group -> reads.done(group.readAll(7, 7, new Exchange(false).reads(), () -> nowMillis)));
         dispatched.clear();
     }
 

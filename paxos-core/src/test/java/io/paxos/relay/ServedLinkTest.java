@@ -3,6 +3,7 @@ package io.paxos.relay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.exchange.Exchange;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
@@ -72,6 +73,16 @@ class ServedLinkTest {
         @Override
         public FoundingId founding() {
             return FoundingId.NONE;
+        }
+
+        @Override
+        public Exchange exchange() {
+            return new Exchange(false);
+        }
+
+        @Override
+        public boolean followsOther() {
+            return false;
         }
 
         @Override

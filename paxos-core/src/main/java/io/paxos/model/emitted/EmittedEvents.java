@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model.emitted;
 
+import io.paxos.model.GroupMessage;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the events of one command, within the limits. Not thread-safe. */
+/** Collects the events and messages of one command, within the limits. Not thread-safe. */
 public final class EmittedEvents extends AbstractList<byte[]> {
 
     /** Maximum size of one command's events. Never change it, because a replay must refuse the same events. */
@@ -15,6 +16,9 @@ public final class EmittedEvents extends AbstractList<byte[]> {
 
     /** The bytes that each event counts besides its own, so that empty events are bounded too. */
     public static final int OVERHEAD_BYTES = Integer.BYTES;
+
+    /** The same for each message. */
+    private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
     /** The refusal of an event beyond {@link #BYTES_MAX}. It is equal on all replicas. */
     public static final class LimitException extends IllegalArgumentException {
@@ -67,6 +71,8 @@ public final class EmittedEvents extends AbstractList<byte[]> {
     /** Null until the first event, so that a command without events allocates no more. */
     private @Nullable List<byte[]> events;
 
+    private @Nullable List<GroupMessage> messages;
+
     private int bytes;
     private boolean isSealed;
 
@@ -95,10 +101,30 @@ public final class EmittedEvents extends AbstractList<byte[]> {
         return events.add(event.clone());
     }
 
+    public void send(GroupMessage message) {
+        requireUnsealed();
+        long total = bytes + MESSAGE_OVERHEAD_BYTES + message.bytes();
+        if (message.bytes() > GroupMessage.BYTES_MAX || total > BYTES_MAX) {
+            throw new LimitException("message: " + message.bytes() + " bytes exceed the limit of "
+                    + GroupMessage.BYTES_MAX + ", or take the events and messages of this command above " + BYTES_MAX);
+        }
+        if (messages == null) {
+            messages = new ArrayList<>(2);
+        }
+        bytes = (int) total;
+        messages.add(message);
+    }
+
+    public List<GroupMessage> messages() {
+        return messages == null ? List.of() : List.copyOf(messages);
+    }
+
+    /** Withdraws all events and messages. */
     @Override
     public void clear() {
         requireUnsealed();
         events = null;
+        messages = null;
         bytes = 0;
     }
 

@@ -96,6 +96,9 @@ public final class ClientSession {
      */
     private long observedFrom;
 
+    /** The last command that the group has declined, or 0. An earlier one without a result may be declined too. */
+    private long lastDeclined;
+
     /** Whether the home has rejected a command as invalid, and drops later ones until the session attaches again. */
     private boolean fenced;
 
@@ -288,6 +291,10 @@ public final class ClientSession {
             }
             switch (result.status()) {
                 case APPLIED, RESULT_GONE -> onApplied(result);
+                case DECLINED -> {
+                    lastDeclined = Math.max(lastDeclined, result.sequence());
+                    onApplied(result);
+                }
                 case EXPIRED -> openNewSession();
                 case KEY_MOVED -> onFenced(result);
                 case COLLISION, REFUSED_TOO_MANY_SESSIONS, REFUSED_OUT_OF_RANGE -> onOpeningRefused(result, nowMillis);
@@ -321,7 +328,12 @@ public final class ClientSession {
     private void completeAsGoneBelow(long sequence) {
         SequenceWindow window = commands.window();
         while (!window.isEmpty() && window.first() < sequence) {
-            commands.complete(window.first(), new CommandOutcome.ResultGone(null));
+            long first = window.first();
+            commands.complete(
+                    first,
+                    first > lastDeclined
+                            ? new CommandOutcome.ResultGone(null)
+                            : new CommandOutcome.Unknown(id(), BOOT, first, "its group may have declined it", false));
         }
     }
 
@@ -360,6 +372,7 @@ public final class ClientSession {
 
     private void resetSession() {
         opener = new SessionOpener(random, settings.sessionTimeoutMillis());
+        lastDeclined = 0;
         retiring = false;
         closeSent = false;
         state = State.IDLE;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session.client;
 
+import io.paxos.model.Decline;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.model.emitted.EventOverflow;
@@ -11,10 +12,14 @@ import org.jspecify.annotations.Nullable;
 /** The outcome of a command. The API layer maps it to a public outcome or exception. */
 public sealed interface CommandOutcome {
 
-    /** Returns the outcome of a command that took effect, or was refused for its keys. */
+    /** Returns the outcome of a command that took effect, or that its group has refused. */
     static CommandOutcome of(SessionResult result) {
         if (result.status() == SessionResult.Status.KEY_MOVED) {
             return new Move(GroupRange.decode(result.result()), true).toRefusal();
+        }
+        if (result.status() == SessionResult.Status.DECLINED) {
+            return new Refused(
+                    Reason.OVERLOADED, Decline.decode(result.result()).describe());
         }
         Position position = result.position();
         if (result.status() == SessionResult.Status.APPLIED) {

@@ -32,7 +32,8 @@ public class PendingCommand {
         this(Command.Kind.COMMAND, payload, deadlineMillis, callback);
     }
 
-    private PendingCommand(Command.Kind kind, byte[] payload, long deadlineMillis, Consumer<CommandOutcome> callback) {
+    /** Creates a command of another kind. */
+    public PendingCommand(Command.Kind kind, byte[] payload, long deadlineMillis, Consumer<CommandOutcome> callback) {
         this.kind = kind;
         this.payload = payload;
         this.deadlineMillis = deadlineMillis;
@@ -63,7 +64,7 @@ public class PendingCommand {
 
     /** Returns the same command for another session, with another receiver of its outcome. */
     PendingCommand copyFor(Consumer<CommandOutcome> receiver) {
-        return new PendingCommand(payload, deadlineMillis, receiver);
+        return new PendingCommand(kind, payload, deadlineMillis, receiver);
     }
 
     int bytes() {

@@ -74,7 +74,7 @@ sealed interface Action {
      */
     record Commit(Supplier<KvCommand> command, int bytes) implements Action {}
 
-    /** Changes the state of the connection's {@link Transaction}. */
+    /** Changes the state of the connection's {@link MultiBlock}. */
     enum Control implements Action {
         MULTI,
         EXEC,

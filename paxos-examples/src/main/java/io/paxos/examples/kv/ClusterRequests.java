@@ -28,7 +28,7 @@ final class ClusterRequests {
 
     private final ClusterRoutes routes;
     private final Channel channel;
-    private final Transaction transaction;
+    private final MultiBlock transaction;
     private final ClientRouting client;
     private final RedisLogin login;
     private final SplitRetries retries;
@@ -42,7 +42,7 @@ final class ClusterRequests {
     /** The hash slot of the transaction's queued commands and watched keys, or {@link KeySlots#SEVERAL}. */
     private int transactionSlot = KeySlots.NONE;
 
-    ClusterRequests(ClusterRoutes routes, Channel channel, Transaction transaction, RedisLogin login) {
+    ClusterRequests(ClusterRoutes routes, Channel channel, MultiBlock transaction, RedisLogin login) {
         this.routes = routes;
         this.channel = channel;
         this.transaction = transaction;
@@ -52,7 +52,7 @@ final class ClusterRequests {
         this.retries = new SplitRetries(channel, routes::isPaused, routes::pauseNanosMax);
     }
 
-    /** Returns the action, or its rejection. Call it for each request, before the {@link Transaction} sees it. */
+    /** Returns the action, or its rejection. Call it for each request, before the {@link MultiBlock} sees it. */
     Action check(Action action) {
         if (transaction.isEmpty()) {
             transactionSlot = KeySlots.NONE;

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Translates a request into an {@link Action}, and checks its arity and limits. The translation has no side effects, so
- * an enclosing {@link Transaction} or {@link OnceCommand ONCE} can still refuse the action. The table is immutable and
+ * an enclosing {@link MultiBlock} or {@link OnceCommand ONCE} can still refuse the action. The table is immutable and
  * thread-safe.
  */
 final class CommandTable {

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *   READING ── QUIT, a protocol error, or end of input ──▶ LAST REPLIES, then closed
  * </pre>
  *
- * <p>Requests pass through the {@link Transaction}, and then start in {@linkplain RequestLanes lanes} that keep a
+ * <p>Requests pass through the {@link MultiBlock}, and then start in {@linkplain RequestLanes lanes} that keep a
  * pipeline in order. Replies wait in a queue, which is flushed once per burst of requests or completions. If the client
  * does not read its replies, the server stops reading its requests. If a reply exceeds the {@linkplain ReplyBudget
  * budget}, later reads are deferred. If all clients together hold too much, the {@link MemoryAccount} pauses the
@@ -77,7 +77,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private final MemoryAccount memory;
     private final BlockedClientWarning blocked;
     private final ClientOptions client;
-    private final Transaction transaction;
+    private final MultiBlock transaction;
     private final RequestLanes lanes = new RequestLanes();
     private final ReplyBudget replyBudget = new ReplyBudget(WAITING_BYTES_MAX);
     private final BooleanSupplier isBudgetOpen = replyBudget::isOpen;
@@ -114,7 +114,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private KvConnection(Channel channel, Port port) {
         this.channel = channel;
         this.client = new ClientOptions(port.gate().admit(channel));
-        this.transaction = new Transaction(client);
+        this.transaction = new MultiBlock(client);
         this.table = port.table();
         this.node = new NodeRequests(port.log(), channel);
         this.cluster =

@@ -91,7 +91,7 @@ final class NodeRequests {
         } else if (action instanceof Action.Once once) {
             return writes.submitOnce(once.command(), channel.eventLoop());
         } else if (action instanceof Action.Watch watch) {
-            return log.submit(watch.command()).thenApply(result -> Transaction.onWatched(watch, result));
+            return log.submit(watch.command()).thenApply(result -> MultiBlock.onWatched(watch, result));
         } else if (action instanceof Action.Commit commit) {
             return writes.submit(commit.command().get(), channel.eventLoop());
         } else if (action instanceof Action.Flush) {

@@ -2,7 +2,7 @@
 /**
  * A replicated key-value server that speaks a subset of the Redis protocol, and its command line.
  * <pre>
- *   client ─▶ RespDecoder ─▶ KvConnection: CommandTable ─▶ Transaction ─▶ RequestLanes
+ *   client ─▶ RespDecoder ─▶ KvConnection: CommandTable ─▶ MultiBlock ─▶ RequestLanes
  *                                 ▲                                           │
  *                                 │ reply                                     ▼
  *   Keyspace ◀─ KvStore ◀─ KvStateMachine ◀─ PaxosNode ◀─ (OnceSessions) ◀─ NodeLog

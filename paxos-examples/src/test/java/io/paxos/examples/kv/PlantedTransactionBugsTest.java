@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles {@link Transaction} with bugs that execute part of a transaction. {@link TransactionTest} must fail. */
+/** Compiles {@link MultiBlock} with bugs that execute part of a transaction. {@link TransactionTest} must fail. */
 class PlantedTransactionBugsTest {
 
     @TempDir
@@ -25,7 +25,7 @@ class PlantedTransactionBugsTest {
     }
 
     private void assertCaught(String original, String replacement) throws Exception {
-        String failure = new PlantedBug(Transaction.class, original, replacement)
+        String failure = new PlantedBug(MultiBlock.class, original, replacement)
                 .failureOf(TransactionTest.class, "transactionWithARejectedCommandSubmitsNothing", output);
         assertTrue(failure.contains("a command reached the log"), failure);
     }

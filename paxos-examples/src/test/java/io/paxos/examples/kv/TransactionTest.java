@@ -59,7 +59,7 @@ class TransactionTest {
 
     @Test
     void transactionBecomesOneCommand() throws CorruptCommandException {
-        Transaction transaction = new Transaction(new ClientOptions(new RedisLogin(null, () -> "test")));
+        MultiBlock transaction = new MultiBlock(new ClientOptions(new RedisLogin(null, () -> "test")));
         byte[] name = {'n'};
         transaction.intercept(name, Action.Control.MULTI);
         transaction.intercept(name, new Action.Submit(KvCommand.of(Operation.DEL, name)));
@@ -142,7 +142,7 @@ class TransactionTest {
 
     @Test
     void transactionWithARejectedCommandSubmitsNothing() {
-        Transaction transaction = new Transaction(new ClientOptions(new RedisLogin(null, () -> "test")));
+        MultiBlock transaction = new MultiBlock(new ClientOptions(new RedisLogin(null, () -> "test")));
         byte[] name = {'n'};
         for (Action action : List.of(
                 Action.Control.MULTI,

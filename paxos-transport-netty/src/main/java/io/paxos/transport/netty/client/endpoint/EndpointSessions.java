@@ -249,7 +249,15 @@ final class EndpointSessions {
         return switch (command.kind()) {
             case COMMAND, SESSION_OPEN, SESSION_CLOSE ->
                 command.payload().length <= node.gateway().commandBytesMax();
-            case NO_OP, MEMBERSHIP, TICK, FEATURE_LEVEL, MEMBERSHIP_COMPLETE, NODE_ADDRESS, RANGE_STEP -> false;
+            case NO_OP,
+                    MEMBERSHIP,
+                    TICK,
+                    FEATURE_LEVEL,
+                    MEMBERSHIP_COMPLETE,
+                    NODE_ADDRESS,
+                    RANGE_STEP,
+                    TRANSACTION,
+                    EXCHANGE -> false;
         };
     }
 

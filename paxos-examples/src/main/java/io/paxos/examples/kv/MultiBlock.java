@@ -21,7 +21,7 @@ import java.util.TreeMap;
  *
  * <p>No command reaches the store before {@code EXEC}. If a {@code WATCH} failed, the transaction does not run.
  */
-final class Transaction {
+final class MultiBlock {
 
     /** Maximum size of the encoded commands and watched keys, in bytes. They must fit into one log entry. */
     static final int BYTES_MAX = RespLimits.DEFAULT.requestBytesMax();
@@ -56,7 +56,7 @@ final class Transaction {
 
     private int bytes;
 
-    Transaction(ClientOptions client) {
+    MultiBlock(ClientOptions client) {
         this.client = client;
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.relay;
+package io.paxos.message.buffer;
 
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Batch;
@@ -19,21 +19,22 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Writes or reads the big-endian fields of one relayed message, or of the request or answer of a call. */
-public final class RelayFields {
+/** Writes or reads the big-endian fields of one message or command. */
+public final class FieldBuffer {
 
     private static final int INITIAL_BYTES = 128;
 
     private ByteBuffer buffer;
 
-    private RelayFields(ByteBuffer buffer) {
+    private FieldBuffer(ByteBuffer buffer) {
         this.buffer = buffer;
     }
 
     /** Returns an instance for writing, which grows as needed. */
-    public static RelayFields empty() {
-        return new RelayFields(ByteBuffer.allocate(INITIAL_BYTES));
+    public static FieldBuffer empty() {
+        return new FieldBuffer(ByteBuffer.allocate(INITIAL_BYTES));
     }
 
     /**
@@ -41,16 +42,26 @@ public final class RelayFields {
      *
      * @throws MalformedFrameException if they are too few or too many, or if a value is out of range
      */
-    public static <T> T read(ByteBuffer bytes, Function<RelayFields, T> reader) {
+    public static <T> T read(ByteBuffer bytes, Function<FieldBuffer, T> reader) {
         try {
-            T value = reader.apply(new RelayFields(bytes));
+            T value = reader.apply(new FieldBuffer(bytes));
             if (bytes.hasRemaining()) {
                 throw new IllegalArgumentException(bytes.remaining() + " bytes are left over");
             }
             return value;
         } catch (BufferUnderflowException | IllegalArgumentException | CorruptValueException malformed) {
-            throw new MalformedFrameException("relayed message: " + malformed);
+            throw new MalformedFrameException("fields: " + malformed);
         }
+    }
+
+    /** Returns an instance that reads the bytes one field after another. Its methods throw unchecked exceptions. */
+    public static FieldBuffer wrap(byte[] bytes) {
+        return new FieldBuffer(ByteBuffer.wrap(bytes));
+    }
+
+    /** Returns the number of bytes that were written or read. */
+    public int size() {
+        return buffer.position();
     }
 
     public byte[] toArray() {
@@ -65,7 +76,7 @@ public final class RelayFields {
         return buffer;
     }
 
-    public RelayFields putByte(int value) {
+    public FieldBuffer putByte(int value) {
         withSpace(1).put((byte) value);
         return this;
     }
@@ -74,7 +85,7 @@ public final class RelayFields {
         return Byte.toUnsignedInt(buffer.get());
     }
 
-    public RelayFields putBoolean(boolean value) {
+    public FieldBuffer putBoolean(boolean value) {
         return putByte(value ? 1 : 0);
     }
 
@@ -82,7 +93,7 @@ public final class RelayFields {
         return AllowedRange.require("flag", getByte(), 0, 1) == 1;
     }
 
-    public RelayFields putInt(int value) {
+    public FieldBuffer putInt(int value) {
         withSpace(Integer.BYTES).putInt(value);
         return this;
     }
@@ -91,7 +102,7 @@ public final class RelayFields {
         return buffer.getInt();
     }
 
-    public RelayFields putLong(long value) {
+    public FieldBuffer putLong(long value) {
         withSpace(Long.BYTES).putLong(value);
         return this;
     }
@@ -100,7 +111,7 @@ public final class RelayFields {
         return buffer.getLong();
     }
 
-    public RelayFields putBytes(byte[] bytes) {
+    public FieldBuffer putBytes(byte[] bytes) {
         withSpace(Integer.BYTES + bytes.length).putInt(bytes.length).put(bytes);
         return this;
     }
@@ -116,7 +127,7 @@ public final class RelayFields {
         return (int) AllowedRange.require("count", getInt(), 0, buffer.remaining());
     }
 
-    public RelayFields putText(String text) {
+    public FieldBuffer putText(String text) {
         return putBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -124,7 +135,7 @@ public final class RelayFields {
         return new String(getBytes(), StandardCharsets.UTF_8);
     }
 
-    public <T> RelayFields putList(List<T> elements, Consumer<T> writer) {
+    public <T> FieldBuffer putList(List<T> elements, Consumer<T> writer) {
         putInt(elements.size());
         elements.forEach(writer);
         return this;
@@ -138,7 +149,29 @@ public final class RelayFields {
         return Collections.unmodifiableList(elements);
     }
 
-    public RelayFields putPosition(Position position) {
+    /** Writes one byte. The order of the constants is part of the format. */
+    @SuppressWarnings("EnumOrdinal")
+    public FieldBuffer putConstant(Enum<?> constant) {
+        return putByte(constant.ordinal());
+    }
+
+    public <E extends Enum<E>> E getConstant(E[] constants) {
+        return constants[(int) AllowedRange.require("code", getByte(), 0, constants.length - 1)];
+    }
+
+    public <T> FieldBuffer putOptional(@Nullable T value, Consumer<T> writer) {
+        putBoolean(value != null);
+        if (value != null) {
+            writer.accept(value);
+        }
+        return this;
+    }
+
+    public <T> @Nullable T getOptional(Supplier<T> reader) {
+        return getBoolean() ? reader.get() : null;
+    }
+
+    public FieldBuffer putPosition(Position position) {
         return putLong(position.slot()).putInt(position.index());
     }
 
@@ -146,7 +179,7 @@ public final class RelayFields {
         return new Position(getLong(), getInt());
     }
 
-    public RelayFields putSession(SessionId session) {
+    public FieldBuffer putSession(SessionId session) {
         return putLong(session.owner()).putLong(session.tag());
     }
 
@@ -154,19 +187,19 @@ public final class RelayFields {
         return new SessionId(getLong(), getLong());
     }
 
-    RelayFields putFounding(FoundingId founding) {
+    public FieldBuffer putFounding(FoundingId founding) {
         return putLong(founding.high()).putLong(founding.low());
     }
 
-    FoundingId getFounding() {
+    public FoundingId getFounding() {
         return new FoundingId(getLong(), getLong());
     }
 
-    void putCommand(Command command) {
+    public void putCommand(Command command) {
         Batch.encode(command, withSpace(command.encodedLength()));
     }
 
-    Command getCommand() {
+    public Command getCommand() {
         return Batch.decodeCommand(buffer);
     }
 }

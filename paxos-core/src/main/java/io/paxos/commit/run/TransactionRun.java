@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.commit.run;
+
+import io.paxos.exchange.ExchangeCodec;
+import io.paxos.exchange.ExchangeCommand.Part;
+import io.paxos.exchange.ExchangeCommand.Submission;
+import io.paxos.exchange.ExchangeValidator;
+import io.paxos.exchange.TransactionReply;
+import io.paxos.exchange.TransactionReply.Status;
+import io.paxos.model.Command;
+import io.paxos.model.Position;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.OutcomeQuery;
+import io.paxos.session.client.PendingCommand;
+import io.paxos.transaction.Transaction;
+import io.paxos.transaction.TransactionOutcome;
+import io.paxos.transaction.TransactionOutcome.Reason;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Submits one transaction to the group of its first command, and waits for the outcome. Not thread-safe.
+ *
+ * <pre>
+ *   routing ──▶ submitted ── pending ──▶ awaited ──▶ committed, or refused
+ *      ▲            │                       │
+ *      └── conflict, moved key or missing vote, after a random pause
+ * </pre>
+ */
+public final class TransactionRun {
+    /** The pause after a conflict is at most this many times as long as the attempt. */
+    private static final int PAUSE_FACTOR_MAX = 8;
+
+    private static final long PAUSE_MILLIS_MAX = 250;
+
+    private final List<TransactionItem> items;
+    private final TransactionPort port;
+
+    private Consumer<TransactionOutcome> completion = outcome -> {};
+    private long deadlineMillis;
+
+    // The latest attempt.
+    private int attempts;
+    private long beganMillis;
+    private int coordinator;
+
+    /** The indexes of the items in the order of the parts, which is that of the results. */
+    private List<Integer> order = List.of();
+
+    /** Continues an attempt that may still commit. Null if there is none. */
+    private @Nullable Runnable resumption;
+
+    public TransactionRun(List<TransactionItem> items, TransactionPort port) {
+        this.items = List.copyOf(items);
+        this.port = port;
+    }
+
+    /**
+     * Begins the transaction, or continues it after {@link TransactionOutcome.Unknown}. After
+     * {@link TransactionOutcome.Refused}, it begins again. Do not call it after any other outcome.
+     */
+    public void start(long timeoutMillis, Consumer<TransactionOutcome> receiver) {
+        completion = receiver;
+        deadlineMillis = port.nowMillis() + timeoutMillis;
+        attempts = 0;
+        if (resumption != null) {
+            resumption.run();
+        } else if (items.isEmpty()) {
+            refuse(Reason.INVALID, "the transaction has no command");
+        } else if (items.size() > Transaction.COMMANDS_MAX) {
+            refuse(
+                    Reason.TOO_LARGE,
+                    ExchangeValidator.TOO_LARGE + items.size() + " commands exceed the limit of "
+                            + Transaction.COMMANDS_MAX);
+        } else {
+            route(false);
+        }
+    }
+
+    private void route(boolean mustBeCurrent) {
+        port.loadRoutes(mustBeCurrent, deadlineMillis, routes -> submit(routes, mustBeCurrent), this::onRefused);
+    }
+
+    private void submit(TransactionPort.Routes routes, boolean areCurrent) {
+        Map<Integer, List<Integer>> indexesByGroup = new LinkedHashMap<>();
+        for (int index = 0; index < items.size(); index++) {
+            TransactionItem item = items.get(index);
+            int group = item.group() == 0 ? routes.ownerOf(item.hashSlot()) : item.group();
+            if (!routes.hasGroup(group)) {
+                if (areCurrent) {
+                    refuse(Reason.INVALID, group == 0 ? "no group owns keys" : "group " + group + " does not exist");
+                } else {
+                    route(true);
+                }
+                return;
+            }
+            indexesByGroup.computeIfAbsent(group, key -> new ArrayList<>()).add(index);
+        }
+        List<Part> parts = new ArrayList<>();
+        indexesByGroup.forEach((group, indexes) -> parts.add(new Part(
+                group, indexes.stream().map(index -> items.get(index).command()).toList())));
+        order = indexesByGroup.values().stream().flatMap(List::stream).toList();
+        coordinator = parts.get(0).group();
+        attempts++;
+        beganMillis = port.nowMillis();
+        byte[] payload = ExchangeCodec.encode(new Submission(parts));
+        port.submit(coordinator, new PendingCommand(Command.Kind.TRANSACTION, payload, deadlineMillis, this::onResult));
+    }
+
+    /** A session calls this method, and must not be called back. */
+    private void onResult(CommandOutcome outcome) {
+        port.schedule(0, () -> onSubmitted(outcome));
+    }
+
+    private void onSubmitted(CommandOutcome outcome) {
+        if (outcome instanceof CommandOutcome.Applied applied) {
+            TransactionReply reply = TransactionReply.decode(applied.result());
+            if (reply.status() == Status.PENDING) {
+                await(applied.position());
+            } else {
+                onReply(reply);
+            }
+        } else if (outcome instanceof CommandOutcome.Refused refused) {
+            onRefused(refused);
+        } else if (outcome instanceof CommandOutcome.Unknown unknown) {
+            resumption = () -> port.query(
+                    coordinator,
+                    new OutcomeQuery(
+                            unknown.session(), unknown.boot(), unknown.sequence(), deadlineMillis, this::onResult));
+            completion.accept(new TransactionOutcome.Unknown(unknown.detail()));
+        } else if (outcome instanceof CommandOutcome.ResultGone gone && gone.position() != null) {
+            await(gone.position());
+        } else {
+            endAsUnknowable(outcome instanceof CommandOutcome.Failed failed ? failed.reason() : "its result is gone");
+        }
+    }
+
+    private void await(Position id) {
+        resumption = () -> port.await(coordinator, id, deadlineMillis, reply -> {
+            if (reply == null) {
+                completion.accept(new TransactionOutcome.Unknown(
+                        "transaction " + id + " of group " + coordinator + " has not ended within the timeout"));
+            } else {
+                onReply(reply);
+            }
+        });
+        resumption.run();
+    }
+
+    private void onReply(TransactionReply reply) {
+        resumption = null;
+        switch (reply.status()) {
+            case COMMITTED -> completion.accept(new TransactionOutcome.Committed(inOrderOfItems(reply.results())));
+            case RESULTS_GONE -> completion.accept(new TransactionOutcome.CommittedResultsGone());
+            case BROKEN -> completion.accept(new TransactionOutcome.Broken(reply.reason()));
+            case REFUSED -> refuse(Reason.CHECK, reply.reason());
+            case INVALID -> refuse(Reason.INVALID, reply.reason());
+            case OVERLOADED -> refuse(Reason.OVERLOADED, reply.reason());
+            case CONFLICT -> retry(false, Reason.CONFLICT, reply.reason());
+            case UNREACHABLE -> retry(false, Reason.UNAVAILABLE, reply.reason());
+            case MOVED -> {
+                if (attempts > 1 && items.stream().allMatch(item -> item.group() != 0)) {
+                    refuse(Reason.INVALID, reply.reason());
+                } else {
+                    retry(true, Reason.INVALID, reply.reason());
+                }
+            }
+            case PENDING, PREPARED, ABORTED, FORGOTTEN -> endAsUnknowable("its coordinator no longer has the outcome");
+        }
+    }
+
+    private List<byte[]> inOrderOfItems(List<byte[]> results) {
+        List<byte[]> ordered = new ArrayList<>(results);
+        for (int i = 0; i < results.size(); i++) {
+            ordered.set(order.get(i), results.get(i));
+        }
+        return ordered;
+    }
+
+    /** An attempt that the deadline would interrupt is not begun, because its outcome would be unknown. */
+    private void retry(boolean needsRoutes, Reason reason, String detail) {
+        long nowMillis = port.nowMillis();
+        long attemptMillis = Math.max(1, nowMillis - beganMillis);
+        long pauseMillis =
+                port.random(Math.min(PAUSE_MILLIS_MAX, attemptMillis * Math.min(attempts, PAUSE_FACTOR_MAX)));
+        if (nowMillis + pauseMillis + 2 * attemptMillis >= deadlineMillis) {
+            refuse(reason, detail);
+        } else {
+            port.schedule(pauseMillis, () -> route(needsRoutes));
+        }
+    }
+
+    private void onRefused(CommandOutcome.Refused refused) {
+        Reason reason =
+                switch (refused.reason()) {
+                    case INVALID ->
+                        refused.detail().contains(ExchangeValidator.TOO_LARGE) ? Reason.TOO_LARGE : Reason.INVALID;
+                    case TOO_LARGE -> Reason.TOO_LARGE;
+                    case OVERLOADED -> Reason.OVERLOADED;
+                    case CLOSED -> Reason.CLOSED;
+                    case NO_LEADER, SESSION_EXPIRED, LOST -> Reason.UNAVAILABLE;
+                };
+        refuse(reason, refused.detail());
+    }
+
+    private void refuse(Reason reason, String detail) {
+        resumption = null;
+        completion.accept(new TransactionOutcome.Refused(reason, detail));
+    }
+
+    private void endAsUnknowable(String cause) {
+        resumption = () -> completion.accept(
+                new TransactionOutcome.Unknown("the transaction may have been committed, but " + cause));
+        resumption.run();
+    }
+}

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.courier;
+
+import io.paxos.exchange.Coordinator;
+import io.paxos.exchange.Exchange;
+import io.paxos.exchange.ExchangeCodec;
+import io.paxos.exchange.ExchangeCommand;
+import io.paxos.exchange.ExchangeCommand.Pause;
+import io.paxos.exchange.ExchangeTables;
+import io.paxos.exchange.Outbox;
+import io.paxos.exchange.SlotLocks;
+import io.paxos.model.Position;
+import io.paxos.session.client.CommandOutcome;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Works through the outbox and the open transactions of one replica.
+ *
+ * <p>The leader's courier does the work. Without a known leader, every replica's does, and its commands cause an
+ * election. The logs skip what arrives twice.
+ */
+final class Courier {
+    /** A scan of the outbox takes about a millisecond for this many messages. Scans keep that distance. */
+    private static final int MESSAGES_PER_MILLI = 1_024;
+
+    private static final int PAYLOAD_BYTES_MAX = 256 << 10;
+
+    final int group;
+    final CourierPorts ports;
+    private final CourierSource source;
+    private final Exchange exchange;
+    private final long timeoutMillis;
+    private final Runnable wake;
+    private final TreeMap<Integer, RequestLane> requestLanes = new TreeMap<>();
+    private final TreeMap<Integer, MessageLane> messageLanes = new TreeMap<>();
+
+    private long nowMillis;
+    private long dueMillis = Long.MAX_VALUE;
+    private long nextScanMillis = Long.MIN_VALUE;
+    private long pauseEndsMillis = Long.MAX_VALUE;
+    private int openCommands;
+
+    Courier(int group, CourierSource source, CourierPorts ports, long timeoutMillis, Runnable wake) {
+        this.group = group;
+        this.source = source;
+        this.exchange = source.exchange();
+        this.ports = ports;
+        this.timeoutMillis = timeoutMillis;
+        this.wake = wake;
+    }
+
+    boolean serves(CourierSource current) {
+        return current.exchange().equals(exchange);
+    }
+
+    /** Returns when to run again without a wake, or {@code Long.MAX_VALUE} if the courier is no longer needed. */
+    long dueMillis() {
+        return dueMillis;
+    }
+
+    void run(long atMillis) {
+        nowMillis = atMillis;
+        dueMillis = Long.MAX_VALUE;
+        boolean isWorking = !source.followsOther();
+        if (isWorking || !exchange.hasWork()) {
+            exchange.requestWake();
+        }
+        ExchangeTables tables = exchange.tables();
+        if (tables != null && exchange.hasWork()) {
+            runAt(nowMillis + retryMillis());
+            if (isWorking && ports.ensureEnabled()) {
+                sendRequests(tables.coordinator());
+                sendMessages(tables.outbox());
+            }
+        }
+        pauseLocksIfWanted();
+        if (openCommands > 0) {
+            runAt(nowMillis + timeoutMillis);
+        }
+    }
+
+    private void sendRequests(Coordinator coordinator) {
+        for (int participant : coordinator.awaitedGroups()) {
+            requestLaneOf(participant).send(coordinator);
+        }
+    }
+
+    RequestLane requestLaneOf(int participant) {
+        return requestLanes.computeIfAbsent(participant, key -> new RequestLane(this, participant));
+    }
+
+    private void sendMessages(Outbox outbox) {
+        if (!outbox.hasDueMessages() || waitsUntil(nextScanMillis)) {
+            return;
+        }
+        nextScanMillis = nowMillis + outbox.size() / MESSAGES_PER_MILLI;
+        TreeMap<Integer, Position> lastByNumber = new TreeMap<>();
+        TreeSet<Integer> targets = new TreeSet<>();
+        outbox.lastByTarget().forEach((target, last) -> {
+            if (target.group() != 0) {
+                lastByNumber.put(target.group(), last);
+            }
+            targets.add(
+                    target.isHashSlot() ? ports.ownerOf(target.code()) : target.group() == 0 ? group : target.group());
+        });
+        for (int target : targets.tailSet(1)) {
+            messageLanes
+                    .computeIfAbsent(target, key -> new MessageLane(this, target))
+                    .send(outbox, lastByNumber.get(target));
+        }
+    }
+
+    /** Any replica can have a waiting read, so this does not depend on the leadership. */
+    private void pauseLocksIfWanted() {
+        if (pauseEndsMillis == Long.MAX_VALUE && exchange.isPauseWanted()) {
+            pauseEndsMillis = nowMillis + SlotLocks.WAIT_MILLIS / 20;
+            submit(group, new Pause(), outcome -> {});
+        }
+        if (pauseEndsMillis != Long.MAX_VALUE && !waitsUntil(pauseEndsMillis)) {
+            pauseEndsMillis = Long.MAX_VALUE;
+            exchange.onPauseEnded();
+        }
+    }
+
+    // ---- for the lanes ----
+
+    /** Submits a command. A vote that takes longer than this timeout aborts its transaction. */
+    void submit(int target, ExchangeCommand command, Consumer<CommandOutcome> completion) {
+        openCommands++;
+        ports.submit(target, ExchangeCodec.encode(command), 5 * timeoutMillis, outcome -> {
+            openCommands--;
+            completion.accept(outcome);
+            wake();
+        });
+    }
+
+    void wake() {
+        wake.run();
+    }
+
+    /** Returns whether the time is still ahead, and then runs the courier at that time. */
+    boolean waitsUntil(long untilMillis) {
+        if (nowMillis < untilMillis) {
+            runAt(untilMillis);
+        }
+        return nowMillis < untilMillis;
+    }
+
+    private void runAt(long atMillis) {
+        dueMillis = Math.min(dueMillis, atMillis);
+    }
+
+    long nowMillis() {
+        return nowMillis;
+    }
+
+    long retryMillis() {
+        return Math.max(1, timeoutMillis / 8);
+    }
+
+    /** Returns the size that the requests, answers or messages of one command should not exceed together. */
+    int bytesMax() {
+        return Math.min(PAYLOAD_BYTES_MAX, limitBytes());
+    }
+
+    /** Returns the size that a single one must not exceed. */
+    int limitBytes() {
+        return source.commandBytesMax() - ExchangeCodec.SLACK_BYTES / 2;
+    }
+}

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.courier;
+
+import io.paxos.exchange.Exchange;
+
+/** One start of a replica, as its courier sees it. No method blocks. */
+public interface CourierSource {
+    Exchange exchange();
+
+    /** Returns whether another replica leads, whose courier does the work. */
+    boolean followsOther();
+
+    int commandBytesMax();
+}

@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.exchange;
+
+import io.paxos.exchange.ExchangeCommand.Answer;
+import io.paxos.exchange.ExchangeCommand.Part;
+import io.paxos.exchange.ExchangeCommand.Request;
+import io.paxos.exchange.ExchangeCommand.Requests;
+import io.paxos.exchange.ExchangeCommand.Step;
+import io.paxos.exchange.TransactionReply.Status;
+import io.paxos.message.buffer.FieldBuffer;
+import io.paxos.model.Position;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The transactions that a group coordinates, and their recent outcomes. Thread-safe. */
+public final class Coordinator {
+    /** Maximum number of open transactions. */
+    public static final int OPEN_MAX = 4_096;
+
+    /** Maximum number of them that wait for one group, so that a failed group leaves space for the others. */
+    static final int OPEN_PER_GROUP_MAX = 1_024;
+
+    private static final int OPEN_BYTES_MAX = 32 << 20;
+    private static final int OUTCOMES_MAX = 8_192;
+    private static final int OUTCOME_BYTES_MAX = 8 << 20;
+
+    private record OpenPart(OpenTransaction transaction, int index) {}
+
+    private final TreeMap<Position, OpenTransaction> open = new TreeMap<>();
+
+    /** The unfinished parts, by their group and id. */
+    private final TreeMap<Integer, TreeMap<Position, OpenPart>> unfinished = new TreeMap<>();
+
+    private final ReplyTable outcomes = new ReplyTable();
+    private long openBytes;
+    private long committedCount;
+    private long abortedCount;
+
+    /** Returns why the table cannot take the transaction, or null. */
+    synchronized @Nullable String obstacleOf(List<Part> parts) {
+        if (open.size() >= OPEN_MAX || openBytes >= OPEN_BYTES_MAX) {
+            return "the coordinating group has " + open.size() + " open transactions; try again later";
+        }
+        for (Part part : parts) {
+            TreeMap<Position, OpenPart> waiting = unfinished.get(part.group());
+            if (waiting != null && waiting.size() >= OPEN_PER_GROUP_MAX) {
+                return waiting.size() + " transactions wait for group " + part.group() + "; try again later";
+            }
+        }
+        return null;
+    }
+
+    synchronized void add(OpenTransaction transaction) {
+        open.put(transaction.id, transaction);
+        openBytes += transaction.bytes();
+        for (int part = 0; part < transaction.parts.size(); part++) {
+            if (!transaction.isFinished(part)) {
+                unfinished
+                        .computeIfAbsent(transaction.groupOf(part), group -> new TreeMap<>())
+                        .put(transaction.id, new OpenPart(transaction, part));
+            }
+        }
+    }
+
+    private @Nullable OpenPart find(int group, Position id) {
+        TreeMap<Position, OpenPart> ofGroup = unfinished.get(group);
+        return ofGroup == null ? null : ofGroup.get(id);
+    }
+
+    /** Records the answer of a group. Returns true if it aborts the transaction. The caller then ends the own lock. */
+    synchronized boolean onAnswer(int group, Answer answer) {
+        OpenPart part = find(group, answer.transaction());
+        if (part == null || !part.transaction.onReply(part.index, answer.step(), answer.reply())) {
+            return false;
+        }
+        OpenTransaction transaction = part.transaction;
+        boolean aborts = answer.step() == Step.PREPARE && transaction.step() == Step.ABORT;
+        if (aborts) {
+            forgetPart(ExchangeCommand.OWN_GROUP, transaction.id);
+            addOutcome(transaction.id, answer.reply());
+        }
+        if (transaction.isFinished(part.index)) {
+            forgetPart(group, transaction.id);
+        }
+        if (transaction.isFinished()) {
+            open.remove(transaction.id);
+            openBytes -= transaction.bytes();
+            if (transaction.step() == Step.COMMIT) {
+                addOutcome(transaction.id, transaction.committedOutcome());
+            }
+        }
+        return aborts;
+    }
+
+    private void forgetPart(int group, Position id) {
+        unfinished.computeIfPresent(group, (key, parts) -> {
+            parts.remove(id);
+            return parts.isEmpty() ? null : parts;
+        });
+    }
+
+    private void addOutcome(Position id, TransactionReply outcome) {
+        outcomes.shrinkTo(OUTCOMES_MAX - 1, OUTCOME_BYTES_MAX - outcome.bytes());
+        outcomes.put(new TransactionId(ExchangeCommand.OWN_GROUP, id), outcome);
+        count(outcome);
+    }
+
+    /** Counts the outcome of an attempt. */
+    synchronized void count(TransactionReply outcome) {
+        switch (outcome.status()) {
+            case COMMITTED, RESULTS_GONE, BROKEN -> committedCount++;
+            default -> abortedCount++;
+        }
+    }
+
+    /** Returns whether the decision is to commit, and the coordinator's own part is not applied yet. */
+    synchronized boolean isOwnCommitDue(Position id) {
+        OpenPart own = find(ExchangeCommand.OWN_GROUP, id);
+        return own != null && own.transaction.step() == Step.COMMIT;
+    }
+
+    /** Returns the outcome of a transaction whose submission is applied, or null if it has none yet. */
+    synchronized @Nullable TransactionReply outcomeOf(Position id) {
+        TransactionReply outcome = outcomes.get(new TransactionId(ExchangeCommand.OWN_GROUP, id));
+        if (outcome != null) {
+            return outcome;
+        }
+        OpenTransaction transaction = open.get(id);
+        if (transaction != null && transaction.step() == Step.ABORT) {
+            return TransactionReply.of(Status.UNREACHABLE, "the transaction was aborted");
+        }
+        return transaction == null ? TransactionReply.of(Status.FORGOTTEN) : null;
+    }
+
+    // ---- couriers ----
+
+    public synchronized boolean hasOpenTransactions() {
+        return !open.isEmpty();
+    }
+
+    /** Returns the groups with unfinished parts. They may include {@link ExchangeCommand#OWN_GROUP}. */
+    public synchronized List<Integer> awaitedGroups() {
+        return List.copyOf(unfinished.keySet());
+    }
+
+    /**
+     * Returns the due requests for a group in the order of their ids, or null if there are none.
+     *
+     * @param coordinator the number of this group
+     * @param inFlight the step of each request to leave out
+     * @param bytesMax only a single request can exceed this size
+     */
+    public synchronized @Nullable Requests dueRequests(
+            int coordinator, int group, Map<Position, Step> inFlight, int bytesMax) {
+        TreeMap<Position, OpenPart> parts = unfinished.get(group);
+        if (parts == null) {
+            return null;
+        }
+        List<Request> due = new ArrayList<>();
+        long bytes = 0;
+        for (OpenPart part : parts.values()) {
+            OpenTransaction transaction = part.transaction;
+            if (transaction.isDue(part.index) && inFlight.get(transaction.id) != transaction.step()) {
+                Request request = transaction.requestOf(part.index, transaction.step());
+                bytes += request.bytes();
+                if (bytes > bytesMax && !due.isEmpty()) {
+                    break;
+                }
+                due.add(request);
+            }
+        }
+        int sender = group == ExchangeCommand.OWN_GROUP ? group : coordinator;
+        return due.isEmpty() ? null : new Requests(sender, parts.firstKey(), due);
+    }
+
+    /** Returns the commit of the coordinator's own part if one vote decides the transaction, and otherwise null. */
+    public synchronized @Nullable Request ownCommitAfterOneVote(Position id) {
+        OpenTransaction transaction = open.get(id);
+        return transaction == null || transaction.parts.size() > 2 || transaction.step() != Step.PREPARE
+                ? null
+                : transaction.requestOf(0, Step.COMMIT);
+    }
+
+    synchronized ExchangeStatus.Transactions status() {
+        List<ExchangeStatus.Coordinated> all = new ArrayList<>();
+        for (OpenTransaction each : open.values()) {
+            List<Integer> awaited = IntStream.range(0, each.parts.size())
+                    .filter(each::isDue)
+                    .mapToObj(each::groupOf)
+                    .toList();
+            all.add(new ExchangeStatus.Coordinated(each.id, each.step(), each.sinceMillis, awaited));
+        }
+        return new ExchangeStatus.Transactions(all, committedCount, abortedCount);
+    }
+
+    // ---- snapshots ----
+
+    synchronized void writeTo(FieldBuffer out) {
+        out.putLong(committedCount).putLong(abortedCount);
+        out.putList(List.copyOf(open.values()), transaction -> transaction.writeTo(out));
+        outcomes.writeTo(out);
+    }
+
+    static Coordinator readFrom(FieldBuffer in) {
+        Coordinator coordinator = new Coordinator();
+        coordinator.committedCount = in.getLong();
+        coordinator.abortedCount = in.getLong();
+        in.getList(() -> OpenTransaction.readFrom(in)).forEach(coordinator::add);
+        coordinator.outcomes.readFrom(in);
+        return coordinator;
+    }
+}

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.exchange;
+
+import io.paxos.exchange.ExchangeCommand.Answer;
+import io.paxos.exchange.ExchangeCommand.Delivery;
+import io.paxos.exchange.ExchangeCommand.Existence;
+import io.paxos.exchange.ExchangeCommand.Lookup;
+import io.paxos.exchange.ExchangeCommand.Part;
+import io.paxos.exchange.ExchangeCommand.Pause;
+import io.paxos.exchange.ExchangeCommand.Receipt;
+import io.paxos.exchange.ExchangeCommand.Replies;
+import io.paxos.exchange.ExchangeCommand.Request;
+import io.paxos.exchange.ExchangeCommand.Requests;
+import io.paxos.exchange.ExchangeCommand.Route;
+import io.paxos.exchange.ExchangeCommand.Step;
+import io.paxos.exchange.ExchangeCommand.Submission;
+import io.paxos.exchange.ExchangeCommand.Unlock;
+import io.paxos.message.MalformedFrameException;
+import io.paxos.message.buffer.FieldBuffer;
+import io.paxos.model.Command;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.Position;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Encodes {@link ExchangeCommand}s and their results. {@code docs/journal-format.md} has the layouts. Decoding throws
+ * {@link MalformedFrameException} for malformed bytes.
+ */
+public final class ExchangeCodec {
+    /** A command's size limit minus this many bytes bounds the parts or messages that it carries. */
+    public static final int SLACK_BYTES = 256;
+
+    private static final int SUBMISSION = 1;
+    private static final int REQUESTS = 2;
+    private static final int REPLIES = 3;
+    private static final int DELIVERY = 4;
+    private static final int RECEIPT = 5;
+    private static final int LOOKUP = 6;
+    private static final int PAUSE = 7;
+    private static final int UNLOCK = 8;
+
+    private ExchangeCodec() {}
+
+    /** Returns the {@linkplain ExchangeCommand#entries entries} of a command. Other kinds carry none. */
+    public static List<byte[]> entriesOf(Command command) {
+        boolean carries = command.kind() == Command.Kind.TRANSACTION || command.kind() == Command.Kind.EXCHANGE;
+        return carries ? decode(command).entries() : List.of();
+    }
+
+    public static byte[] encode(ExchangeCommand command) {
+        FieldBuffer out = FieldBuffer.empty();
+        if (command instanceof Submission submission) {
+            writeParts(submission.parts(), out.putByte(SUBMISSION));
+        } else if (command instanceof Requests all) {
+            out.putByte(REQUESTS).putInt(all.coordinator()).putPosition(all.oldestOpen());
+            out.putList(all.requests(), request -> out.putPosition(request.transaction())
+                    .putConstant(request.step())
+                    .putList(request.commands(), out::putBytes)
+                    .putOptional(request.rejection(), out::putText));
+        } else if (command instanceof Replies replies) {
+            out.putByte(REPLIES).putInt(replies.participant()).putList(replies.answers(), answer -> answer.reply()
+                    .writeTo(out.putPosition(answer.transaction()).putConstant(answer.step())));
+        } else if (command instanceof Delivery delivery) {
+            writeRoute(delivery.route(), out.putByte(DELIVERY).putInt(delivery.sender()));
+            out.putList(delivery.messages(), message -> message.writeTo(out));
+        } else if (command instanceof Receipt receipt) {
+            writeRoute(receipt.route(), out.putByte(RECEIPT));
+            out.putPosition(receipt.last());
+        } else if (command instanceof Lookup lookup) {
+            out.putByte(LOOKUP).putInt(lookup.group()).putConstant(lookup.existence());
+            out.putPosition(lookup.last());
+        } else if (command instanceof Unlock unlock) {
+            out.putByte(UNLOCK).putInt(unlock.coordinator());
+        } else {
+            out.putByte(PAUSE);
+        }
+        return out.toArray();
+    }
+
+    /** Decodes the payload of a {@code TRANSACTION} or {@code EXCHANGE} command. */
+    public static ExchangeCommand decode(Command command) {
+        ExchangeCommand decoded = FieldBuffer.read(ByteBuffer.wrap(command.payload()), ExchangeCodec::read);
+        if (decoded instanceof Submission != (command.kind() == Command.Kind.TRANSACTION)) {
+            throw new MalformedFrameException("the payload does not fit the kind " + command.kind());
+        }
+        return decoded;
+    }
+
+    private static ExchangeCommand read(FieldBuffer in) {
+        int type = in.getByte();
+        return switch (type) {
+            case SUBMISSION -> new Submission(readParts(in));
+            case REQUESTS -> new Requests(in.getInt(), in.getPosition(), in.getList(() -> readRequest(in)));
+            case REPLIES -> new Replies(in.getInt(), in.getList(() -> readAnswer(in)));
+            case DELIVERY -> new Delivery(in.getInt(), readRoute(in), in.getList(() -> Envelope.readFrom(in)));
+            case RECEIPT -> new Receipt(readRoute(in), in.getPosition());
+            case LOOKUP -> new Lookup(in.getInt(), in.getConstant(Existence.values()), in.getPosition());
+            case PAUSE -> new Pause();
+            case UNLOCK -> new Unlock(in.getInt());
+            default -> throw new IllegalArgumentException("type " + type + " is unknown to this version");
+        };
+    }
+
+    private static Request readRequest(FieldBuffer in) {
+        return new Request(
+                in.getPosition(), in.getConstant(Step.values()), in.getList(in::getBytes), in.getOptional(in::getText));
+    }
+
+    private static Answer readAnswer(FieldBuffer in) {
+        return new Answer(in.getPosition(), in.getConstant(Step.values()), TransactionReply.readFrom(in));
+    }
+
+    static void writeParts(List<Part> parts, FieldBuffer out) {
+        out.putList(parts, part -> out.putInt(part.group()).putList(part.commands(), out::putBytes));
+    }
+
+    static List<Part> readParts(FieldBuffer in) {
+        return in.getList(() -> new Part(in.getInt(), in.getList(in::getBytes)));
+    }
+
+    private static void writeRoute(Route route, FieldBuffer out) {
+        HashSlotRange hashSlots = route.hashSlots();
+        out.putInt(route.group()).putInt(hashSlots.first()).putInt(hashSlots.count());
+        out.putBoolean(route.isSender());
+    }
+
+    private static Route readRoute(FieldBuffer in) {
+        return new Route(in.getInt(), new HashSlotRange(in.getInt(), in.getInt()), in.getBoolean());
+    }
+
+    static byte[] encodeReplies(List<TransactionReply> replies) {
+        FieldBuffer out = FieldBuffer.empty();
+        return out.putList(replies, reply -> reply.writeTo(out)).toArray();
+    }
+
+    /** Decodes the result of {@link Requests}. */
+    public static List<TransactionReply> decodeReplies(byte[] result) {
+        return FieldBuffer.read(ByteBuffer.wrap(result), in -> in.getList(() -> TransactionReply.readFrom(in)));
+    }
+
+    /** Encodes the result of a {@link Delivery}, or the id of a transaction. */
+    public static byte[] encodePosition(Position position) {
+        return FieldBuffer.empty().putPosition(position).toArray();
+    }
+
+    public static Position decodePosition(byte[] bytes) {
+        return FieldBuffer.read(ByteBuffer.wrap(bytes), FieldBuffer::getPosition);
+    }
+
+    /** Returns the encoded size of the elements of a list. */
+    static int bytesOf(List<byte[]> arrays) {
+        int bytes = 0;
+        for (byte[] array : arrays) {
+            bytes += Integer.BYTES + array.length;
+        }
+        return bytes;
+    }
+}

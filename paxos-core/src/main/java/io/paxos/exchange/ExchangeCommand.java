@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.exchange;
+
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.Position;
+import io.paxos.model.range.AllowedRange;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The payload of a {@code TRANSACTION} or {@code EXCHANGE} command. Each may reach a log late or repeatedly, except a
+ * {@link Submission}, which its session protects.
+ *
+ * <pre>
+ *   client ─ Submission ─▶ coordinator ─ Requests (PREPARE) ─▶ participant      sender ─ Delivery ─▶ target
+ *                          coordinator ◀─ Replies (votes) ────┘                 sender ◀─ Receipt ──┘
+ *                          coordinator ─ Requests (COMMIT or ABORT) ─▶ participant
+ *                          coordinator ◀─ Replies (results) ──────────┘
+ * </pre>
+ */
+public sealed interface ExchangeCommand {
+    /** In {@link Requests}, stands for the group that gets them. They concern the coordinator's own part. */
+    int OWN_GROUP = 0;
+
+    /**
+     * Returns the commands that may reach the state machine with this one. Each has its own position after that of this
+     * command, whether it takes effect or not.
+     */
+    default List<byte[]> entries() {
+        return List.of();
+    }
+
+    /** The commands of a transaction for one group. */
+    record Part(int group, List<byte[]> commands) {
+        public Part {
+            AllowedRange.require("group", group, 1, Integer.MAX_VALUE);
+            AllowedRange.require("part", commands.size(), "commands", 1, Integer.MAX_VALUE);
+            commands = List.copyOf(commands);
+        }
+    }
+
+    /**
+     * Begins a transaction, whose id is this command's position. The result is a {@link TransactionReply}.
+     *
+     * @param parts the first is that of the coordinator
+     */
+    record Submission(List<Part> parts) implements ExchangeCommand {
+        public Submission {
+            parts = List.copyOf(parts);
+            if (parts.isEmpty() || parts.stream().map(Part::group).distinct().count() < parts.size()) {
+                throw new IllegalArgumentException("a transaction needs parts for different groups");
+            }
+        }
+
+        @Override
+        public List<byte[]> entries() {
+            return parts.size() == 1 ? parts.get(0).commands : List.of();
+        }
+    }
+
+    /** The order of the constants is part of the format. */
+    enum Step {
+        PREPARE,
+        COMMIT,
+        ABORT
+    }
+
+    /**
+     * One step of one transaction.
+     *
+     * @param commands empty for an abort
+     * @param rejection null unless the validation has refused the commands of a {@code PREPARE}
+     */
+    record Request(
+            Position transaction,
+            Step step,
+            List<byte[]> commands,
+            @Nullable String rejection) {
+        private static final int OVERHEAD_BYTES = 24;
+
+        /** Returns an upper bound of the encoded size, without a rejection. */
+        public int bytes() {
+            return OVERHEAD_BYTES + ExchangeCodec.bytesOf(commands);
+        }
+    }
+
+    /**
+     * The requests of one coordinator. The result has one {@link TransactionReply} for each.
+     *
+     * @param oldestOpen the coordinator has finished all earlier transactions with this group
+     */
+    record Requests(int coordinator, Position oldestOpen, List<Request> requests) implements ExchangeCommand {
+        public Requests {
+            AllowedRange.require("coordinator", coordinator, OWN_GROUP, Integer.MAX_VALUE);
+        }
+
+        @Override
+        public List<byte[]> entries() {
+            List<byte[]> committed = new ArrayList<>();
+            for (Request request : requests) {
+                if (request.step == Step.COMMIT) {
+                    committed.addAll(request.commands);
+                }
+            }
+            return committed;
+        }
+    }
+
+    /** The answer to one {@link Request}. */
+    record Answer(Position transaction, Step step, TransactionReply reply) {}
+
+    /** Brings the answers of one participant into the coordinator's log. */
+    record Replies(int participant, List<Answer> answers) implements ExchangeCommand {}
+
+    /**
+     * Selects the messages for one group.
+     *
+     * @param hashSlots the group's hash slots according to the courier
+     * @param isSender whether the group has sent these messages itself
+     */
+    record Route(int group, HashSlotRange hashSlots, boolean isSender) {
+        public Route {
+            AllowedRange.require("group", group, 1, Integer.MAX_VALUE);
+        }
+
+        boolean leadsTo(Envelope.Target target) {
+            return target.isHashSlot()
+                    ? hashSlots.contains(target.code())
+                    : target.group() == group || (isSender && target.group() == 0);
+        }
+    }
+
+    /**
+     * The oldest unconfirmed messages of a route, without a gap. The result is the number of the last one that has
+     * taken effect or was refused, or empty.
+     */
+    record Delivery(int sender, Route route, List<Envelope> messages) implements ExchangeCommand {
+        public Delivery {
+            AllowedRange.require("sender", sender, 1, Integer.MAX_VALUE);
+        }
+
+        @Override
+        public List<byte[]> entries() {
+            return messages.stream().map(Envelope::command).toList();
+        }
+    }
+
+    /** Removes the messages of a route up to this one from the outbox. */
+    record Receipt(Route route, Position last) implements ExchangeCommand {}
+
+    /** What the placement knows about a group. The order of the constants is part of the format. */
+    enum Existence {
+        EXISTS,
+        NOT_CREATED,
+        DELETED
+    }
+
+    /**
+     * Records whether the group exists to which messages are addressed by its number. Only this record lets a courier
+     * deliver them. Otherwise courier A could return a message, while courier B delivers it to the new group.
+     *
+     * @param last the last message that was sent before the placement was read
+     */
+    record Lookup(int group, Existence existence, Position last) implements ExchangeCommand {}
+
+    /** Admits no new lock until all locks have ended, because a read of the whole group waits. */
+    record Pause() implements ExchangeCommand {}
+
+    /**
+     * An operator's order after a restore. It aborts this group's parts of all transactions of the coordinator. It also
+     * lets the child of a split send, if its parent has lost the {@link Envelope.Type#RELEASE}.
+     */
+    record Unlock(int coordinator) implements ExchangeCommand {}
+}

@@ -1,0 +1,345 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.exchange;
+
+import io.paxos.exchange.ExchangeCommand.Answer;
+import io.paxos.exchange.ExchangeCommand.Delivery;
+import io.paxos.exchange.ExchangeCommand.Lookup;
+import io.paxos.exchange.ExchangeCommand.Part;
+import io.paxos.exchange.ExchangeCommand.Receipt;
+import io.paxos.exchange.ExchangeCommand.Replies;
+import io.paxos.exchange.ExchangeCommand.Request;
+import io.paxos.exchange.ExchangeCommand.Requests;
+import io.paxos.exchange.ExchangeCommand.Step;
+import io.paxos.exchange.ExchangeCommand.Submission;
+import io.paxos.exchange.ExchangeCommand.Unlock;
+import io.paxos.exchange.TransactionReply.Status;
+import io.paxos.message.MalformedFrameException;
+import io.paxos.message.buffer.FieldBuffer;
+import io.paxos.model.Decline;
+import io.paxos.model.Position;
+import io.paxos.model.emitted.EventOverflow;
+import io.paxos.split.GroupRange;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's replicated state for messages and transactions, and the rules that change it. Only the applying thread may
+ * change it. The limits are part of the format, because replicas with different limits would decide differently.
+ */
+public final class ExchangeTables {
+    /** Begins the section in a snapshot or a store. Earlier releases refuse it as an unknown session table. */
+    private static final int SECTION_MARKER = -7;
+
+    private static final int SECTION_HEADER_BYTES = 2 * Integer.BYTES;
+
+    /** Once the replies to one command reach this size, later commits stay unanswered, and the courier asks again. */
+    private static final int REPLY_BYTES_MAX = 2 << 20;
+
+    private static final byte[] NO_RESULT = new byte[0];
+
+    final Outbox outbox;
+    final SlotLocks locks;
+    final Coordinator coordinator;
+    private final Inbox inbox;
+    private final Participant participant;
+
+    /** Creates the tables of a group that has exchanged nothing. */
+    public ExchangeTables() {
+        this(new Outbox(), new Inbox());
+    }
+
+    private ExchangeTables(Outbox outbox, Inbox inbox) {
+        this.outbox = outbox;
+        this.inbox = inbox;
+        this.locks = new SlotLocks();
+        this.participant = new Participant(locks);
+        this.coordinator = new Coordinator();
+    }
+
+    private ExchangeTables(FieldBuffer in) {
+        this.outbox = Outbox.readFrom(in);
+        this.inbox = Inbox.readFrom(in);
+        this.locks = SlotLocks.readFrom(in);
+        this.participant = Participant.readFrom(in, locks);
+        this.coordinator = Coordinator.readFrom(in);
+    }
+
+    public Outbox outbox() {
+        return outbox;
+    }
+
+    public Coordinator coordinator() {
+        return coordinator;
+    }
+
+    // ---- ordinary commands ----
+
+    /** Decides about a command that is next in its session. Returns null if it may run. */
+    public @Nullable Admission admit(byte[] command, ExchangeMachine machine) {
+        long nowMillis = machine.agreedTimeMillis();
+        if (outbox.isFull()) {
+            return new Admission.Declined(Decline.OUTBOX_FULL);
+        }
+        if (locks.isIdle(nowMillis)) {
+            return null;
+        }
+        SlotLocks.Lock blocking = reserveOrPass(machine.hashSlotsOf(List.of(command)), nowMillis);
+        if (blocking == null) {
+            return null;
+        }
+        return blocking.isYoung(nowMillis)
+                ? new Admission.Waits(blocking.owner())
+                : new Admission.Declined(Decline.LOCKED);
+    }
+
+    /** Returns the oldest lock on the hash slots, and then reserves them. */
+    private SlotLocks.@Nullable Lock reserveOrPass(List<Integer> hashSlots, long nowMillis) {
+        SlotLocks.Lock blocking = locks.oldestOn(hashSlots);
+        if (blocking == null) {
+            locks.endReservations(hashSlots);
+        } else {
+            locks.reserve(hashSlots, blocking, SlotLocks.COMMAND_GRACE_MILLIS, nowMillis);
+        }
+        return blocking;
+    }
+
+    public boolean isLockedBy(TransactionId owner) {
+        return locks.isHeldBy(owner);
+    }
+
+    /** Adds a message that a command of this slot has sent. A message without a target returns at once. */
+    public void send(long slot, SentMessage message) {
+        if (message.envelope().type() == Envelope.Type.REJECTED) {
+            outbox.refuse(slot, message.envelope(), Envelope.Target.SENDER);
+        } else {
+            outbox.add(slot, message.envelope());
+        }
+    }
+
+    // ---- splits ----
+
+    /** Returns false while a lock is in the range that the step would pause. The host then repeats the step. */
+    public boolean admitsStep(GroupRange step, long nowMillis) {
+        if (!step.isSplitting()) {
+            return true;
+        }
+        SlotLocks.Lock blocking = locks.oldestIn(step.ofChild().owned());
+        if (blocking == null) {
+            locks.endReservations(List.of());
+        } else {
+            locks.reserve(List.of(), blocking, SlotLocks.WAIT_MILLIS, nowMillis);
+        }
+        return blocking == null;
+    }
+
+    public void onRangeChanged(long slot, @Nullable GroupRange before, GroupRange after) {
+        outbox.onRangeChanged(slot, before, after);
+    }
+
+    /** Returns the tables with which a child begins. All transactions stay with the parent. */
+    public ExchangeTables forChild() {
+        return new ExchangeTables(outbox.forChild(), inbox.forChild());
+    }
+
+    // ---- commands of the exchange ----
+
+    /** Applies a command that is next in its session, and returns its result. */
+    public byte[] apply(Position position, ExchangeCommand command, ExchangeMachine machine) {
+        long nowMillis = machine.agreedTimeMillis();
+        if (command instanceof Submission submission) {
+            return submit(position, submission.parts(), machine).encode();
+        } else if (command instanceof Requests requests) {
+            return ExchangeCodec.encodeReplies(answer(requests, machine));
+        } else if (command instanceof Delivery delivery) {
+            Position last = receive(delivery, machine);
+            return last == null ? NO_RESULT : ExchangeCodec.encodePosition(last);
+        } else if (command instanceof Replies replies) {
+            replies.answers().forEach(answer -> onAnswer(replies.participant(), answer, nowMillis));
+        } else if (command instanceof Receipt receipt) {
+            outbox.confirm(receipt.route(), receipt.last());
+        } else if (command instanceof Lookup lookup) {
+            outbox.apply(position.slot(), lookup);
+        } else if (command instanceof Unlock unlock) {
+            return FieldBuffer.empty()
+                    .putInt(unlock(unlock.coordinator(), nowMillis))
+                    .toArray();
+        } else {
+            SlotLocks.Lock blocking = locks.oldestOn(List.of());
+            if (blocking != null) {
+                locks.reserve(List.of(), blocking, SlotLocks.READ_GRACE_MILLIS, nowMillis);
+            }
+        }
+        return NO_RESULT;
+    }
+
+    private TransactionReply submit(Position id, List<Part> parts, ExchangeMachine machine) {
+        String obstacle = outbox.isFull() ? Decline.OUTBOX_FULL.describe() : coordinator.obstacleOf(parts);
+        List<byte[]> own = parts.get(0).commands();
+        TransactionReply reply;
+        if (obstacle != null) {
+            reply = TransactionReply.of(Status.OVERLOADED, obstacle);
+        } else if (parts.size() == 1) {
+            reply = participant.runAlone(own, machine);
+        } else {
+            reply = participant.prepare(new TransactionId(ExchangeCommand.OWN_GROUP, id), own, machine);
+        }
+        if (reply.status() != Status.PREPARED) {
+            coordinator.count(reply);
+            return reply;
+        }
+        coordinator.add(new OpenTransaction(id, machine.agreedTimeMillis(), parts));
+        return TransactionReply.of(Status.PENDING);
+    }
+
+    private void onAnswer(int group, Answer answer, long nowMillis) {
+        if (coordinator.onAnswer(group, answer)) {
+            locks.unlock(new TransactionId(ExchangeCommand.OWN_GROUP, answer.transaction()), nowMillis);
+        }
+    }
+
+    private List<TransactionReply> answer(Requests all, ExchangeMachine machine) {
+        boolean isOwn = all.coordinator() == ExchangeCommand.OWN_GROUP;
+        if (!isOwn) {
+            participant.closeBelow(new TransactionId(all.coordinator(), all.oldestOpen()), machine.agreedTimeMillis());
+        }
+        List<TransactionReply> replies = new ArrayList<>();
+        long replyBytes = 0;
+        int entry = 0;
+        for (Request request : all.requests()) {
+            var id = new TransactionId(all.coordinator(), request.transaction());
+            if (isOwn) {
+                commitOwnPart(id, request, entry, machine);
+            } else {
+                TransactionReply reply = answer(id, request, entry, machine);
+                boolean fits = replyBytes < REPLY_BYTES_MAX || reply.results().isEmpty();
+                replies.add(fits ? reply : TransactionReply.of(Status.PENDING));
+                replyBytes += reply.bytes();
+            }
+            entry += request.step() == Step.COMMIT ? request.commands().size() : 0;
+        }
+        return replies;
+    }
+
+    private TransactionReply answer(TransactionId id, Request request, int entry, ExchangeMachine machine) {
+        if (request.step() == Step.PREPARE && outbox.isFull() && !locks.isHeldBy(id)) {
+            var unused = participant.abort(id, machine.agreedTimeMillis());
+            return TransactionReply.of(Status.OVERLOADED, Decline.OUTBOX_FULL.describe());
+        }
+        return switch (request.step()) {
+            case PREPARE -> participant.vote(id, request, machine);
+            case COMMIT -> participant.commit(id, request.commands(), entry, machine);
+            case ABORT -> participant.abort(id, machine.agreedTimeMillis());
+        };
+    }
+
+    /** A courier sends this request together with the last vote, so the decision may be another one. */
+    private void commitOwnPart(TransactionId id, Request request, int entry, ExchangeMachine machine) {
+        if (request.step() == Step.COMMIT && coordinator.isOwnCommitDue(id.position())) {
+            TransactionReply reply = participant.commit(id, request.commands(), entry, machine);
+            onAnswer(id.coordinator(), new Answer(id.position(), Step.COMMIT, reply), machine.agreedTimeMillis());
+        }
+    }
+
+    private int unlock(int group, long nowMillis) {
+        outbox.release();
+        return group < 1 || group == Integer.MAX_VALUE
+                ? 0
+                : locks.unlockAll(TransactionId.firstOf(group), TransactionId.firstOf(group + 1), nowMillis);
+    }
+
+    /**
+     * Takes the messages in order, until one must wait. Returns the last one that needs no further delivery.
+     *
+     * <p>The delivery must be made for exactly the group's hash slots. Otherwise it could lack an earlier message,
+     * which would later look like a repeated one.
+     */
+    private @Nullable Position receive(Delivery delivery, ExchangeMachine machine) {
+        GroupRange range = machine.range();
+        if (range != null && !range.owned().equals(delivery.route().hashSlots())) {
+            return null;
+        }
+        Position last = null;
+        for (int entry = 0; entry < delivery.messages().size(); entry++) {
+            Envelope message = delivery.messages().get(entry);
+            if (!inbox.isRepeated(delivery.sender(), message)) {
+                if (!take(delivery, entry, machine)) {
+                    break;
+                }
+                inbox.record(delivery.sender(), message);
+            }
+            last = message.number();
+        }
+        if (last != null && delivery.route().isSender()) {
+            outbox.confirm(delivery.route(), last);
+        }
+        return last;
+    }
+
+    /** Applies or refuses a message. Returns false if it must wait for a lock or a split. */
+    private boolean take(Delivery delivery, int entry, ExchangeMachine machine) {
+        Envelope message = delivery.messages().get(entry);
+        GroupRange range = machine.range();
+        if (range != null
+                && message.to().isHashSlot()
+                && !range.served().contains(message.to().code())) {
+            return false;
+        }
+        if (message.type() == Envelope.Type.RELEASE) {
+            outbox.release();
+            return true;
+        }
+        boolean isRefused = message.type() == Envelope.Type.REJECTED;
+        if (!isRefused) {
+            List<byte[]> command = List.of(message.command());
+            List<Integer> hashSlots = machine.hashSlotsOf(command);
+            boolean isServed = range == null || range.servesHashSlots(hashSlots);
+            if ((range != null && !isServed && range.isChanging())
+                    || reserveOrPass(hashSlots, machine.agreedTimeMillis()) != null) {
+                return false;
+            }
+            isRefused = !isServed
+                    || (message.type() == Envelope.Type.COMMAND && machine.check(command) != null)
+                    || machine.apply(entry, message.command(), -1).overflow() == EventOverflow.UNDONE;
+        }
+        if (isRefused) {
+            int sender = delivery.route().isSender() ? 0 : delivery.sender();
+            outbox.refuse(machine.slot(), message, Envelope.Target.ofGroup(sender));
+        }
+        return true;
+    }
+
+    // ---- snapshots ----
+
+    /** Returns the section that precedes the other tables of a snapshot or a store, after the range. */
+    public byte[] encodeSection() {
+        FieldBuffer out = FieldBuffer.empty().putInt(SECTION_MARKER).putInt(0);
+        outbox.writeTo(out);
+        inbox.writeTo(out);
+        locks.writeTo(out);
+        participant.writeTo(out);
+        coordinator.writeTo(out);
+        byte[] section = out.toArray();
+        ByteBuffer.wrap(section).putInt(Integer.BYTES, section.length - SECTION_HEADER_BYTES);
+        return section;
+    }
+
+    /**
+     * Reads the section at the buffer's position, or returns null if there is none.
+     *
+     * @throws MalformedFrameException if the section is malformed
+     */
+    public static @Nullable ExchangeTables readSection(ByteBuffer tables) {
+        if (tables.remaining() < SECTION_HEADER_BYTES || tables.getInt(tables.position()) != SECTION_MARKER) {
+            return null;
+        }
+        int length = tables.position(tables.position() + Integer.BYTES).getInt();
+        if (length < 0 || length > tables.remaining()) {
+            throw new MalformedFrameException("the tables of the exchange claim " + length + " bytes");
+        }
+        ByteBuffer section = tables.slice(tables.position(), length);
+        tables.position(tables.position() + length);
+        return FieldBuffer.read(section, ExchangeTables::new);
+    }
+}

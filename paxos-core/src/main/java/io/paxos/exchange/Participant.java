@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.exchange;
+
+import io.paxos.exchange.ExchangeCommand.Request;
+import io.paxos.exchange.TransactionReply.Status;
+import io.paxos.message.buffer.FieldBuffer;
+import io.paxos.model.Position;
+import io.paxos.model.emitted.EventOverflow;
+import io.paxos.split.GroupRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's side of the transactions that include it. Used only by the applying thread.
+ *
+ * <pre>
+ *   unknown ── PREPARE passes ──▶ locked ── COMMIT ──▶ applied, reply kept ── the coordinator has it ──▶ closed
+ *      └── PREPARE fails, or ABORT ──▶ closed ◀── ABORT ──┘
+ * </pre>
+ *
+ * <p>A coordinator prepares its transactions in the order of their ids. So a transaction without a lock is closed once
+ * a request has named it or a later one. Otherwise a late copy of its {@code PREPARE} would lock its keys again.
+ */
+final class Participant {
+    /** Maximum size of the results of one part. */
+    static final int RESULT_BYTES_MAX = 1 << 20;
+
+    /** Beyond this total size, a kept reply has no results. */
+    private static final int KEPT_BYTES_MAX = 16 << 20;
+
+    private static final TransactionReply PREPARED = TransactionReply.of(Status.PREPARED);
+    private static final TransactionReply CONFLICT =
+            TransactionReply.of(Status.CONFLICT, "another transaction has locked one of its keys");
+
+    private final SlotLocks locks;
+
+    /** By coordinator, the lowest id that may still be prepared. */
+    private final TreeMap<Integer, Position> firstPreparable = new TreeMap<>();
+
+    /** The replies to commits, because a repeated {@code COMMIT} needs the results again. */
+    private final ReplyTable kept = new ReplyTable();
+
+    Participant(SlotLocks locks) {
+        this.locks = locks;
+    }
+
+    /** Forgets the transactions that the coordinator has finished. Only a restore leaves locks among them. */
+    void closeBelow(TransactionId oldestOpen, long nowMillis) {
+        TransactionId first = TransactionId.firstOf(oldestOpen.coordinator());
+        kept.removeAll(first, oldestOpen);
+        locks.unlockAll(first, oldestOpen, nowMillis);
+        raiseFirstPreparable(oldestOpen.coordinator(), oldestOpen.position());
+    }
+
+    /** Returns false if the transaction was named before, or follows a later one. */
+    private boolean passes(TransactionId id) {
+        Position position = id.position();
+        return raiseFirstPreparable(id.coordinator(), new Position(position.slot(), position.index() + 1));
+    }
+
+    private boolean raiseFirstPreparable(int coordinator, Position position) {
+        Position known = firstPreparable.get(coordinator);
+        if (known != null && known.compareTo(position) >= 0) {
+            return false;
+        }
+        firstPreparable.put(coordinator, position);
+        return true;
+    }
+
+    /** Returns the vote on a request of another group. */
+    TransactionReply vote(TransactionId id, Request request, ExchangeMachine machine) {
+        if (!passes(id)) {
+            return locks.isHeldBy(id) ? PREPARED : CONFLICT;
+        }
+        return request.rejection() == null
+                ? prepare(id, request.commands(), machine)
+                : TransactionReply.of(Status.INVALID, request.rejection());
+    }
+
+    /** Checks the commands, and locks their hash slots. It never waits for a lock, so there is no deadlock. */
+    TransactionReply prepare(TransactionId id, List<byte[]> commands, ExchangeMachine machine) {
+        List<Integer> hashSlots = machine.hashSlotsOf(commands);
+        TransactionReply refusal =
+                refusalOf(commands, hashSlots, locks.admits(hashSlots, machine.agreedTimeMillis()), machine);
+        if (refusal != null) {
+            return refusal;
+        }
+        locks.lock(new SlotLocks.Lock(id, hashSlots, machine.slot(), machine.agreedTimeMillis()));
+        return PREPARED;
+    }
+
+    /** Checks and applies a transaction that has no other part. It needs no lock, and reserves like a command. */
+    TransactionReply runAlone(List<byte[]> commands, ExchangeMachine machine) {
+        List<Integer> hashSlots = machine.hashSlotsOf(commands);
+        SlotLocks.Lock blocking = locks.oldestOn(hashSlots);
+        if (blocking == null) {
+            locks.endReservations(hashSlots);
+        } else {
+            locks.reserve(hashSlots, blocking, SlotLocks.COMMAND_GRACE_MILLIS, machine.agreedTimeMillis());
+        }
+        TransactionReply refusal = refusalOf(commands, hashSlots, blocking == null, machine);
+        return refusal == null ? apply(commands, 0, machine) : refusal;
+    }
+
+    private static @Nullable TransactionReply refusalOf(
+            List<byte[]> commands, List<Integer> hashSlots, boolean isFree, ExchangeMachine machine) {
+        GroupRange range = machine.range();
+        if (range != null && !range.servesHashSlots(hashSlots)) {
+            return TransactionReply.of(range.isChanging() ? Status.CONFLICT : Status.MOVED, range.describeRefusal());
+        }
+        if (!isFree) {
+            return CONFLICT;
+        }
+        String refusal = machine.check(commands);
+        return refusal == null ? null : TransactionReply.of(Status.REFUSED, refusal);
+    }
+
+    /** Applies a prepared part, and then releases its lock. */
+    TransactionReply commit(TransactionId id, List<byte[]> commands, int firstEntry, ExchangeMachine machine) {
+        if (!locks.isHeldBy(id)) {
+            TransactionReply earlier = kept.get(id);
+            return earlier != null
+                    ? earlier
+                    : TransactionReply.of(Status.BROKEN, "a restore or an operator has removed the locks of a group");
+        }
+        TransactionReply reply = apply(commands, firstEntry, machine);
+        locks.unlock(id, machine.agreedTimeMillis());
+        if (id.coordinator() == ExchangeCommand.OWN_GROUP) {
+            return reply;
+        }
+        boolean fits = reply.status() != Status.COMMITTED || kept.bytes() + reply.bytes() <= KEPT_BYTES_MAX;
+        kept.put(id, fits ? reply : TransactionReply.of(Status.RESULTS_GONE));
+        return reply;
+    }
+
+    private static TransactionReply apply(List<byte[]> commands, int firstEntry, ExchangeMachine machine) {
+        List<byte[]> results = new ArrayList<>(commands.size());
+        EventOverflow overflow = null;
+        int bytesLeft = RESULT_BYTES_MAX;
+        for (int i = 0; i < commands.size(); i++) {
+            ExchangeMachine.Execution execution = machine.apply(firstEntry + i, commands.get(i), bytesLeft);
+            overflow = overflow == null ? execution.overflow() : overflow;
+            if (execution.result() != null) {
+                results.add(execution.result());
+                bytesLeft -= execution.result().length;
+            }
+        }
+        if (overflow != null) {
+            return TransactionReply.of(Status.BROKEN, "a command has no result: " + overflow.describe());
+        }
+        return results.size() == commands.size()
+                ? new TransactionReply(Status.COMMITTED, "", results)
+                : TransactionReply.of(Status.RESULTS_GONE);
+    }
+
+    TransactionReply abort(TransactionId id, long nowMillis) {
+        var unused = passes(id);
+        locks.unlock(id, nowMillis);
+        return TransactionReply.of(Status.ABORTED);
+    }
+
+    void writeTo(FieldBuffer out) {
+        out.putList(List.copyOf(firstPreparable.entrySet()), each -> out.putInt(each.getKey())
+                .putPosition(each.getValue()));
+        kept.writeTo(out);
+    }
+
+    static Participant readFrom(FieldBuffer in, SlotLocks locks) {
+        Participant participant = new Participant(locks);
+        in.getList(() -> TransactionId.readFrom(in))
+                .forEach(first -> participant.firstPreparable.put(first.coordinator(), first.position()));
+        participant.kept.readFrom(in);
+        return participant;
+    }
+}

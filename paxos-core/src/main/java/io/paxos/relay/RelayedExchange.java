@@ -1,0 +1,263 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.relay;
+
+import io.paxos.commit.run.TransactionPort;
+import io.paxos.courier.CourierPorts;
+import io.paxos.courier.CourierSource;
+import io.paxos.courier.Couriers;
+import io.paxos.exchange.ExchangeCodec;
+import io.paxos.exchange.TransactionReply;
+import io.paxos.message.buffer.FieldBuffer;
+import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Placement;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.OutcomeQuery;
+import io.paxos.session.client.PendingCommand;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the couriers and the transactions of a host in its {@link Relay}, and gives them its sessions and calls. */
+public final class RelayedExchange {
+    /** The first byte of a call that waits for the outcome of a transaction. The id follows. */
+    private static final int AWAIT_OUTCOME = 0xFF;
+
+    private static final CommandOutcome.Refused CLOSED =
+            new CommandOutcome.Refused(CommandOutcome.Reason.CLOSED, "the host has stopped");
+
+    private record Timer(long dueMillis, long number, Runnable action) {}
+
+    private final Relay relay;
+    private final RelayParts parts;
+    private final RelayPorts ports;
+    private final Couriers couriers;
+    private final TransactionPort transactions = new Transactions();
+    private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
+    private final PriorityQueue<Timer> timers =
+            new PriorityQueue<>(Comparator.comparingLong(Timer::dueMillis).thenComparingLong(Timer::number));
+
+    /** Numbers the timers and the calls. The ids of these calls are negative, unlike all others. */
+    private long lastNumber;
+
+    private long nowMillis;
+    private long nextEnablingMillis = Long.MIN_VALUE;
+    private boolean isClosed;
+
+    RelayedExchange(Relay relay, RelayParts parts) {
+        this.relay = relay;
+        this.parts = parts;
+        this.ports = parts.ports();
+        this.couriers = new Couriers(new OfCouriers(), parts.settings().timeoutMillis());
+    }
+
+    /** Reports that this host's replica of the group has work for a courier. */
+    public void wakeCourier(int group) {
+        couriers.wake(group);
+    }
+
+    /** Any thread may get the port. Its users must begin with {@link #execute}. */
+    public TransactionPort transactions() {
+        return transactions;
+    }
+
+    /** Runs the action in the relay's next run, where it may use the {@link #transactions} and {@link #submit}. */
+    public void execute(Runnable action) {
+        ready.add(action);
+        if (isClosed) {
+            runReady();
+        }
+    }
+
+    /** See {@link CourierPorts#submit}. */
+    public void submit(int group, byte[] payload, long timeoutMillis, Consumer<CommandOutcome> completion) {
+        Consumer<CommandOutcome> deferred = outcome -> execute(() -> completion.accept(outcome));
+        var command = new PendingCommand(Command.Kind.EXCHANGE, payload, nowMillis + timeoutMillis, deferred);
+        relay.submitApart(group, command, nowMillis);
+    }
+
+    /** Returns when to run again without an input, or {@code Long.MAX_VALUE}. */
+    long run(long atMillis) {
+        nowMillis = atMillis;
+        while (!timers.isEmpty() && timers.element().dueMillis <= atMillis) {
+            ready.add(timers.remove().action);
+        }
+        runReady();
+        long dueMillis = couriers.run(atMillis);
+        return timers.isEmpty() ? dueMillis : Math.min(dueMillis, timers.element().dueMillis);
+    }
+
+    boolean hasReadyActions() {
+        return !ready.isEmpty();
+    }
+
+    private void runReady() {
+        for (Runnable action = ready.poll(); action != null; action = ready.poll()) {
+            action.run();
+        }
+    }
+
+    /** Ends the transactions that wait for a timer. Call it after the sessions and calls have ended. */
+    void close() {
+        isClosed = true;
+        while (!timers.isEmpty()) {
+            ready.add(timers.remove().action);
+        }
+        runReady();
+    }
+
+    /** Answers a call for an outcome, and returns the action that cancels it. Returns null for any other call. */
+    static @Nullable Runnable serve(byte[] request, RelayTarget replica, RelayTarget.Reply reply) {
+        if (request.length == 0 || Byte.toUnsignedInt(request[0]) != AWAIT_OUTCOME) {
+            return null;
+        }
+        Position id = ExchangeCodec.decodePosition(Arrays.copyOfRange(request, 1, request.length));
+        return replica.exchange().await(id, outcome -> reply.answer(outcome.encode()));
+    }
+
+    /**
+     * Asks the placement to enable the exchange, unless it has. An older release would stop at its first command.
+     *
+     * @return the hosts that prevent this, because they may run an older release
+     */
+    public List<NodeId> enable() {
+        Placement placement = ports.placement();
+        if (placement.hasExchange() || placement.settings() == null) {
+            return List.of();
+        }
+        List<NodeId> unsure = placement.hosts().keySet().stream()
+                .filter(host -> !host.equals(parts.self()) && !placement.isAbandoned(host))
+                .filter(host -> !ports.isReachable(host) || !ports.canRelay(host))
+                .toList();
+        if (unsure.isEmpty() && nowMillis >= nextEnablingMillis) {
+            nextEnablingMillis = nowMillis + parts.settings().timeoutMillis();
+            ports.enableExchange();
+        }
+        return unsure;
+    }
+
+    private void confirm(Consumer<Boolean> result) {
+        ports.confirmPlacement(isConfirmed -> ports.execute(() -> execute(() -> result.accept(isConfirmed))));
+    }
+
+    private final class OfCouriers implements CourierPorts {
+        @Override
+        public Placement placement() {
+            return ports.placement();
+        }
+
+        @Override
+        public void confirmPlacement(Consumer<Boolean> result) {
+            confirm(result);
+        }
+
+        @Override
+        public int ownerOf(int hashSlot) {
+            return relay.ownerOf(hashSlot);
+        }
+
+        @Override
+        public boolean ensureEnabled() {
+            return enable().isEmpty() && ports.placement().hasExchange();
+        }
+
+        @Override
+        public @Nullable CourierSource source(int group) {
+            return ports.replica(group);
+        }
+
+        @Override
+        public void submit(int group, byte[] payload, long timeoutMillis, Consumer<CommandOutcome> completion) {
+            RelayedExchange.this.submit(group, payload, timeoutMillis, completion);
+        }
+    }
+
+    private final class Transactions implements TransactionPort, TransactionPort.Routes {
+        @Override
+        public long nowMillis() {
+            return nowMillis;
+        }
+
+        @Override
+        public void schedule(long delayMillis, Runnable action) {
+            if (delayMillis == 0 || isClosed) {
+                execute(action);
+            } else {
+                timers.add(new Timer(nowMillis + delayMillis, ++lastNumber, action));
+            }
+        }
+
+        @Override
+        public long random(long bound) {
+            return parts.random().nextLong(bound + 1);
+        }
+
+        @Override
+        public void loadRoutes(
+                boolean mustBeCurrent,
+                long deadlineMillis,
+                Consumer<Routes> onLoaded,
+                Consumer<CommandOutcome.Refused> onFailed) {
+            List<NodeId> unsure = isClosed ? List.of() : enable();
+            if (isClosed) {
+                onFailed.accept(CLOSED);
+            } else if (!mustBeCurrent && ports.placement().hasExchange()) {
+                onLoaded.accept(this);
+            } else if (nowMillis >= deadlineMillis) {
+                String detail = unsure.isEmpty()
+                        ? "the placement did not answer in time"
+                        : "the first transaction needs this release on all hosts; start or upgrade " + unsure;
+                onFailed.accept(new CommandOutcome.Refused(CommandOutcome.Reason.NO_LEADER, detail));
+            } else if (ports.placement().hasExchange()) {
+                confirm(isConfirmed -> schedule(
+                        isConfirmed ? 0 : parts.settings().retryMillis(),
+                        () -> loadRoutes(!isConfirmed, deadlineMillis, onLoaded, onFailed)));
+            } else {
+                schedule(
+                        parts.settings().tickMillis(),
+                        () -> loadRoutes(mustBeCurrent, deadlineMillis, onLoaded, onFailed));
+            }
+        }
+
+        @Override
+        public int ownerOf(int hashSlot) {
+            return relay.ownerOf(hashSlot);
+        }
+
+        @Override
+        public boolean hasGroup(int group) {
+            GroupRecord listed = ports.placement().groups().get(group);
+            return listed != null && !listed.isUnborn();
+        }
+
+        @Override
+        public void submit(int group, PendingCommand command) {
+            relay.submit(group, command, nowMillis);
+        }
+
+        @Override
+        public void query(int group, OutcomeQuery query) {
+            relay.query(group, query);
+        }
+
+        @Override
+        public void await(
+                int group, Position id, long deadlineMillis, Consumer<@Nullable TransactionReply> completion) {
+            byte[] request =
+                    FieldBuffer.empty().putByte(AWAIT_OUTCOME).putPosition(id).toArray();
+            Consumer<RelayCall.Result> decoder = result -> execute(() -> completion.accept(
+                    result instanceof RelayCall.Answered answered ? TransactionReply.decode(answered.answer()) : null));
+            relay.call(
+                    new RelayCall(
+                            - ++lastNumber, group, FoundingId.NONE, NodeId.NONE, request, 0, deadlineMillis, decoder),
+                    nowMillis);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transaction;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Commands for several keys or groups, of which all take effect exactly once, or none. Transactions, commands and
+ * linearizable reads are strictly serializable together. Thread-safe. Only the library implements this interface.
+ *
+ * <pre>{@code
+ * TransactionOutcome outcome = host.transaction().add(withdraw("ann", 5)).add(deposit("bob", 5)).commit().join();
+ * }</pre>
+ *
+ * <p>The groups finish a transaction by themselves, so its caller may crash at any time. Later commands of the caller
+ * can overtake a transaction, unless the caller waits for its outcome.
+ *
+ * <p>The {@code add} methods copy their arrays, and return this object. They throw {@link IllegalStateException} after
+ * the first {@link #commit}.
+ */
+public interface Transaction {
+    /** Maximum number of commands. Together they must also fit into the size limit of one command. */
+    int COMMANDS_MAX = 16_384;
+
+    /**
+     * Adds a command for the group that owns its keys.
+     *
+     * @throws IllegalArgumentException if it has no keys, or keys of different hash slots
+     */
+    Transaction add(byte[] command);
+
+    /** Adds a command for the group that owns the key. */
+    Transaction add(byte[] key, byte[] command);
+
+    /** Adds a command for this group. Without keys, it locks the whole group. */
+    Transaction add(int group, byte[] command);
+
+    /** Like {@link #commit(Duration)}, with the default timeout of commands. */
+    CompletableFuture<TransactionOutcome> commit();
+
+    /**
+     * Runs the transaction, and repeats it after conflicts until the timeout. The future never fails.
+     *
+     * <p>A further call never makes the commands take effect again. After {@link TransactionOutcome.Unknown}, it
+     * continues to wait for the outcome. After {@link TransactionOutcome.Refused}, it tries again. Otherwise it returns
+     * the same outcome.
+     *
+     * @throws IllegalArgumentException if the timeout is not between 1 ms and one day
+     */
+    CompletableFuture<TransactionOutcome> commit(Duration timeout);
+}
