@@ -9,13 +9,19 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.Channel;
+import io.netty.channel.DefaultEventLoop;
+import io.netty.channel.EventLoop;
+import io.netty.channel.local.LocalChannel;
 import io.paxos.HostedGroup;
 import io.paxos.InvalidCommandException;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.examples.login.UserRight;
 import io.paxos.model.HashSlots;
+import io.paxos.session.SessionUser;
 import io.paxos.testing.TestHostCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +33,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -219,5 +226,82 @@ class KvSplitTest {
             replies.add(client.reply());
         }
         return replies;
+    }
+
+    /** Plays one connection to n1, so that a test can block its event loop. */
+    private static final class BlockableConnection implements AutoCloseable {
+        private final EventLoop loop = new DefaultEventLoop();
+        private final ClusterRequests requests;
+
+        BlockableConnection(KvHosts hosts) {
+            Channel channel = new LocalChannel() {
+                @Override
+                public EventLoop eventLoop() {
+                    return loop;
+                }
+
+                @Override
+                public boolean isActive() {
+                    return true;
+                }
+            };
+            RedisLogin login = new RedisLogin(null, () -> "test");
+            ClusterRoutes routes = ((HostBackend) hosts.server(1).backend()).routes();
+            requests = new ClusterRequests(routes, channel, new Transaction(new ClientOptions(login)), login);
+        }
+
+        CompletableFuture<String> send(Action action) {
+            return requests.send(action, ReadLevel.LINEARIZABLE, UserRight.EVERYTHING, Supplier::get, null)
+                    .thenApply(reply -> new String(reply, StandardCharsets.UTF_8).strip());
+        }
+
+        @Override
+        public void close() {
+            var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void aWriteToTheChildDoesNotOvertakeOneThatTheParentWillRefuse() throws Exception {
+        try (KvHosts hosts = new KvHosts(home, 1, "--groups=1", "--replicas=1", "--timeout-millis=30000")) {
+            hosts.embedAll();
+            try (BlockableConnection client = new BlockableConnection(hosts)) {
+                var replies = client.loop.submit(() -> {
+                    // It is routed to the parent, and stays in its batch until this task ends.
+                    var first = client.send(new Action.Submit(parse("APPEND a x")));
+                    hosts.host(1).splitGroup(1, KvHosts.TIMEOUT);
+                    assertEquals(":0", hosts.ask(1, "STRLEN a"));
+                    return List.of(first, client.send(new Action.Submit(parse("APPEND a y"))));
+                });
+
+                assertEquals(
+                        List.of(":1", ":2"),
+                        replies.get().stream().map(CompletableFuture::join).toList());
+            }
+        }
+    }
+
+    @Test
+    void theParentDoesNotReportAGapThatTheChildFills() throws Exception {
+        try (KvHosts hosts = new KvHosts(home, 3, "--groups=1", "--list-all-groups", "--timeout-millis=30000")) {
+            hosts.embedAll();
+            hosts.move(1, 1, 2, 3);
+            assertEquals(":1", hosts.ask(1, "ONCE {a}me 1 INCR {a}n"));
+            CompletableFuture<Boolean> mayFork = pauseUpperHalf(hosts);
+            try (BlockableConnection client = new BlockableConnection(hosts)) {
+                var replies = client.loop.submit(() -> {
+                    var reply = client.send(
+                            new Action.Once(new OnceCommand(SessionUser.DEFAULT_NAME, "{a}me", 3, parse("INCR {a}n"))));
+                    mayFork.complete(true);
+                    // The read waits for the child, so the parent never sees number 2.
+                    assertEquals("$1 1 | :2", hosts.ask(1, "GET {a}n", "ONCE {a}me 2 INCR {a}n"));
+                    return List.of(reply);
+                });
+
+                assertEquals(":3", replies.get().get(0).join());
+            } finally {
+                mayFork.complete(true);
+            }
+        }
     }
 }
