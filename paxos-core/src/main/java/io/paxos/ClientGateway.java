@@ -82,6 +82,11 @@ public interface ClientGateway {
         return Optional.empty();
     }
 
+    /** Returns the {@link KeyedStateMachine#keys} of a command, or none. Runs them on the calling thread. */
+    default List<byte[]> keys(byte[] command) {
+        return List.of();
+    }
+
     /** Returns the maximum number of reads that may wait on this node, for all clients and local callers together. */
     int readsMax();
 

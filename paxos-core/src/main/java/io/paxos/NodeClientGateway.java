@@ -125,6 +125,11 @@ final class NodeClientGateway implements ClientGateway {
         return Optional.ofNullable(validator.check(command)).map(Throwable::getMessage);
     }
 
+    @Override
+    public List<byte[]> keys(byte[] command) {
+        return MachineKeys.of(configuration.stateMachine(), command);
+    }
+
     private static void requireClient(SessionId session, long boot) {
         if (session.owner() != 0 || session.isNone() || boot != CLIENT_BOOT) {
             throw new IllegalArgumentException(

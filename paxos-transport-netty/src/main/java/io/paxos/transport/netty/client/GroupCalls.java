@@ -95,7 +95,9 @@ final class GroupCalls implements KeyRouter.Port {
     @Override
     public int ownerOf(int hashSlot) {
         RouteTable table = routes.table();
-        return table == null ? 0 : table.ownerOf(hashSlot);
+        int owner = table == null ? 0 : table.ownerOf(hashSlot);
+        LogClient log = owner == 0 ? null : logs.apply(owner);
+        return log == null || log.mayOwn(hashSlot) ? owner : 0; // a fence can be newer than the routes
     }
 
     @Override

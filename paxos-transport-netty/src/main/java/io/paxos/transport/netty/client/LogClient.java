@@ -99,6 +99,11 @@ final class LogClient implements RemoteReads.Port {
         return selector.isLeaderKnown();
     }
 
+    /** See {@link SessionRouter#mayOwn}. */
+    boolean mayOwn(int hashSlot) {
+        return router.mayOwn(hashSlot);
+    }
+
     boolean isBusy() {
         return session.isBusy() || reads.isBusy();
     }
@@ -205,6 +210,7 @@ final class LogClient implements RemoteReads.Port {
     /** Starts a new session in another log. Commands in flight end as unknown, and are never sent there. */
     void onLogReplaced(String change) {
         session.onClusterReplaced(change + " before the result arrived; the command may have taken effect");
+        router.onLogReplaced();
         watches.onClusterReplaced();
     }
 

@@ -11,6 +11,7 @@ import io.paxos.session.client.RetryBackoff;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.FramePacker;
 import io.paxos.transport.netty.client.wire.GroupDenial;
+import io.paxos.transport.netty.client.wire.ReportedRange;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,8 @@ final class SessionRouter implements ClientSession.Port {
 
     private int denyingLink = NONE;
 
+    private ReportedRange reported = ReportedRange.ALL;
+
     /** Creates the session. The caller keeps the connections and the selector up to date. */
     SessionRouter(
             ClientSettings settings,
@@ -73,6 +76,15 @@ final class SessionRouter implements ClientSession.Port {
 
     ClientSession session() {
         return session;
+    }
+
+    /** Returns false if a fence has shown that the log has given up the hash slot. */
+    boolean mayOwn(int hashSlot) {
+        return reported.owned().contains(hashSlot);
+    }
+
+    void onLogReplaced() {
+        reported = ReportedRange.ALL;
     }
 
     /** Selects the home node. Queues all commands that are ready to send on the connection to that node. */
@@ -132,6 +144,9 @@ final class SessionRouter implements ClientSession.Port {
     }
 
     void onMessage(int link, ClientMessage message, long nowMillis) {
+        if (message instanceof ClientMessage.Results results) {
+            reported = reported.after(results.results()); // an earlier home relies on it too
+        }
         if (link != home) {
             return;
         }

@@ -9,7 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.paxos.Outcome;
 import io.paxos.model.FoundingId;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.session.SessionResult;
+import io.paxos.split.GroupRange;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Group;
 import io.paxos.transport.netty.client.wire.ClientMessage.Join;
@@ -124,5 +128,35 @@ class LateAnswersTest {
 
         until("a leader is known", () -> group.leader().isPresent());
         assertEquals(Optional.of(N1), group.leader());
+    }
+
+    /** The host would reject the command as invalid, because it has reported the range on this connection. */
+    @Test
+    void aFencedKeyWaitsForNewerRoutesInsteadOfReturningToItsOldGroup() throws IOException {
+        host.send(routes(2, new GroupRoute(1, FIRST, 0, 16_384, List.of(N1), List.of(), 1, null)));
+        long revision = 0;
+        while (revision < 2) {
+            revision = next(RoutesWanted.class).knownRevision();
+        }
+        var unused = client.forKey("a").execute(COMMAND);
+        assertEquals(new Join(FIRST), next(Join.class));
+        host.send(new Group(1), joined(FIRST, N1));
+        byte[] lowerHalf = GroupRange.settled(3, new HashSlotRange(0, 8_192)).encode();
+        var fence = new SessionResult(2, SessionResult.Status.KEY_MOVED, new Position(9, 0), lowerHalf);
+
+        host.send(new ClientMessage.Results(next(ClientMessage.Attach.class).session(), List.of(fence)));
+
+        for (int polls = 0; polls < 20; ) { // They outlast the pause after a fence.
+            ClientMessage message = host.expect(ClientMessage.class);
+            assertFalse(message instanceof ClientMessage.Attach);
+            polls += message instanceof RoutesWanted ? 1 : 0;
+        }
+        host.send(
+                new Group(0),
+                routes(
+                        3,
+                        new GroupRoute(1, FIRST, 0, 8_192, List.of(N1), List.of(), 1, null),
+                        new GroupRoute(2, SECOND, 8_192, 8_192, List.of(N1), List.of(), 2, null)));
+        assertEquals(new Join(SECOND), next(Join.class));
     }
 }

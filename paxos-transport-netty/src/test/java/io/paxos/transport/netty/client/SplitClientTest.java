@@ -145,6 +145,30 @@ class SplitClientTest {
     }
 
     @Test
+    void misdirectedCommandsDoNotUseUpSessions() throws Exception {
+        try (SocketHosts hosts = new SocketHosts(root, 1, 1, 1).start()) {
+            hosts.host(1).splitGroup(1, TIMEOUT);
+            hosts.host(1).log(1).submitAndWait(SocketHosts.bytesOf(1), TIMEOUT); // waits for the end of the split
+            PaxosClient client = hosts.connect(1);
+
+            for (int i = 1; i <= 10; i++) {
+                for (PaxosClient wrong : List.of(client.group(1), client.forKey(KEPT))) {
+                    assertEquals(
+                            new Outcome.Refused(
+                                    Outcome.Reason.INVALID,
+                                    "a key is outside the group's hash slots 0-8191;"
+                                            + " send it to the group that owns the key"),
+                            wrong.executeAndWait(keyed(MOVED), TIMEOUT));
+                }
+                assertEquals(i, numberOf(client.group(1).submitAndWait(keyed(KEPT), TIMEOUT)));
+            }
+
+            // One is the host's, and one was fenced.
+            assertEquals(3, hosts.host(1).clients().group(1).orElseThrow().sessionCensus().size());
+        }
+    }
+
+    @Test
     void askFindsTheGroupThatHasGotTheCommandBeforeTheSplit() throws Exception {
         try (SocketHosts hosts = new SocketHosts(root, 1, 1, 1).start()) {
             PaxosClient client = hosts.connect(1, builder -> builder.keys(SocketHosts::keysOf));

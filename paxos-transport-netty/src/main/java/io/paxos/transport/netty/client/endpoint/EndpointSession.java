@@ -2,14 +2,18 @@
 package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.model.Command;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.HashSlots;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionUser;
 import io.paxos.session.client.RejectionFence;
+import io.paxos.split.GroupRange;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Refusal;
+import io.paxos.transport.netty.client.wire.ReportedRange;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +55,10 @@ final class EndpointSession implements SessionReceiver {
     private final SessionId id;
     private final SessionId idInLog;
     private final NodeChannel node;
+
+    /** The {@link ReportedRange} when this attachment began. Earlier attachments may carry other keys. */
+    private final HashSlotRange owned;
+
     private final ArrayDeque<Run> inFlight = new ArrayDeque<>();
 
     /** The highest command sequence number that was counted as in flight. A command at or below it is a resend. */
@@ -72,7 +80,8 @@ final class EndpointSession implements SessionReceiver {
      */
     private ClientMessage.@Nullable Rejected deferredRejection;
 
-    EndpointSession(SessionId id, SessionId idInLog, NodeChannel node) {
+    EndpointSession(SessionId id, SessionId idInLog, NodeChannel node, HashSlotRange owned) {
+        this.owned = owned;
         this.idInLog = idInLog;
         this.id = id;
         this.node = node;
@@ -193,6 +202,17 @@ final class EndpointSession implements SessionReceiver {
     void reject(long sequence, String reason) {
         node.enqueue(
                 new Update.Rejected(this, new ClientMessage.Rejected(id, sequence, fence.block(sequence), reason)));
+    }
+
+    /** Rejects a command whose key the client knows to belong to another group. Returns whether it did. */
+    boolean rejectIfMisdirected(Command command) {
+        boolean isMisdirected = owned.count() < HashSlots.COUNT
+                && command.kind() == Command.Kind.COMMAND
+                && !node.gateway().keys(command.payload()).stream().allMatch(owned::containsKey);
+        if (isMisdirected) {
+            reject(command.sequence(), GroupRange.settled(0, owned).describeRefusal());
+        }
+        return isMisdirected;
     }
 
     void advanceNextSequence(long sequence) {

@@ -10,6 +10,7 @@ import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ReportedRange;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.util.ArrayList;
@@ -38,6 +39,8 @@ final class EndpointSessions {
 
     private final Map<SessionId, EndpointSession> sessionsByIdInLog = new HashMap<>();
     private final EndpointSession.Load load = new EndpointSession.Load();
+
+    private ReportedRange reported = ReportedRange.ALL;
 
     /**
      * Creates an instance without sessions.
@@ -74,7 +77,7 @@ final class EndpointSessions {
             node.enqueue(new ClientMessage.Ended(id, denial));
             return null;
         }
-        EndpointSession session = new EndpointSession(id, node.login().user().idInLog(id), node);
+        EndpointSession session = new EndpointSession(id, node.login().user().idInLog(id), node, reported.owned());
         sessions.put(id, session);
         if (mustForbid(session)) {
             session.forbid();
@@ -185,7 +188,7 @@ final class EndpointSessions {
                     intake.add(SessionCensus.probeOf(
                             session.inLog(command, node.login().user())));
                 }
-            } else {
+            } else if (!session.rejectIfMisdirected(command)) {
                 session.countInFlight(command.sequence(), command.payload().length, !sameSession, load);
                 intake.add(session.inLog(command, node.login().user()));
             }
@@ -279,10 +282,12 @@ final class EndpointSessions {
             long highest = highestSequence(results.results());
             session.releaseUpTo(highest, load);
             session.advanceNextSequence(highest + 1);
+            reported = reported.after(results.results());
             answers.results(session.id(), results.results());
         } else if (update instanceof EndpointSession.Update.Attached attached) {
             session.releaseAll(load);
             session.advanceNextSequence(attached.nextSequence());
+            reported = reported.after(attached.cachedResults());
             answers.attached(session.id(), attached.nextSequence(), attached.cachedResults());
         } else if (update instanceof EndpointSession.Update.Gap gap) {
             session.releaseAll(load);
