@@ -18,7 +18,7 @@ public final class InvalidCommandException extends PaxosException {
         super(message, cause);
     }
 
-    /** Returns false, because the command did not enter the log. */
+    /** Returns false, because the command had no effect. */
     @Override
     public boolean mayHaveBeenApplied() {
         return false;

@@ -46,7 +46,8 @@ final class OutcomeMapper {
                 case NO_LEADER -> new NoLeaderException(detailOf(refused));
                 case OVERLOADED -> new OverloadedException(detailOf(refused));
                 case CLOSED -> new NodeClosedException(detailOf(refused));
-                case TOO_LARGE, SESSION_EXPIRED, LOST, INVALID ->
+                case INVALID -> new InvalidCommandException(detailOf(refused));
+                case TOO_LARGE, SESSION_EXPIRED, LOST ->
                     throw new IllegalStateException("a node's session cannot refuse a submission with " + refused);
             };
         }

@@ -45,17 +45,17 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
             return machine.apply(entry);
         } catch (RuntimeException thrown) {
             EmittedEvents.LimitException limit = EmittedEvents.LimitException.causing(thrown);
-            if (limit == null) {
+            EventOverflow overflow = limit == null ? null : limit.endIn(machine);
+            if (overflow == null) {
                 throw thrown;
             }
-            throw endWithoutResult(entry, limit);
+            throw endWithoutResult(entry, overflow, thrown);
         }
     }
 
     /** Clients can cause oversized events. So passing the exception on would let one command stop the whole cluster. */
-    private EventOverflowException endWithoutResult(Entry entry, EmittedEvents.LimitException limit) {
-        EventOverflow overflow = limit.isUndoneBy(machine) ? EventOverflow.UNDONE : EventOverflow.INCOMPLETE;
-        if (overflow == EventOverflow.UNDONE) {
+    private EventOverflowException endWithoutResult(Entry entry, EventOverflow overflow, Throwable cause) {
+        if (overflow != EventOverflow.INCOMPLETE) {
             entry.events().clear();
         }
         if (Long.bitCount(++eventOverflows) == 1) {
@@ -64,7 +64,7 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
                     entry.position(),
                     eventOverflows,
                     overflow.describe(),
-                    limit);
+                    cause);
         }
         return new EventOverflowException(overflow);
     }

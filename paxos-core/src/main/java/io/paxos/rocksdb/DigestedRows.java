@@ -17,10 +17,13 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +73,11 @@ final class DigestedRows {
 
     /** The rows before each write of the running command, newest first. A save point would rebuild the whole batch. */
     private final Deque<EarlierRow> undoLog = new ArrayDeque<>();
+
+    /** The hash slots that the running command may write. */
+    private final Set<Integer> writable = new HashSet<>();
+
+    private boolean commandHasKeys;
 
     private volatile @Nullable OpenRows opened;
     private volatile @Nullable Path directory;
@@ -178,6 +186,29 @@ final class DigestedRows {
     synchronized void visitWhile(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
         HashSlotRange valid = usable().range.valid();
         usableStore().visitWhile(first, end, (row, value) -> !isIn(valid, row) || visitor.test(row, value));
+    }
+
+    /** Limits the writes of the next command to the hash slots of its keys. */
+    synchronized void beginCommand(List<byte[]> keys) {
+        writable.clear();
+        keys.forEach(key -> writable.add(HashSlots.of(key)));
+        commandHasKeys = !keys.isEmpty();
+    }
+
+    /**
+     * Returns whether the running command may write the row. A command without keys may write the hash slots that hold
+     * rows, because only those certainly belong to its group.
+     */
+    synchronized boolean admits(byte[] row) {
+        HashSlotSums digests = usable().digests;
+        if (digests == null) {
+            return true;
+        }
+        int hashSlot = LAYOUT.hashSlotOf(row);
+        if (!commandHasKeys && digests.sum(hashSlot, 0) != 0) {
+            writable.add(hashSlot); // It stays writable after the deletion of its last row.
+        }
+        return writable.contains(hashSlot);
     }
 
     /** Writes a row, or deletes it if the value is null. Returns whether it existed. */

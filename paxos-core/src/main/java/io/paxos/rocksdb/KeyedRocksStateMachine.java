@@ -16,6 +16,10 @@ import java.util.List;
  * <p>Each row belongs to the hash slot of its encoded key, in every table. A command may use only the rows of its own
  * hash slot. So give related rows a common tag, as in <code>{ann}:cart</code>. A scan sees the rows of its group.
  *
+ * <p>Writing another row throws an {@link IllegalArgumentException}, also in a cluster with one log. Unless the command
+ * catches it, the command is undone and refused as invalid. A command without keys may write only the hash slots that
+ * hold rows.
+ *
  * <p>A split shares the files through hard links. Each group then deletes the other's rows in the background, and
  * compacts its store.
  *
@@ -61,6 +65,17 @@ public abstract class KeyedRocksStateMachine<C, R, Q, A> extends RocksStateMachi
     @Override
     public final List<byte[]> queryKeys(byte[] query) {
         return keysOfQuery(codecs.queries().decode(query));
+    }
+
+    @Override
+    final void beginCommand(C command) {
+        List<byte[]> keys;
+        try {
+            keys = List.copyOf(keysOf(command));
+        } catch (RuntimeException | AssertionError malformed) {
+            keys = List.of(); // The group counts it as a command without keys too.
+        }
+        digestedRows().beginCommand(keys);
     }
 
     @Override

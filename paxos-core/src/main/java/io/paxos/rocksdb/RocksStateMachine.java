@@ -119,6 +119,7 @@ public abstract class RocksStateMachine<C, R, Q, A> extends TypedStateMachine<C,
 
     @Override
     protected final R execute(C command, Entry entry) {
+        beginCommand(command);
         R result;
         try {
             result = running.run(entry.events(), () -> transact(command, entry));
@@ -135,6 +136,9 @@ public abstract class RocksStateMachine<C, R, Q, A> extends TypedStateMachine<C,
         endCommand(running.isRefused());
         return result;
     }
+
+    /** Lets a keyed machine limit the rows that the command may write. */
+    void beginCommand(C command) {}
 
     private void endCommand(boolean undoes) {
         try {

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.rocksdb;
 
+import io.paxos.model.HashSlots;
+import io.paxos.model.emitted.EmittedEvents;
+import io.paxos.model.emitted.EventOverflow;
 import io.paxos.store.RunningCommand;
 import io.paxos.typed.Codec;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -109,6 +113,14 @@ public final class RocksTable<K, V> {
     private boolean write(byte[] row, byte @Nullable [] value) {
         if (!command.isOnThisThread()) {
             throw new IllegalStateException("only a command may change a table; write within transact");
+        }
+        if (!access(() -> rows.admits(row) || (value == null && rows.get(row) == null))) {
+            int hashSlot = HashSlots.of(Arrays.copyOfRange(row, prefix.length, row.length));
+            throw new EmittedEvents.LimitException(
+                    "a row of the table '" + new String(prefix, 2, prefix.length - 2, StandardCharsets.UTF_8)
+                            + "' has the hash slot " + hashSlot + ", which no key of the command has; return its key"
+                            + " from keysOf, and give related keys a common tag, as in {ann}:cart",
+                    EventOverflow.MISPLACED_ROW);
         }
         return access(() -> rows.write(row, value));
     }

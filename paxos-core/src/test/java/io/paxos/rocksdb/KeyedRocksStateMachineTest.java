@@ -4,8 +4,12 @@ package io.paxos.rocksdb;
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.InvalidCommandException;
+import io.paxos.PaxosHost;
+import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
@@ -13,13 +17,19 @@ import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.simulation.StateMachineCheck;
 import io.paxos.testing.CountingSplit;
+import io.paxos.testing.TestHostCluster;
 import io.paxos.typed.Codec;
+import io.paxos.typed.Codecs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -127,5 +137,58 @@ class KeyedRocksStateMachineTest {
 
         assertEquals(guestsIn(LOWER, 200), totalOf(parent));
         parent.checkpoint(directory("verified"));
+    }
+
+    /** A command names its key, and then the rows that it deletes and writes again. The key - means none. */
+    private static final class Writer extends KeyedRocksStateMachine<String, Long, String, Long> {
+        private final RocksTable<String, Long> table = table("rows", Codec.STRING, Codec.LONG);
+
+        Writer() {
+            super(Codecs.of(Codec.STRING, Codec.LONG));
+        }
+
+        @Override
+        protected Long transact(String command, Entry entry) {
+            Stream.of(command.split(" ", -1)).skip(1).forEach(row -> {
+                table.delete(row);
+                table.put(row, 1L);
+            });
+            return (long) table.scan(null, null, 100).size();
+        }
+
+        @Override
+        protected List<byte[]> keysOf(String command) {
+            return command.startsWith("-") ? List.of() : List.of(Codec.STRING.encode(command.substring(0, 1)));
+        }
+
+        @Override
+        protected List<byte[]> keysOfQuery(String query) {
+            return List.of();
+        }
+    }
+
+    @Test
+    void commandThatWritesARowOfAnotherHashSlotIsUndoneAndRefused() throws InterruptedException {
+        try (var hosts = TestHostCluster.of(1, 1, group -> new Writer())) {
+            PaxosHost<Writer> host = hosts.host(1);
+            Duration timeout = Duration.ofSeconds(30);
+            ToLongFunction<String> write =
+                    command -> Codec.LONG.decode(host.log(1).submitAndWait(Codec.STRING.encode(command), timeout));
+            assertEquals(2, write.applyAsLong("a a {a}1"));
+            assertEquals(3, write.applyAsLong("b b"));
+
+            String message = assertThrows(InvalidCommandException.class, () -> write.applyAsLong("b {b}1 a"))
+                    .getMessage();
+            assertTrue(message.endsWith("outside the hash slot of its keys, so the command is undone"), message);
+            PaxosNode replica = host.group(1).orElseThrow().node();
+            assertThrows(
+                    InvalidCommandException.class, () -> replica.submitAndWait(Codec.STRING.encode("b c"), timeout));
+            assertEquals(3, write.applyAsLong("- a b"));
+
+            host.splitGroup(1, timeout);
+
+            assertThrows(InvalidCommandException.class, () -> write.applyAsLong("- a"));
+            assertEquals(2, write.applyAsLong("- b {b}2"));
+        }
     }
 }

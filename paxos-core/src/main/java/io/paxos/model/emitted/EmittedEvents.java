@@ -20,7 +20,7 @@ public final class EmittedEvents extends AbstractList<byte[]> {
     /** The same for each message. */
     private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
-    /** The refusal of an event beyond {@link #BYTES_MAX}. It is equal on all replicas. */
+    /** The refusal of an event beyond {@link #BYTES_MAX}, or of a misplaced row. It is equal on all replicas. */
     public static final class LimitException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
@@ -29,8 +29,11 @@ public final class EmittedEvents extends AbstractList<byte[]> {
 
         private transient @Nullable Object undoneBy;
 
-        LimitException(String message) {
+        private final EventOverflow endIfUndone;
+
+        public LimitException(String message, EventOverflow endIfUndone) {
             super(message);
+            this.endIfUndone = endIfUndone;
         }
 
         /**
@@ -61,10 +64,16 @@ public final class EmittedEvents extends AbstractList<byte[]> {
             }
         }
 
-        /** Returns false also if only an inner state machine has undone its changes. */
+        /**
+         * Returns how the command ends, or null if it must stop the node. It does not count as undone if only an inner
+         * state machine has undone its changes.
+         */
         @SuppressWarnings("ReferenceEquality") // Two state machines may be equal.
-        public boolean isUndoneBy(Object machine) {
-            return undoneBy == machine;
+        public @Nullable EventOverflow endIn(Object machine) {
+            if (undoneBy == machine) {
+                return endIfUndone;
+            }
+            return endIfUndone == EventOverflow.UNDONE ? EventOverflow.INCOMPLETE : null;
         }
     }
 
@@ -91,8 +100,10 @@ public final class EmittedEvents extends AbstractList<byte[]> {
         requireUnsealed();
         long total = (long) bytes + OVERHEAD_BYTES + Objects.requireNonNull(event, "event").length;
         if (total > BYTES_MAX) {
-            throw new LimitException("event: " + event.length + " bytes would take the events of this command to "
-                    + total + " bytes, above the limit of " + BYTES_MAX + "; emit a key instead of the data");
+            throw new LimitException(
+                    "event: " + event.length + " bytes would take the events of this command to " + total
+                            + " bytes, above the limit of " + BYTES_MAX + "; emit a key instead of the data",
+                    EventOverflow.UNDONE);
         }
         if (events == null) {
             events = new ArrayList<>(2);

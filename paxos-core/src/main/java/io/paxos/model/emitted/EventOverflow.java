@@ -6,17 +6,23 @@ import org.jspecify.annotations.Nullable;
 /** The end of a command whose {@code apply} has not caught an {@link EmittedEvents.LimitException}. */
 public enum EventOverflow {
     /** The state machine has undone the command. */
-    UNDONE(1, "the command is undone"),
+    UNDONE(1, "its events exceed " + EmittedEvents.BYTES_MAX + " bytes, so the command is undone"),
 
     /** The command's earlier changes and events stay, on every replica alike. */
-    INCOMPLETE(2, "apply has ended at that event, and the command's earlier changes and events stay");
+    INCOMPLETE(
+            2,
+            "its events exceed " + EmittedEvents.BYTES_MAX + " bytes, so apply has ended at that event,"
+                    + " and the command's earlier changes and events stay"),
+
+    /** The command has tried to write a row that a split could take from it. The state machine has undone it. */
+    MISPLACED_ROW(3, "it writes a row outside the hash slot of its keys, so the command is undone");
 
     private final byte code;
-    private final String effect;
+    private final String description;
 
-    EventOverflow(int code, String effect) {
+    EventOverflow(int code, String description) {
         this.code = (byte) code;
-        this.effect = effect;
+        this.description = description;
     }
 
     /** Returns the bytes that replace the command's result, in snapshots, in stores and on the wire. */
@@ -36,6 +42,6 @@ public enum EventOverflow {
 
     /** Explains the cause and the effect. */
     public String describe() {
-        return "its events exceed " + EmittedEvents.BYTES_MAX + " bytes, so " + effect;
+        return description;
     }
 }

@@ -63,6 +63,13 @@ public final class HashSlotSums {
         }
     }
 
+    /** Returns the current sum, including the open transaction. */
+    public long sum(int hashSlot, int column) {
+        long[] saved = sums.get(hashSlot);
+        long[] change = changes.get(hashSlot);
+        return (saved == null ? 0 : saved[column]) + (change == null ? 0 : change[column]);
+    }
+
     /** Forgets the hash slots outside the range. Returns their totals, by column. */
     public long[] retain(HashSlotRange range) {
         applyChanges();
