@@ -30,7 +30,9 @@ public sealed interface CommandOutcome {
             return new ResultGone(position);
         }
         String detail = "the command at position " + position + " has no result: " + overflow.describe();
-        return new ResultGone(position, new EarlyEnd(overflow == EventOverflow.UNDONE, detail));
+        return overflow == EventOverflow.MISPLACED_ROW
+                ? new Refused(Reason.INVALID, detail)
+                : new ResultGone(position, new EarlyEnd(overflow == EventOverflow.UNDONE, detail));
     }
 
     /**
