@@ -53,6 +53,14 @@ groups:
           summary: "{{ $value }} groups of {{ $labels.cluster }} wait for a restore"
           description: Run paxos-kv group list, and then group restore.
 
+      - alert: PaxosSplitStuck
+        # The paused keys have no replica yet, so no other rule sees them.
+        expr: max by (cluster) (paxos_groups_paused_seconds) > 60
+        labels: {severity: critical}
+        annotations:
+          summary: "A split in {{ $labels.cluster }} has paused keys for more than a minute"
+          description: Run paxos-kv group list. Start the hosts that it names, or run group split with --cancel.
+
       - alert: PaxosNodeWithoutVote
         expr: paxos_awaiting_vote == 1
         for: 10m

@@ -124,6 +124,17 @@ tests:
           - {labels: '{alertname="PaxosReplicaNotReady",node="n1",group="2"}', value: 1}
           - {labels: '{alertname="PaxosNotReady",node="n2"}', value: 1}
           - {labels: '{alertname="PaxosGroupStopped"}', value: 1}
+  # Many short pauses in a row do not fire.
+  - interval: 1m
+    input_series:
+      - {series: 'paxos_groups_paused_seconds{cluster="stuck",node="n1"}', values: 0+60x9}
+      - {series: 'paxos_groups_paused_seconds{cluster="stuck",node="n2"}', values: 0+60x9}
+      - {series: 'paxos_groups_paused_seconds{cluster="growing",node="n1"}', values: 15+0x9}
+    promql_expr_test:
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 5m30s
+        exp_samples:
+          - {labels: '{alertname="PaxosSplitStuck",cluster="stuck"}', value: 1}
   # Only the dead reader fires. The others are idle, or catch up from time to time.
   - interval: 1m
     input_series:

@@ -221,9 +221,8 @@ public final class ClusterLayout {
         if (child == null || origin == null) {
             return Optional.empty();
         }
-        GroupRecord.Log log = child.originOfLog() == null ? null : child.log();
-        boolean waits = child.isUnborn() || (log != null && log.leader().isNone());
-        Optional<String> progress = waits ? Optional.of(GroupSplits.describeWait(child)) : Optional.empty();
+        Optional<String> progress =
+                Optional.of(child).filter(GroupSplits::isInProgress).map(GroupSplits::describeWait);
         return Optional.of(new GroupSplit(origin.parent(), group, origin.hashSlots(), progress));
     }
 

@@ -108,6 +108,12 @@ record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
         return child == null || (log == null ? !child.isUnborn() : !log.leader().isNone());
     }
 
+    /** Returns whether the group is the child of a split, and has never had a leader. */
+    static boolean isInProgress(GroupRecord group) {
+        GroupRecord.Log log = group.originOfLog() == null ? null : group.log();
+        return group.isUnborn() || (log != null && log.leader().isNone());
+    }
+
     /** Returns what the child of a split waits for. */
     static String describeWait(GroupRecord child) {
         Lineage.Origin origin = Objects.requireNonNull(child.lineage().origin());

@@ -182,6 +182,9 @@ final class HostHealth {
     }
 
     private List<String> reasonsInPlacement(Placement placement, GroupRecord group) {
+        if (group.isUnborn()) {
+            return List.of(GroupSplits.describeWait(group));
+        }
         return switch (group.phase()) {
             case FOUNDING ->
                 List.of("waiting for the first start on " + group.unreportedHosts() + "; "

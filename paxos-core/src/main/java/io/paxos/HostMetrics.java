@@ -40,6 +40,7 @@ public final class HostMetrics implements ServerMetrics {
     private final HostCounts counts;
     private final MeasuredCapacity<?> sizes;
     private final RecentFigures recent;
+    private final SplitPauses pauses = new SplitPauses();
     private final ReplicaMetrics placement;
     private final Map<PaxosNode, ReplicaMetrics> replicas = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<NodeTimings> observers = new CopyOnWriteArrayList<>();
@@ -91,6 +92,10 @@ public final class HostMetrics implements ServerMetrics {
                         () -> (double) host.layout().splits().stream()
                                 .filter(GroupSplit::isInProgress)
                                 .count()),
+                gauge(
+                        "paxos.groups.paused.seconds",
+                        "The longest current pause of keys by a split, in the whole cluster",
+                        () -> pauses.longestSeconds(runtime.placement(), counts.uptimeNanos())),
                 gauge(
                         "paxos.groups.stopped",
                         "Groups of the whole cluster that wait for a restore",

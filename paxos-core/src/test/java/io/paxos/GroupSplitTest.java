@@ -210,10 +210,21 @@ class GroupSplitTest {
                         List.of("group 2 is being split from group 1, and waits for a copy of the state on"
                                 + " [n1, n2, n3]; its hash slots pause"),
                         host.layout().pendingWork());
+                List<String> reasons = host.health().reasons();
+                assertTrue(
+                        reasons.contains(
+                                "group 2: " + host.layout().pendingWork().get(0)),
+                        reasons::toString);
+                Metric pause = host.metrics().all().stream()
+                        .filter(metric -> metric.key().equals("paxos.groups.paused.seconds"))
+                        .findAny()
+                        .orElseThrow();
+                hosts.await("the pause is measured", () -> pause.value() > 0.1);
 
                 assertTrue(hosts.host(2).cancelSplit(1, TIMEOUT).join());
 
                 assertEquals(1, numberOf(paused.join()));
+                assertEquals(0, pause.value());
                 assertEquals(List.of(1), host.groupNumbers().join());
             } finally {
                 mayFinish.complete(true);

@@ -179,7 +179,7 @@ class MonitoringTest {
     void promtoolAcceptsTheAlertRules() {
         Tools.Run check = Tools.run(program("promtool"), "check", "rules", ALERTS.toString());
 
-        assertTrue(check.isFine() && check.output().contains("24 rules found"), check.output());
+        assertTrue(check.isFine() && check.output().contains("25 rules found"), check.output());
     }
 
     @Test
