@@ -47,6 +47,9 @@ final class GroupConsumer {
     /** An idle log gets its hold again after this number of reads, in case it was released. */
     private static final int IDLE_READS_PER_HOLD = 10;
 
+    /** After a split or a move, a healthy replica can miss holds for this long. It gets them when it starts. */
+    private static final Duration REPLICA_START = Duration.ofSeconds(30);
+
     /** The state of one attempt. A reader stays with one log, so the attempt checks the id only once. */
     private record LogCursor(LogReader reader, ConsumerPosition position) {
         LogCursor at(Position next) {
@@ -61,6 +64,8 @@ final class GroupConsumer {
     private final LogStart start;
     private final BiConsumer<GroupConsumer, Throwable> onPermanentFailure;
     private final ConsumerProgress progress;
+    private final boolean warnsOfMissedHolds;
+    private final MissedHolds missedHolds;
     private final PositionWaiters waiters = new PositionWaiters();
 
     private Optional<ConsumerPosition> stored = Optional.empty();
@@ -72,7 +77,6 @@ final class GroupConsumer {
     private long failures;
 
     private int idleReads;
-    private boolean needsHoldWarning;
     private boolean hasStoredPosition;
     private boolean isEnded;
 
@@ -93,7 +97,8 @@ final class GroupConsumer {
         this.label = group == 0 ? context.name : context.name + ", group " + group;
         this.readers = readers;
         this.start = new LogStart(context, parents, () -> isEnded);
-        this.needsHoldWarning = warnsOfMissedHolds;
+        this.warnsOfMissedHolds = warnsOfMissedHolds;
+        this.missedHolds = new MissedHolds(group == 0 ? 0 : REPLICA_START.toNanos());
         this.onPermanentFailure = onPermanentFailure;
         this.progress = new ConsumerProgress(group, context.threads);
     }
@@ -156,7 +161,7 @@ final class GroupConsumer {
         context.ask(
                 () -> cursor.reader.hold(context.name, cursor.position.next()),
                 unlessEnded(result -> {
-                    warnOnce(result.missed());
+                    warnOf(missedHolds.onHold(result.missed(), context.threads.nowNanos()));
                     waiters.onReached(cursor.position.next());
                     // A group that fails takes no turn, because it would occupy the turn until that expires.
                     if (failures == 0 && (mayBeBehind || context.turns.hasWaiters())) {
@@ -168,12 +173,11 @@ final class GroupConsumer {
                 unlessEnded(this::onReadFailed));
     }
 
-    private void warnOnce(List<NodeId> missed) {
-        if (needsHoldWarning && !missed.isEmpty()) {
+    private void warnOf(List<NodeId> missed) {
+        if (warnsOfMissedHolds && !missed.isEmpty()) {
             LOG.atLevel(context.nextWarningLevel())
                     .log("{}: the hold has not reached {}, which may trim entries that are not stored", label, missed);
         }
-        needsHoldWarning = false;
     }
 
     private void readInTurn(LogCursor cursor) {

@@ -46,6 +46,7 @@ final class MemoryGroups implements ReplicatedGroups {
         final AtomicInteger expiringWaits = new AtomicInteger();
         volatile boolean isSilent;
         volatile long firstSlot = 1;
+        volatile List<NodeId> missed = List.of();
         private final List<String> commands = new ArrayList<>();
         private CompletableFuture<Void> appended = new CompletableFuture<>();
 
@@ -96,7 +97,7 @@ final class MemoryGroups implements ReplicatedGroups {
         @Override
         public CompletableFuture<HoldResult> hold(String name, Position from) {
             holds.incrementAndGet();
-            return unlessTrimmed(from, new HoldResult(List.of()));
+            return unlessTrimmed(from, new HoldResult(missed));
         }
 
         @Override
