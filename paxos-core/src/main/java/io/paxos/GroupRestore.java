@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.backup.BackupFile;
 import io.paxos.host.ReplicaDirectories;
 import io.paxos.host.RestoredDirectory;
 import io.paxos.journal.SurvivingLog;
@@ -40,9 +39,16 @@ import org.jspecify.annotations.Nullable;
  * stop first.
  *
  * @param attempt differs from that of all earlier restores in this process
+ * @param heldHashSlots see {@link io.paxos.backup.RestoreSource#hashSlotsOf}
  */
 record GroupRestore(
-        HostRuntime<?> host, PlanSubmitter plans, int group, long attempt, Duration timeout, BackupListener listener) {
+        HostRuntime<?> host,
+        PlanSubmitter plans,
+        int group,
+        long attempt,
+        Duration timeout,
+        BackupListener listener,
+        @Nullable HashSlotRange heldHashSlots) {
 
     /** How many election timeouts a restore waits for a host that it does not reach. */
     private static final int RECONNECT_TIMEOUTS = 10;
@@ -182,7 +188,7 @@ record GroupRestore(
     private RestoreReport stage(Path source) throws IOException {
         Path staged = replicas().pathOf(stagedName());
         GroupRecord known = Objects.requireNonNull(host.placement().groups().get(group));
-        requireHashSlots(source, known.hashSlots());
+        requireHashSlots(known.hashSlots());
         RestoreReport report = Backup.restore(source, staged, nameOfGroup().toClusterId(), self(), listener, writer -> {
             writer.restoreAsGroup(this::checkSource);
             Optional.ofNullable(known.range()).ifPresent(writer::restrictTo);
@@ -192,10 +198,8 @@ record GroupRestore(
     }
 
     /** Only a backup states its hash slots. For a directory, the restored replica refuses the keys that it lacks. */
-    private void requireHashSlots(Path source, HashSlotRange owned) throws IOException {
-        HashSlotRange held = Files.isRegularFile(source)
-                ? BackupFile.verify(source, warning -> {}).afterSplits()
-                : null;
+    private void requireHashSlots(HashSlotRange owned) {
+        HashSlotRange held = heldHashSlots;
         if (held != null && (owned.count() == 0 || !held.encloses(owned))) {
             throw new IllegalArgumentException("the source holds the hash slots " + held + ", but group " + group
                     + " owns " + owned + "; restore all groups of a split cluster together");

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.backup.BackupObserver;
 import io.paxos.backup.RestoreSource;
+import io.paxos.model.HashSlotRange;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,7 +56,7 @@ final class HostRestores {
                 throw new IllegalArgumentException(path + " is no directory with backups of groups");
             }
             addChildren(
-                    source.isHostDirectory() ? childrenOfHost(path, listener, timeout) : childrenOf(source), timeout);
+                    source.isHostDirectory() ? childrenOfHost(path, timeout) : childrenOf(source, listener), timeout);
             SortedMap<Integer, RestoreReport> reports = restoreEach(source, listener, timeout);
             requireComplete(path, source, reports);
             return Collections.unmodifiableSortedMap(reports);
@@ -63,23 +65,34 @@ final class HostRestores {
         }
     }
 
-    private static SortedMap<Integer, Integer> childrenOf(RestoreSource source) {
+    private static SortedMap<Integer, Integer> childrenOf(RestoreSource source, BackupListener listener) {
         try {
-            return source.children();
+            return source.children(new Backup.ListenerObserver(listener));
         } catch (IOException unusable) {
             throw new IllegalArgumentException(IoFailures.describe(unusable), unusable);
         }
     }
 
-    /** The groups of a cluster without splits do not need the placement, so its loss must not stop their restore. */
-    private static SortedMap<Integer, Integer> childrenOfHost(Path path, BackupListener listener, Duration timeout) {
+    /** Only the placement lists all splits. Its loss must not stop the restore of groups that cannot split. */
+    private SortedMap<Integer, Integer> childrenOfHost(Path path, Duration timeout) {
         try {
             return SurvivingPlacement.childrenIn(path, timeout);
         } catch (IOException | PaxosException unusable) {
-            listener.warning("cannot read the old placement: " + IoFailures.describe(unusable)
-                    + ". If the old cluster had splits, start again with another source");
-            return new TreeMap<>();
+            if (layouts.get().groups().stream().noneMatch(this::mayHaveSplit)) {
+                return new TreeMap<>();
+            }
+            throw new IllegalArgumentException(
+                    "cannot read the old placement, which lists the splits: " + IoFailures.describe(unusable)
+                            + ". Use another host's directory, or backups. If the old cluster never split a group,"
+                            + " you can instead restore each group by its number",
+                    unusable);
         }
+    }
+
+    private boolean mayHaveSplit(GroupLayout group) {
+        return isStopped(group)
+                && group.hashSlotCount() > 0
+                && host.relayMachineOf(group.number()).latest() instanceof KeyedStateMachine;
     }
 
     /** Repeats the old cluster's splits, while their parents are still stopped. */
@@ -154,9 +167,11 @@ final class HostRestores {
 
     private RestoreReport restore(int group, RestoreSource source, BackupListener listener, Duration timeout)
             throws IOException, InterruptedException {
-        Path path = source.pathOf(group, new Backup.ListenerObserver(listener));
+        BackupObserver observer = new Backup.ListenerObserver(listener);
+        Path path = source.pathOf(group, observer);
+        HashSlotRange held = source.hashSlotsOf(group, observer);
         RestoreReport report =
-                new GroupRestore(host, plans, group, attempts.incrementAndGet(), timeout, listener).run(path);
+                new GroupRestore(host, plans, group, attempts.incrementAndGet(), timeout, listener, held).run(path);
         if (report.uncertainSlots() > 0) {
             listener.warning("the slots after " + report.certainSlot() + " come from votes. They may hold commands that"
                     + " were never acknowledged, and lack acknowledged ones");

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.backup.RestoreSource;
 import io.paxos.model.HashSlotRange;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -27,6 +29,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class SplitRestoreTest {
@@ -202,6 +206,54 @@ class SplitRestoreTest {
 
             List.of(LOW, HIGH, TOP).forEach(key -> assertEquals(3, increment(host, key)));
             assertEquals(4, host.splitGroup(1, TIMEOUT));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aHostWithoutItsPlacementIsRefusedIfItsGroupsCanSplit(boolean isKeyed) throws Exception {
+        IntFunction<StateMachine> machines = group -> isKeyed ? new KeyedCounters() : entry -> bytes("");
+        try (var old = TestHostCluster.builder(machines).hosts(1).groups(1).start();
+                var next = TestHostCluster.builder(machines)
+                        .hosts(1)
+                        .groups(1)
+                        .configure(builder -> builder.restoring(true))
+                        .build()) {
+            old.host(1).log(1).submitAndWait(bytes(LOW), TIMEOUT);
+            old.kill(old.host(1));
+            Path source = old.directory(1);
+            Files.move(HostDirectory.placementIn(source), source.resolveSibling("lost"));
+            PaxosHost<StateMachine> host = next.start(1);
+            next.await("the group is stopped", () -> host.layout().group(1).isPresent());
+
+            if (isKeyed) {
+                String message = assertThrows(
+                                IllegalArgumentException.class,
+                                () -> host.restoreStoppedGroups(source, LISTENER, TIMEOUT))
+                        .getMessage();
+                assertTrue(message.startsWith("cannot read the old placement, which lists the splits"), message);
+                host.restoreGroup(1, source, LISTENER, TIMEOUT);
+                assertEquals(2, increment(host, LOW));
+            } else {
+                assertEquals(
+                        Set.of(1),
+                        host.restoreStoppedGroups(source, LISTENER, TIMEOUT).keySet());
+            }
+        }
+    }
+
+    @Test
+    void aSourceVerifiesEachBackupOnce() throws Exception {
+        try (var hosts = oneHost().start()) {
+            hosts.host(1).splitGroup(1, TIMEOUT);
+            Path child = backUp(hosts, "all").resolve("group-2-n1.backup");
+            RestoreSource source = new RestoreSource(child.getParent());
+            assertEquals(Map.of(2, 8_192), source.children(warning -> {}));
+
+            Files.delete(child);
+
+            assertEquals(child, source.pathOf(2, warning -> {}));
+            assertEquals(new HashSlotRange(8_192, 8_192), source.hashSlotsOf(2, warning -> {}));
         }
     }
 

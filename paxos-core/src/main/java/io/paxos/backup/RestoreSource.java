@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
+import io.paxos.model.HashSlotRange;
+import io.paxos.placement.KeyRanges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the data of a group in a backup, a collection of backups, a replica's directory or a host's directory. */
 public final class RestoreSource {
@@ -23,6 +28,9 @@ public final class RestoreSource {
 
     /** Empty if the path holds one log. */
     private final SortedMap<Integer, List<Path>> candidates = new TreeMap<>();
+
+    /** Verifying a backup reads all of it, so each is verified once. */
+    private final Map<Integer, BackupCollection.GroupBackup> verified = new HashMap<>();
 
     public RestoreSource(Path path) throws IOException {
         this.path = path;
@@ -55,11 +63,11 @@ public final class RestoreSource {
      *
      * @throws IOException if the backup of such a group is missing
      */
-    public SortedMap<Integer, Integer> children() throws IOException {
+    public SortedMap<Integer, Integer> children(BackupObserver observer) throws IOException {
         SortedMap<Integer, Integer> starts = new TreeMap<>();
         List<BackupCollection.GroupBackup> backups = new ArrayList<>();
         for (int group : isCollection ? groups() : Set.<Integer>of()) {
-            BackupCollection.GroupBackup backup = new BackupCollection(candidates).newestOf(group, warning -> {});
+            BackupCollection.GroupBackup backup = newestOf(group, observer);
             backups.add(backup);
             if (group > backup.name().hashSlotGroups() && backup.hashSlots().count() > 0) {
                 starts.put(group, backup.hashSlots().first());
@@ -72,7 +80,7 @@ public final class RestoreSource {
     /** Returns the group's newest backup file, or the directory of its newest replica. */
     public Path pathOf(int group, BackupObserver observer) throws IOException {
         if (isCollection) {
-            return new BackupCollection(candidates).newestOf(group, observer).file();
+            return newestOf(group, observer).file();
         }
         if (candidates.isEmpty()) {
             return path;
@@ -82,6 +90,27 @@ public final class RestoreSource {
             throw new IOException(path + " holds no replica of group " + group);
         }
         return Collections.max(replicas, Comparator.comparingLong(RestoreSource::assignmentOf));
+    }
+
+    /** Returns the hash slots that splits have left in the group's backup. Returns null if it states none. */
+    public @Nullable HashSlotRange hashSlotsOf(int group, BackupObserver observer) throws IOException {
+        if (!isCollection) {
+            return Files.isRegularFile(path)
+                    ? BackupFile.verify(path, warning -> {}).afterSplits()
+                    : null;
+        }
+        BackupCollection.GroupBackup backup = newestOf(group, observer);
+        HashSlotRange atFounding = KeyRanges.atFounding(group, backup.name().hashSlotGroups());
+        return backup.hashSlots().equals(atFounding) ? null : backup.hashSlots();
+    }
+
+    private BackupCollection.GroupBackup newestOf(int group, BackupObserver observer) throws IOException {
+        BackupCollection.GroupBackup backup = verified.get(group);
+        if (backup == null) {
+            backup = new BackupCollection(candidates).newestOf(group, observer);
+            verified.put(group, backup);
+        }
+        return backup;
     }
 
     /** The replica with the highest assignment is the newest. Earlier restores have kept the others. */
