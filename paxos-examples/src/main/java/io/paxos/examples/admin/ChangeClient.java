@@ -152,7 +152,9 @@ public final class ChangeClient {
     /** Returns the obstacle. */
     private String onOpenGoal(PortReply reply) {
         boolean hasDeclined = isDecline(reply) || reply.is(Code.UNKNOWN_COMMAND);
-        blockedReplies = reply.is(Code.BLOCKED, Code.TRYAGAIN) ? blockedReplies + 1 : 0;
+        // A restore often meets a new cluster, which is still electing its first leader.
+        boolean isBlocked = reply.is(Code.BLOCKED) || (reply.is(Code.TRYAGAIN) && kind != ChangeKind.RESTORE);
+        blockedReplies = isBlocked ? blockedReplies + 1 : 0;
         mayTakeEffect |= !hasDeclined && !reply.is(Code.NOT_CONNECTED, Code.TRYAGAIN, Code.LOADING);
         if (reply.is(Code.PENDING, Code.BLOCKED)) {
             isStored = true;

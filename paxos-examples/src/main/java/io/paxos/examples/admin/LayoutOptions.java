@@ -4,6 +4,7 @@ package io.paxos.examples.admin;
 import io.paxos.examples.admin.ChangeClient.ChangeEnd;
 import io.paxos.examples.admin.ChangeClient.ChangeKind;
 import io.paxos.examples.admin.ChangeClient.ChangeReport;
+import io.paxos.examples.admin.PortReply.Code;
 import io.paxos.examples.cli.UsageErrors;
 import io.paxos.transport.netty.admin.member.GroupLoads;
 import io.paxos.transport.netty.admin.member.LayoutRequest;
@@ -97,7 +98,10 @@ final class LayoutOptions {
         if (!request.isRepeatable() && ports.servers().size() > 1) {
             throw usageError("--server: name only the host that has the files");
         }
-        var unused = ports.list(); // fails at once if no host answers, and selects one that has a quorum
+        // A restore often follows the first start of its host, which has no listing yet.
+        if (request.isRepeatable() || !ports.ask(ports.current(), null).is(Code.TRYAGAIN, Code.LOADING)) {
+            var unused = ports.list(); // fails at once if no host answers, and selects one that has a quorum
+        }
         ChangeKind kind = request.isRepeatable() ? ChangeKind.GOAL : ChangeKind.RESTORE;
         ChangeClient client = new ChangeClient(ports, String.join(" ", words), kind);
         ChangeReport report = client.run(

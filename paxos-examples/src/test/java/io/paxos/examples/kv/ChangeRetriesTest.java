@@ -10,12 +10,13 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code member}, {@code host} and {@code group} against a scripted server, which repeats its last reply. */
 class ChangeRetriesTest {
-    private static final String LISTING = "*2\r\n+version=1 confirmed=yes\r\n+node=n1 role=voter";
+    private volatile String listing = "*2\r\n+version=1 confirmed=yes\r\n+node=n1 role=voter";
 
     private final List<String> changes = new CopyOnWriteArrayList<>();
 
@@ -46,11 +47,18 @@ class ChangeRetriesTest {
                 changes.stream().filter(each -> each.contains(" CHECK ")).count());
     }
 
+    @Test
+    void aRestoreWaitsForAHostThatIsStarting() throws IOException {
+        listing = "-TRYAGAIN x";
+        theCodesOfTheRepliesDecide(
+                "group restore 1 --from x", "-TRYAGAIN x;".repeat(6) + "-ERR FAILED z", 7, 0, 1, "failed: z");
+    }
+
     private void serve(ServerSocket server, String[] replies) {
         while (true) {
             try (Socket client = server.accept()) {
                 String request = new String(client.getInputStream().readAllBytes(), UTF_8).strip();
-                String reply = LISTING;
+                String reply = listing;
                 if (!request.endsWith(" LIST")) {
                     reply = replies[Math.min(changes.size(), replies.length - 1)];
                     changes.add(request);
