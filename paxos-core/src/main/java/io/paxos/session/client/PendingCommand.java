@@ -63,7 +63,7 @@ public class PendingCommand {
     }
 
     /** Returns the same command for another session, with another receiver of its outcome. */
-    PendingCommand copyFor(Consumer<CommandOutcome> receiver) {
+    public PendingCommand copyFor(Consumer<CommandOutcome> receiver) {
         return new PendingCommand(kind, payload, deadlineMillis, receiver);
     }
 
