@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallRouter {
     private static final String HAS_GROUPS = "this cluster has groups; call forKey or group";
-    private static final String LACKS_KEYS =
-            "the call has no keys with a common hash slot, or began while there was one log, but " + HAS_GROUPS;
+    private static final String LACKS_KEYS = "the call has no keys with a common hash slot, but " + HAS_GROUPS;
 
     /** Limits the ticks of idle groups. With 10,000 groups, each still gets two a second. */
     private static final int IDLE_TICKS_PER_MILLI = 20;
@@ -55,6 +54,7 @@ final class CallRouter {
     private final RouteLoader routes;
     private final RouteQueries queries;
     private final GroupCalls groupCalls;
+    private final OneLogCalls oneLogCalls;
     private final Map<Integer, InFlightLimiter> limiters = new ConcurrentHashMap<>();
     private final Map<Integer, GroupClient> groups = new ConcurrentHashMap<>();
     private final ArrayDeque<GroupClient> changedGroups = new ArrayDeque<>();
@@ -77,6 +77,7 @@ final class CallRouter {
         this.routes = new RouteLoader(hosts, settings.nowMillis());
         this.queries = new RouteQueries(routes, hosts, rootLimiter, completer);
         this.groupCalls = new GroupCalls(settings, routes, this::use);
+        this.oneLogCalls = new OneLogCalls(root, routes);
         this.isRootReady = () -> hasGroups() ? routes.table() != null : root.isLeaderKnown();
     }
 
@@ -89,10 +90,6 @@ final class CallRouter {
 
     boolean hasGroups() {
         return mode == Mode.GROUPS;
-    }
-
-    boolean hasOneLog() {
-        return mode == Mode.ONE_LOG;
     }
 
     /** Returns the routes, or null if they are unknown. */
@@ -176,7 +173,7 @@ final class CallRouter {
         if (mode == Mode.ONE_LOG && target instanceof CallTarget.NumberedGroup group) {
             deny(call, "group " + group.number() + " does not exist, because this cluster has one log");
         } else if (mode == Mode.ONE_LOG || target instanceof CallTarget.OnlyLog) {
-            root.offer(call);
+            oneLogCalls.offer(call);
         } else {
             return routeToGroup(call);
         }
@@ -281,8 +278,7 @@ final class CallRouter {
             groups.values().forEach(group -> group.log().close());
             groups.values().forEach(this::markChanged);
         }
-        root.flush(
-                hasGroups() ? denials.withLog(settings.keys() == null ? HAS_GROUPS : LACKS_KEYS) : denials, nowMillis);
+        root.flush(hasGroups() ? denials.withLog(denialOfRoot()) : denials, nowMillis);
         root.completeReadyWaiters(denials, isRootReady, nowMillis);
         if (haveConnectionsChanged && hasGroups()) {
             haveConnectionsChanged = false;
@@ -298,6 +294,10 @@ final class CallRouter {
         if (hasGroups()) {
             routes.flush(!parked.isEmpty() || !queries.isEmpty(), nowMillis);
         }
+    }
+
+    private String denialOfRoot() {
+        return settings.keys() == null ? HAS_GROUPS : LACKS_KEYS;
     }
 
     private void denyParked(String loginRefusal) {
@@ -353,7 +353,11 @@ final class CallRouter {
         haveConnectionsChanged = true;
         if (mode == Mode.UNKNOWN) {
             mode = isHost ? Mode.GROUPS : Mode.ONE_LOG;
-            if (!isHost) {
+            if (isHost) {
+                oneLogCalls
+                        .takeKeyed(denialOfRoot())
+                        .forEach(call -> parked.add(new Parked(call, routes.lastConfirmation())));
+            } else {
                 List.copyOf(groups.keySet()).forEach(this::delete);
             }
             sweepParked(next -> route(next.call));

@@ -148,10 +148,6 @@ final class ClientLoop implements NodeConnection.Owner {
         }
     }
 
-    boolean hasOneLog() {
-        return calls.hasOneLog();
-    }
-
     /** Returns the target's group, or 0 if it has none or it is unknown. */
     int groupOf(CallTarget target) {
         return calls.groupOf(target);

@@ -23,6 +23,15 @@ final class FollowedKey {
         this.routes = routes;
     }
 
+    /** Lets a read or a watch follow the hash slot. Ignores other calls. */
+    static void follow(Call request, int hashSlot, RouteLoader routes) {
+        if (request instanceof PendingRead read) {
+            read.follow(new FollowedKey(hashSlot, routes));
+        } else if (request instanceof Call.WatchUpdate update) {
+            update.watch().follow(new FollowedKey(hashSlot, routes));
+        }
+    }
+
     int hashSlot() {
         return hashSlot;
     }

@@ -65,11 +65,7 @@ final class GroupCalls implements KeyRouter.Port {
             router.submitToOwner(hashSlot, command, settings.nowMillis());
             return;
         }
-        if (call.request() instanceof PendingRead read) {
-            read.follow(new FollowedKey(hashSlot, routes));
-        } else if (call.request() instanceof Call.WatchUpdate update) {
-            update.watch().follow(new FollowedKey(hashSlot, routes));
-        }
+        FollowedKey.follow(call.request(), hashSlot, routes);
         log.offer(call);
     }
 

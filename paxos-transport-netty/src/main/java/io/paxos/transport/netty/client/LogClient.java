@@ -138,6 +138,11 @@ final class LogClient implements RemoteReads.Port {
         session.submit(command);
     }
 
+    /** Refuses the commands that wait to be sent. */
+    void refuseQueued(CommandOutcome.Refused refusal) {
+        session.refuseQueued(refusal);
+    }
+
     /** Removes and returns the reads and watches whose keys a split has given to another group. */
     List<RoutedCall> takeOutside(HashSlotRange owned) {
         List<RoutedCall> taken = new ArrayList<>();

@@ -192,9 +192,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
 
     private CallTarget targetOf(byte[] request, boolean isQuery) {
         KeyFunctions keys = settings.keys();
-        return keys == null || !(target instanceof CallTarget.OnlyLog) || loop.hasOneLog()
-                ? target
-                : keys.targetOf(request, isQuery);
+        return keys == null || !(target instanceof CallTarget.OnlyLog) ? target : keys.targetOf(request, isQuery);
     }
 
     // ---- commands ---------------------------------------------------------------------------------------------------

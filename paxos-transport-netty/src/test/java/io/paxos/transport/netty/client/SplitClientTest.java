@@ -20,6 +20,7 @@ import io.paxos.ReadRefusal;
 import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.GroupGuard;
+import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,8 +93,7 @@ class SplitClientTest {
             assertEquals(hosts.host(1).groupOf(MOVED), client.groupOf(MOVED).join());
             Outcome keyless = client.execute(SocketHosts.bytesOf(1)).join();
             assertEquals(
-                    "the call has no keys with a common hash slot, or began while there was one log, but this cluster"
-                            + " has groups; call forKey or group",
+                    "the call has no keys with a common hash slot, but this cluster has groups; call forKey or group",
                     assertInstanceOf(Outcome.Refused.class, keyless).detail());
         }
     }
@@ -164,7 +164,56 @@ class SplitClientTest {
             }
 
             // One is the host's, and one was fenced.
-            assertEquals(3, hosts.host(1).clients().group(1).orElseThrow().sessionCensus().size());
+            assertEquals(
+                    3,
+                    hosts.host(1)
+                            .clients()
+                            .group(1)
+                            .orElseThrow()
+                            .sessionCensus()
+                            .size());
+        }
+    }
+
+    @Test
+    void callsThatWaitWhileHostsReplaceTheOnlyLogGoToTheirGroups() throws Exception {
+        int port = Ports.free();
+        try (FakeCluster old = new FakeCluster(1);
+                SocketHosts hosts =
+                        new SocketHosts(root, 1, 2, 1).clientPort(port).start()) {
+            old.name = hosts.host(1).clients().placement().cluster().toString();
+            old.founding = new FoundingId(1, 1);
+            hosts.stop(1);
+            NettyClientEndpoint endpoint = NettyClientEndpoint.on(SocketHosts.LOOPBACK, port)
+                    .gateway(old.node(1))
+                    .start();
+            try (PaxosClient client = PaxosClient.builder()
+                    .address(SocketHosts.LOOPBACK, port)
+                    .timeout(TIMEOUT)
+                    .keys(SocketHosts::keysOf)
+                    .connect()) {
+                try (endpoint) {
+                    client.submitAndWait(keyed(MOVED), TIMEOUT);
+                }
+                hosts.cluster.await(
+                        "the client has lost the log", () -> client.leader().isEmpty());
+                var first = client.submit(keyed(MOVED));
+                var keyless = client.execute(SocketHosts.bytesOf(1));
+                var second = client.forKey(MOVED).submit(keyed(MOVED));
+                var read = client.query(ReadLevel.LINEARIZABLE, keyed(KEPT));
+                AtomicLong watched = new AtomicLong();
+                var unused = client.watch(keyed(MOVED), result -> watched.set(numberOf(result.value())));
+
+                hosts.startHost(1);
+
+                assertEquals(1, numberOf(first.join()));
+                assertEquals(2, numberOf(second.join()));
+                assertEquals(0, numberOf(read.join().value()));
+                hosts.cluster.await("the watch follows", () -> watched.get() == 2);
+                assertEquals(
+                        Outcome.Reason.INVALID,
+                        assertInstanceOf(Outcome.Refused.class, keyless.join()).reason());
+            }
         }
     }
 
