@@ -104,8 +104,7 @@ record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
     }
 
     private static boolean isDecided(@Nullable GroupRecord child) {
-        GroupRecord.Log log = child == null ? null : child.log();
-        return child == null || (log == null ? !child.isUnborn() : !log.leader().isNone());
+        return child == null || !isInProgress(child);
     }
 
     /** Returns whether the group is the child of a split, and has never had a leader. */

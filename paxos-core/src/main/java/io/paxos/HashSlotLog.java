@@ -1,40 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.callback.CallbackDispatcher;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.runtime.RelayThread;
 import io.paxos.runtime.RetryTimer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * The log that owns one hash slot, whichever group that is. See {@link PaxosHost#forKey}.
- *
- * @param firstOwner the owner when this object was created
- */
-record HashSlotLog(HostRelay relay, int hashSlot, int firstOwner, Supplier<ClusterLayout> layout)
-        implements ReplicatedLog {
+/** The log that owns one hash slot, whichever group that is. See {@link PaxosHost#forKey}. */
+final class HashSlotLog extends RoutedLog {
 
     private static final long RETRY_MILLIS = 20;
+
+    private final int hashSlot;
+    private final int firstOwner;
+    private final Supplier<ClusterLayout> layout;
+
+    /** @param firstOwner the current owner */
+    HashSlotLog(HostRelay relay, int hashSlot, int firstOwner, Supplier<ClusterLayout> layout) {
+        super(relay);
+        this.hashSlot = hashSlot;
+        this.firstOwner = firstOwner;
+        this.layout = layout;
+    }
 
     private RelayedLog owner() {
         return relay.log(
                 layout.get().groupOfHashSlot(hashSlot).map(GroupLayout::number).orElse(firstOwner));
-    }
-
-    private Duration defaultTimeout() {
-        return relay.host.configuration.submitTimeout();
-    }
-
-    @Override
-    public CompletableFuture<byte[]> submit(byte[] command) {
-        return submit(command, defaultTimeout());
     }
 
     @Override
@@ -43,44 +39,13 @@ record HashSlotLog(HostRelay relay, int hashSlot, int firstOwner, Supplier<Clust
     }
 
     @Override
-    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands) {
-        return submitAll(commands, defaultTimeout());
-    }
-
-    @Override
-    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
-        return List.copyOf(commands).stream().map(each -> submit(each, timeout)).toList();
-    }
-
-    @Override
-    public byte[] submitAndWait(byte[] command, Duration timeout) {
-        return RelayedLog.submitAndWait(this, command, timeout);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> execute(byte[] command) {
-        return execute(command, defaultTimeout());
-    }
-
-    @Override
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
         return owner().execute(hashSlot, command, timeout);
     }
 
     @Override
-    public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
-        CallbackDispatcher.beforeBlocking();
-        return PaxosNode.await(execute(command, timeout));
-    }
-
-    @Override
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
         return owner().ask(token, timeout);
-    }
-
-    @Override
-    public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
-        return query(level, query, defaultTimeout());
     }
 
     @Override
@@ -116,13 +81,6 @@ record HashSlotLog(HostRelay relay, int hashSlot, int firstOwner, Supplier<Clust
                                         relay.host.relayMachineOf(firstOwner).latest(), query)
                                 .stream()
                                 .allMatch(key -> HashSlots.of(key) == hashSlot));
-    }
-
-    @Override
-    public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
-            throws InterruptedException {
-        CallbackDispatcher.beforeBlocking();
-        return PaxosNode.await(query(level, query, timeout));
     }
 
     @Override

@@ -12,7 +12,6 @@ import io.paxos.session.client.ClientRefusals;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.split.GroupRange;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +19,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One group as this host's application sees it, wherever its replicas run. See {@link PaxosHost#log}. */
-final class RelayedLog implements ReplicatedLog {
+final class RelayedLog extends RoutedLog {
 
     /** Maximum number of open reads per group, so that a stalled group leaves space for the others. */
     private static final int CALLS_MAX = 4_096;
@@ -28,9 +27,7 @@ final class RelayedLog implements ReplicatedLog {
     private static final int NO_HASH_SLOT = -1;
 
     final int group;
-    final Duration defaultTimeout;
 
-    private final HostRelay relay;
     private final SubmissionLimiter commands;
     private final SubmissionLimiter calls;
     private final int bytesMax;
@@ -40,11 +37,10 @@ final class RelayedLog implements ReplicatedLog {
     private @Nullable RelayedReader reader;
 
     RelayedLog(HostRelay relay, int group) {
+        super(relay);
         RelaySettings settings = relay.host.configuration.relaySettings();
-        this.relay = relay;
         this.group = group;
         this.mapper = new OutcomeMapper(relay.host.placementNode::health);
-        this.defaultTimeout = relay.host.configuration.submitTimeout();
         this.bytesMax = settings.bytesMax();
         this.commands = new SubmissionLimiter(settings.commandsMax(), bytesMax);
         this.calls = new SubmissionLimiter(CALLS_MAX, relay.host.configuration.backlogBytesMax);
@@ -70,11 +66,6 @@ final class RelayedLog implements ReplicatedLog {
     }
 
     // ---- commands ----
-
-    @Override
-    public CompletableFuture<byte[]> submit(byte[] command) {
-        return submit(command, defaultTimeout);
-    }
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
@@ -132,37 +123,6 @@ final class RelayedLog implements ReplicatedLog {
     }
 
     @Override
-    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> all) {
-        return submitAll(all, defaultTimeout);
-    }
-
-    @Override
-    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> all, Duration timeout) {
-        // The copy rejects a null before any command is submitted.
-        return List.copyOf(all).stream().map(each -> submit(each, timeout)).toList();
-    }
-
-    @Override
-    public byte[] submitAndWait(byte[] command, Duration timeout) {
-        return submitAndWait(this, command, timeout);
-    }
-
-    static byte[] submitAndWait(ReplicatedLog log, byte[] command, Duration timeout) {
-        try {
-            return log.executeAndWait(command, timeout).resultOrThrow();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return new Outcome.Unknown(Optional.empty(), "the caller was interrupted while it waited for the result")
-                    .resultOrThrow();
-        }
-    }
-
-    @Override
-    public CompletableFuture<Outcome> execute(byte[] command) {
-        return execute(command, defaultTimeout);
-    }
-
-    @Override
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
         return execute(NO_HASH_SLOT, command, timeout);
     }
@@ -171,12 +131,6 @@ final class RelayedLog implements ReplicatedLog {
         CompletableFuture<Outcome> result = new CompletableFuture<>();
         send(hashSlot, command, timeout, outcome -> result.complete(outcomeOf(outcome)));
         return result;
-    }
-
-    @Override
-    public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
-        CallbackDispatcher.beforeBlocking();
-        return PaxosNode.await(execute(command, timeout));
     }
 
     @Override
@@ -194,20 +148,8 @@ final class RelayedLog implements ReplicatedLog {
     }
 
     @Override
-    public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
-        return query(level, query, defaultTimeout);
-    }
-
-    @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         return call(FoundingId.NONE, NodeId.NONE, ReplicaCall.query(level, query), timeout);
-    }
-
-    @Override
-    public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
-            throws InterruptedException {
-        CallbackDispatcher.beforeBlocking();
-        return PaxosNode.await(query(level, query, timeout));
     }
 
     @Override

@@ -74,7 +74,7 @@ class LateAnswersTest {
     }
 
     private static GroupRoute route(int group, FoundingId founding) {
-        return new GroupRoute(group, founding, 0, 0, List.of(N1, N2, N3), List.of());
+        return new GroupRoute(group, founding, 0, 0, List.of(N1, N2, N3), List.of(), group, null);
     }
 
     private static Routes routes(long revision, GroupRoute... groups) {

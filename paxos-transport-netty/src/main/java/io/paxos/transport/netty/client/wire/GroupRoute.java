@@ -43,17 +43,6 @@ public record GroupRoute(
         learners = List.copyOf(learners);
     }
 
-    /** Describes a group that no split has created. */
-    public GroupRoute(
-            int number,
-            FoundingId founding,
-            int firstHashSlot,
-            int hashSlotCount,
-            List<NodeId> voters,
-            List<NodeId> learners) {
-        this(number, founding, firstHashSlot, hashSlotCount, voters, learners, number, null);
-    }
-
     public HashSlotRange hashSlots() {
         return new HashSlotRange(firstHashSlot, hashSlotCount);
     }

@@ -130,8 +130,10 @@ public final class ClientSamples {
                                         0,
                                         16_384,
                                         List.of(new NodeId(2), new NodeId(5)),
-                                        List.of(new NodeId(6))),
-                                new GroupRoute(7, FoundingId.NONE, 0, 0, List.of(), List.of()))));
+                                        List.of(new NodeId(6)),
+                                        1,
+                                        null),
+                                new GroupRoute(7, FoundingId.NONE, 0, 0, List.of(), List.of(), 7, null))));
         all.put(
                 "routes_with_children",
                 new ClientMessage.Routes(
