@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.model.Entry;
 import java.util.List;
 import java.util.Optional;
 

@@ -12,10 +12,14 @@ public interface ExchangeMachine {
      * The end of one command.
      *
      * @param result null if it was too large, or if there is an overflow
-     * @param overflow null unless oversized events or messages have ended the command
+     * @param overflow null unless the library has ended the command, for example for oversized events
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Execution(byte @Nullable [] result, @Nullable EventOverflow overflow) {}
+    record Execution(byte @Nullable [] result, @Nullable EventOverflow overflow) {
+        boolean isUndone() {
+            return overflow != null && overflow != EventOverflow.INCOMPLETE;
+        }
+    }
 
     long slot();
 

@@ -17,7 +17,6 @@ import io.paxos.message.MalformedFrameException;
 import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Decline;
 import io.paxos.model.Position;
-import io.paxos.model.emitted.EventOverflow;
 import io.paxos.split.GroupRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -301,7 +300,7 @@ public final class ExchangeTables {
             }
             isRefused = !isServed
                     || (message.type() == Envelope.Type.COMMAND && machine.check(command) != null)
-                    || machine.apply(entry, message.command(), -1).overflow() == EventOverflow.UNDONE;
+                    || machine.apply(entry, message.command(), -1).isUndone();
         }
         if (isRefused) {
             int sender = delivery.route().isSender() ? 0 : delivery.sender();

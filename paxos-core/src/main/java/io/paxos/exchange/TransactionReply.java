@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.exchange;
 
+import io.paxos.message.MalformedFrameException;
 import io.paxos.message.buffer.FieldBuffer;
 import java.nio.ByteBuffer;
 import java.util.List;

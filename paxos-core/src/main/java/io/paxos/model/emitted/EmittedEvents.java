@@ -116,8 +116,10 @@ public final class EmittedEvents extends AbstractList<byte[]> {
         requireUnsealed();
         long total = bytes + MESSAGE_OVERHEAD_BYTES + message.bytes();
         if (message.bytes() > GroupMessage.BYTES_MAX || total > BYTES_MAX) {
-            throw new LimitException("message: " + message.bytes() + " bytes exceed the limit of "
-                    + GroupMessage.BYTES_MAX + ", or take the events and messages of this command above " + BYTES_MAX);
+            throw new LimitException(
+                    "message: " + message.bytes() + " bytes exceed the limit of " + GroupMessage.BYTES_MAX
+                            + ", or take the events and messages of this command above " + BYTES_MAX,
+                    EventOverflow.UNDONE);
         }
         if (messages == null) {
             messages = new ArrayList<>(2);

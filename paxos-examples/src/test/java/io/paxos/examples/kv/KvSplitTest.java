@@ -247,7 +247,7 @@ class KvSplitTest {
             };
             RedisLogin login = new RedisLogin(null, () -> "test");
             ClusterRoutes routes = ((HostBackend) hosts.server(1).backend()).routes();
-            requests = new ClusterRequests(routes, channel, new Transaction(new ClientOptions(login)), login);
+            requests = new ClusterRequests(routes, channel, new MultiBlock(new ClientOptions(login)), login);
         }
 
         CompletableFuture<String> send(Action action) {
