@@ -92,7 +92,7 @@ final class HostCluster {
             VirtualTimeScheduler scheduler,
             SimulationOptions options,
             RunConfig config,
-            boolean splits,
+            RunOverrides overrides,
             GroupFactory groups) {
         this.scheduler = scheduler;
         this.options = options;
@@ -101,7 +101,8 @@ final class HostCluster {
         int replicas = random.nextInt(8) > 0 ? 3 : random.nextBoolean() ? 1 : 5;
         int firstHosts = Math.max(replicas, random.nextInt(3, 7));
         int allHosts = Math.min(HOSTS_MAX, firstHosts + random.nextInt(1, 3));
-        this.settings = new PlacementSettings(drawGroups(random), replicas, Math.min(config.alpha(), ALPHA_MAX));
+        this.settings = new PlacementSettings(
+                drawGroups(random, overrides.exchange()), replicas, Math.min(config.alpha(), ALPHA_MAX));
         SplittableRandom traits = scheduler.independentRandom("hosts");
         if (random.nextInt(4) == 0) {
             traits.ints(allHosts, 0, HostZones.ZONES).forEach(zone -> zones.add("zone-" + zone));
@@ -145,7 +146,7 @@ final class HostCluster {
         placementGroup.limitLossesTo(node -> isVictim(node.id()));
         this.beatFaults = new BeatFaults(this);
         this.checks = new HostChecks(this, groups);
-        this.keyHistories = splits ? new KeyHistories(checks::report) : null;
+        this.keyHistories = overrides.splits() ? new KeyHistories(checks::report, overrides.exchange()) : null;
         placementGroup.nodes().forEach(node -> hosts.add(new SimulatedHost(this, node, random.split())));
     }
 
@@ -167,7 +168,10 @@ final class HostCluster {
     }
 
     /** Most runs have one or two groups, because each further one makes a seed slower. */
-    private static int drawGroups(SplittableRandom random) {
+    private static int drawGroups(SplittableRandom random, boolean hasExchange) {
+        if (hasExchange) {
+            return random.nextInt(8) == 0 ? 1 : random.nextInt(2, 4);
+        }
         return random.nextInt(8) > 0 ? random.nextInt(1, 3) : random.nextInt(3, GROUPS_MAX + 1);
     }
 

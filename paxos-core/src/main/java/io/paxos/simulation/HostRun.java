@@ -72,15 +72,14 @@ final class HostRun<S, I, O> {
         this.budget = budget;
         this.scheduler = new VirtualTimeScheduler(seed);
         this.config = new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"), overrides);
-        this.cluster =
-                new HostCluster(scheduler, options, config, overrides.splits(), (hosts, name, founding, restored) -> {
-                    List<Property> checked = new ArrayList<>(
-                            properties.apply(hosts.checks().groups().size()));
-                    checked.removeIf(property -> restored != null && property instanceof ClientsSeeOneOrder);
-                    // That property knows only the workload's commands. KeyHistories checks the order instead.
-                    checked.removeIf(property -> overrides.splits() && property instanceof SessionsInOrder);
-                    return new SimulatedGroup<>(hosts, name, founding, restored, workload, new Judges(checked));
-                });
+        this.cluster = new HostCluster(scheduler, options, config, overrides, (hosts, name, founding, restored) -> {
+            List<Property> checked =
+                    new ArrayList<>(properties.apply(hosts.checks().groups().size()));
+            checked.removeIf(property -> restored != null && property instanceof ClientsSeeOneOrder);
+            // That property knows only the workload's commands. KeyHistories checks the order instead.
+            checked.removeIf(property -> overrides.splits() && property instanceof SessionsInOrder);
+            return new SimulatedGroup<>(hosts, name, founding, restored, workload, new Judges(checked));
+        });
         this.operator = new HostOperator(cluster);
         KeyHistories histories = cluster.keyHistories();
         this.splits = histories == null ? null : new SplitScenes(cluster, histories, operator::plan);

@@ -1,19 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
+import io.paxos.simulation.KeyedCommand.Kind;
 import java.io.DataInput;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 
-/** The state of the {@link KeyedCommand}s in one replica. */
+/** The state of the {@link KeyedCommand}s in one replica: the count and the balance of each key. */
 final class KeyCounts {
+    /** The check refuses the deposits whose number is a multiple of this one. */
+    private static final int REFUSED_DEPOSITS_ONE_IN = 5;
 
     private final KeyHistories histories;
     private final ClusterId group;
     private final int[] counts = new int[KeyedCommand.KEYS];
+
+    /** The differences from the first balance. */
+    private final int[] gains = new int[KeyedCommand.KEYS];
 
     KeyCounts(KeyHistories histories, ClusterId group) {
         this.histories = histories;
@@ -28,32 +38,71 @@ final class KeyCounts {
         return counts[key];
     }
 
-    /** Returns the new count. */
+    int gainOf(int key) {
+        return gains[key];
+    }
+
+    Optional<String> check(List<byte[]> payloads) {
+        int[] after = gains.clone();
+        for (byte[] payload : payloads) {
+            KeyedCommand command = Objects.requireNonNull(KeyedCommand.in(payload));
+            after[command.key()] += Objects.requireNonNull(command.booking()).amount();
+            if (after[command.key()] < -KeyedCommand.FIRST_BALANCE
+                    || (command.is(Kind.DEPOSIT) && command.number() % REFUSED_DEPOSITS_ONE_IN == 0)) {
+                return Optional.of("key " + command.key() + " refuses");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the new count. A booking adds the key's gain. */
     byte[] apply(KeyedCommand command, Entry entry) {
-        histories.onApplied(group, command, counts[command.key()], entry);
-        return ByteBuffer.allocate(Integer.BYTES)
-                .putInt(++counts[command.key()])
-                .array();
+        int key = command.key();
+        histories.onApplied(group, command, counts[key], entry);
+        counts[key] += command.is(Kind.READ) ? 0 : 1;
+        FieldBuffer result = FieldBuffer.empty().putInt(counts[key]);
+        KeyedCommand.Booking booking = command.booking();
+        if (booking == null) {
+            return result.toArray();
+        }
+        if (booking.kind() != Kind.PAYMENT) {
+            gains[key] += booking.amount();
+        } else if (gains[key] - booking.amount() >= -KeyedCommand.FIRST_BALANCE) {
+            gains[key] -= booking.amount();
+            entry.send(command.toMessage(counts[key]));
+            histories.onPaid(command);
+        }
+        histories.checkBalance(command, KeyedCommand.FIRST_BALANCE + gains[key]);
+        return result.putInt(gains[key]).toArray();
     }
 
     void retain(HashSlotRange range) {
         for (int key = 0; key < counts.length; key++) {
-            counts[key] = range.contains(KeyedCommand.hashSlotOf(key)) ? counts[key] : 0;
+            if (!range.contains(KeyedCommand.hashSlotOf(key))) {
+                counts[key] = 0;
+                gains[key] = 0;
+            }
         }
     }
 
     byte[] encode() {
-        ByteBuffer out = ByteBuffer.allocate((1 + counts.length) * Integer.BYTES);
-        out.asIntBuffer().put(group.name().hashCode()).put(counts);
-        return out.array();
+        FieldBuffer out = FieldBuffer.empty().putInt(group.name().hashCode());
+        columns().forEach(column -> Arrays.stream(column).forEach(out::putInt));
+        return out.toArray();
     }
 
     /** Reads the output of {@link #encode}. Returns whether another group has written it. */
     boolean read(DataInput in) throws IOException {
         boolean isInherited = in.readInt() != group.name().hashCode();
-        for (int key = 0; key < counts.length; key++) {
-            counts[key] = in.readInt();
+        for (int[] column : columns()) {
+            for (int key = 0; key < column.length; key++) {
+                column[key] = in.readInt();
+            }
         }
         return isInherited;
+    }
+
+    private List<int[]> columns() {
+        return histories.hasExchange() ? List.of(counts, gains) : List.of(counts);
     }
 }

@@ -10,9 +10,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.IntConsumer;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -25,6 +26,8 @@ import java.util.stream.IntStream;
  *   <li>{@code SendersKeepOrder}: a sender's commands for one key take effect in the order of their submission.
  *   <li>{@code NothingGoesBack}: the positions and agreed times of a key never fall.
  *   <li>{@code ReadsAreNotOld}: a read includes all commands that were acknowledged before it began.
+ *   <li>{@code ChecksStayTrue}: no balance falls below zero.
+ *   <li>{@code StrictlySerializable}: the {@link SerialOrder} has no cycle.
  * </ul>
  */
 final class KeyHistories {
@@ -35,15 +38,40 @@ final class KeyHistories {
     private final List<List<Applied>> histories = new ArrayList<>();
     private final Map<Integer, Integer> countsByCommand = new TreeMap<>();
     private final BitSet refused = new BitSet();
+    private final BitSet payments = new BitSet();
+    private final SerialOrder order = new SerialOrder();
+    private final boolean hasExchange;
+    private int lastNumber;
     private final int[] acknowledged = new int[KeyedCommand.KEYS];
 
     /** @param violations receives the property and the explanation */
-    KeyHistories(BiConsumer<String, String> violations) {
+    KeyHistories(BiConsumer<String, String> violations, boolean hasExchange) {
+        this.hasExchange = hasExchange;
         this.violations = violations;
         IntStream.range(0, KeyedCommand.KEYS).forEach(key -> histories.add(new ArrayList<>()));
     }
 
+    /** Returns whether the run has messages and transactions. */
+    boolean hasExchange() {
+        return hasExchange;
+    }
+
+    /** Returns the first of this many numbers for commands or a read, which begin now. */
+    int begin(int numbers) {
+        order.onInvoked(lastNumber + 1);
+        lastNumber += numbers;
+        return lastNumber - numbers + 1;
+    }
+
     void onApplied(ClusterId group, KeyedCommand command, int countBefore, Entry entry) {
+        if (command.is(KeyedCommand.Kind.READ)) {
+            Integer earlier = countsByCommand.put(command.number(), countBefore);
+            if ((earlier != null && earlier != countBefore) || refused.get(command.number())) {
+                violations.accept("ExactlyOnce", command + " had taken effect, or was refused");
+            }
+            order.onRead(command.unit(), command.key(), countBefore);
+            return;
+        }
         List<Applied> history = histories.get(command.key());
         var applied = new Applied(command, group, entry.position(), entry.agreedTimeMillis());
         if (countBefore < history.size()) {
@@ -56,7 +84,9 @@ final class KeyHistories {
             violations.accept("ExactlyOnce", applied + " had taken effect, or was refused");
         }
         for (Applied earlier : history) {
-            if (earlier.command.sender() == command.sender() && earlier.command.number() > command.number()) {
+            if (command.sender() != KeyedCommand.UNORDERED
+                    && earlier.command.sender() == command.sender()
+                    && earlier.command.order() > command.order()) {
                 violations.accept("SendersKeepOrder", applied + " follows " + earlier);
             }
             if (earlier.position.compareTo(applied.position) >= 0
@@ -65,6 +95,36 @@ final class KeyHistories {
             }
         }
         history.add(applied);
+        order.onAppended(command.unit(), command.key());
+    }
+
+    /** Records that a payment has sent its message. */
+    void onPaid(KeyedCommand payment) {
+        payments.set(payment.number());
+        order.addEdge(payment.number(), payment.number() + 1);
+        order.addEdge(payment.number(), payment.number() + 2);
+    }
+
+    /** Returns a payment that has not resulted in exactly one deposit or refund, or empty. */
+    OptionalInt unsettledPayment() {
+        return payments.stream()
+                .filter(number -> countsByCommand.containsKey(number + 1) == countsByCommand.containsKey(number + 2))
+                .findFirst();
+    }
+
+    void checkBalance(KeyedCommand command, int balance) {
+        if (balance < 0) {
+            violations.accept("ChecksStayTrue", command + " results in the balance " + balance);
+        }
+    }
+
+    /** Call it once, at the end. */
+    void checkSerialOrder() {
+        List<Integer> cycle = order.findCycle();
+        if (!cycle.isEmpty()) {
+            violations.accept(
+                    "StrictlySerializable", "each of " + cycle + " precedes the next, and the last the first");
+        }
     }
 
     void onOutcome(KeyedCommand command, CommandOutcome outcome) {
@@ -81,19 +141,26 @@ final class KeyHistories {
                 violations.accept("ExactlyOnce", command + " ends with " + outcome + ", but its count is " + count);
             } else {
                 acknowledged[command.key()] = Math.max(acknowledged[command.key()], count);
+                order.onAcknowledged(command.unit());
             }
         }
     }
 
-    /** Returns the check for the answer of a linearizable read that begins now. */
-    IntConsumer beginRead(int key, ClusterId group) {
-        int countMin = acknowledged[key];
-        return count -> {
-            if (count < countMin) {
-                violations.accept(
-                        "ReadsAreNotOld",
-                        group + " answers " + count + " for key " + key + ", after " + countMin + " was acknowledged");
-            }
+    /** Returns the check for the answer of a linearizable read that begins now. The answer has counts by key. */
+    Consumer<Map<Integer, Integer>> beginRead(ClusterId group) {
+        int[] countsMin = acknowledged.clone();
+        int unit = begin(1);
+        return counts -> {
+            counts.forEach((key, count) -> {
+                order.onRead(unit, key, count);
+                if (count < countsMin[key]) {
+                    violations.accept(
+                            "ReadsAreNotOld",
+                            group + " answers " + count + " for key " + key + ", after " + countsMin[key]
+                                    + " was acknowledged");
+                }
+            });
+            order.onAcknowledged(unit);
         };
     }
 

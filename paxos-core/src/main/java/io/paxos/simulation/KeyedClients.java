@@ -2,8 +2,10 @@
 package io.paxos.simulation;
 
 import io.paxos.model.Command;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.SessionId;
 import io.paxos.placement.GroupRecord;
+import io.paxos.placement.KeyRanges;
 import io.paxos.placement.Placement;
 import io.paxos.session.SessionOpening;
 import io.paxos.session.client.CommandOutcome;
@@ -33,7 +35,6 @@ final class KeyedClients {
     private final int repeatedKey;
     private final List<KeyedCommand> repeated = new ArrayList<>();
 
-    private int lastNumber;
     private int openCommands;
     private long busyUntilMicros;
     private boolean isStopped;
@@ -62,7 +63,7 @@ final class KeyedClients {
             for (int left = random.nextInt(BURST_MAX); left >= 0; left--) {
                 submit(process, random.nextBoolean() ? key : random.nextInt(KeyedCommand.KEYS), outcome -> {});
             }
-            read(random.nextInt(KeyedCommand.KEYS));
+            read(random.nextInt(KeyedCommand.KEYS), false);
             if (random.nextInt(BURST_MAX) == 0) {
                 repeat();
             }
@@ -83,7 +84,7 @@ final class KeyedClients {
         if (!senders.contains(process)) {
             senders.add(process);
         }
-        var command = new KeyedCommand(++lastNumber, senders.indexOf(process), key);
+        var command = new KeyedCommand(histories.begin(1), senders.indexOf(process), key);
         openCommands++;
         process.relayThread()
                 .submitToOwner(KeyedCommand.hashSlotOf(key), command.toPayload(), 8 * timeoutMillis, outcome -> {
@@ -93,12 +94,18 @@ final class KeyedClients {
                 });
     }
 
-    private void read(int key) {
+    /** Reads a key from a replica that may own it. */
+    void read(int key, boolean isWholeGroup) {
         SimulatedGroup<?, ?, ?> group = drawOwner(key);
         SimulatedProcess replica = group == null ? null : drawReplica(group);
         if (group != null && replica != null) {
-            replica.readKey(
-                    key, timeoutMillis, histories.beginRead(key, group.cluster().name()));
+            HashSlotRange atFounding =
+                    KeyRanges.atFounding(group.group(), hosts.settings().groups());
+            replica.readKeys(
+                    isWholeGroup ? List.of() : List.of(key),
+                    atFounding,
+                    timeoutMillis,
+                    histories.beginRead(group.cluster().name()));
         }
     }
 
@@ -106,7 +113,7 @@ final class KeyedClients {
     private void repeat() {
         boolean isAnswered = repeated.isEmpty() || histories.hasApplied(repeated.get(repeated.size() - 1));
         if (isAnswered && repeated.size() < REPEATED_COMMANDS_MAX) {
-            repeated.add(new KeyedCommand(++lastNumber, REPEATING_SENDER, repeatedKey));
+            repeated.add(new KeyedCommand(histories.begin(1), REPEATING_SENDER, repeatedKey));
         }
         SimulatedGroup<?, ?, ?> group = drawOwner(repeatedKey);
         SimulatedProcess replica = group == null ? null : drawReplica(group);

@@ -7,6 +7,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.placement.GroupRecord;
 import io.paxos.relay.RelayCall;
+import io.paxos.relay.RelayedExchange;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Arrays;
@@ -29,6 +30,7 @@ final class RelayedClients {
     private static final int CALL_BYTES_MAX = 2_000;
     private static final int REJECTIONS_ONE_IN = 8;
     private static final int OVERLOADS_ONE_IN = 50;
+    private static final int LATE_COURIERS_ONE_IN = 6;
 
     private final HostCluster hosts;
     private final SimulatedCluster cluster;
@@ -81,6 +83,9 @@ final class RelayedClients {
     private void call(SimulatedHostProcess process, long timeoutMillis) {
         byte[] request = new byte[random.nextInt(CALL_BYTES_MAX)];
         random.nextBytes(request);
+        if (request.length > 0) {
+            request[0] &= Byte.MAX_VALUE; // The relay reserves a higher first byte for itself.
+        }
         SimulatedRelayThread thread = process.relayThread();
         int[] results = {0};
         var call = new RelayCall(
@@ -123,6 +128,23 @@ final class RelayedClients {
         if (hosts.hasFaults() && known != null && known.lineage().isSplitting()) {
             long delayMicros = random.nextLong(1, 4_000 * hosts.config().electionTimeoutMaxMillis());
             hosts.scheduler().after(delayMicros, () -> replica.submitForClients(commands));
+        }
+    }
+
+    /** Lets the courier of any host repeat an {@code EXCHANGE} command later, as that of a deposed leader can. */
+    void maybeRepeatLate(Command command) {
+        if (command.kind() == Command.Kind.EXCHANGE && hosts.hasFaults() && random.nextInt(LATE_COURIERS_ONE_IN) == 0) {
+            long timeoutMillis = hosts.config().electionTimeoutMaxMillis();
+            SimulatedHost host = hosts.hosts().get(random.nextInt(hosts.hosts().size()));
+            hosts.scheduler().after(random.nextLong(1, (1_000 * timeoutMillis) << random.nextInt(5)), () -> {
+                SimulatedHostProcess process = host.process();
+                if (process != null && process.appliedPlacement().groups().containsKey(group)) {
+                    RelayedExchange exchange = process.core().relay().exchange();
+                    process.relayThread()
+                            .executeInExchange(
+                                    () -> exchange.submit(group, command.payload(), timeoutMillis, outcome -> {}));
+                }
+            });
         }
     }
 

@@ -11,13 +11,20 @@ import org.jspecify.annotations.Nullable;
  * @param exactTiming whether the timings of the {@link SimulationOptions} apply as given, without a random factor
  * @param nodeDefaults if true, nodes use the production default limits, and the run has no learners and no leases
  * @param hosts whether the run has hosts with several groups, instead of one log
+ * @param splits whether those groups split
+ * @param exchange whether they also exchange messages and transactions
  */
 record RunOverrides(
-        @Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults, boolean hosts, boolean splits) {
+        @Nullable QuorumSystem quorums,
+        boolean exactTiming,
+        boolean nodeDefaults,
+        boolean hosts,
+        boolean splits,
+        boolean exchange) {
 
     static final RunOverrides NONE = new RunOverrides(null, false, false, false);
 
     RunOverrides(@Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults, boolean hosts) {
-        this(quorums, exactTiming, nodeDefaults, hosts, false);
+        this(quorums, exactTiming, nodeDefaults, hosts, false, false);
     }
 }

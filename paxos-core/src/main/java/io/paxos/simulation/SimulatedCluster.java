@@ -189,6 +189,11 @@ final class SimulatedCluster {
         return keyHistories;
     }
 
+    /** Returns whether the run has messages and transactions. */
+    boolean hasExchange() {
+        return keyHistories != null && keyHistories.hasExchange();
+    }
+
     /** Keeps the state of all nodes in memory, as group 0 does. */
     void forbidStores() {
         mayHaveStores = false;

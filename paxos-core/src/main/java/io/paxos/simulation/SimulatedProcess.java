@@ -29,6 +29,7 @@ import io.paxos.model.Ballot;
 import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
@@ -52,9 +53,9 @@ import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.SimulatedRelease.UnmarkingReceiver;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
+import io.paxos.split.GroupRange;
 import io.paxos.transport.Introduction;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -62,9 +63,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,7 +125,9 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
         RunConfig config = cluster.config();
         DurableState recovered = journal.recovered();
         this.limiter = new SubmissionLimiter(config.submittedCommandsMax(), config.submittedBytesMax());
-        this.release = SimulatedRelease.draw(scheduler, node.id(), recovered.boot());
+        this.release = cluster.hasExchange()
+                ? new SimulatedRelease(0) // It would take the replies of the exchange for marked results.
+                : SimulatedRelease.draw(scheduler, node.id(), recovered.boot());
         this.application = new TracedApplication(node, cluster, release, recovered.boot());
         this.snapshots =
                 new SimulatedSnapshots(this, node, cluster, parts.environment().limits());
@@ -448,22 +452,41 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
         enqueue(target -> target.read(read));
     }
 
-    /** Starts a linearizable read of a {@link KeyedCommand}'s key. The receiver gets only an answer. */
-    void readKey(int key, long timeoutMillis, IntConsumer receiver) {
+    /**
+     * Starts a linearizable read of the counts of {@link KeyedCommand}s. The receiver gets only an answer.
+     *
+     * @param keys none for all keys of the group
+     * @param atFounding the group's hash slots until its first split
+     */
+    void readKeys(
+            List<Integer> keys,
+            HashSlotRange atFounding,
+            long timeoutMillis,
+            Consumer<Map<Integer, Integer>> receiver) {
+        Map<Integer, Integer> counts = new TreeMap<>();
         var caller = new SimulatedReads.Caller(new byte[0], (result, slot) -> {
             if (result != null) {
-                receiver.accept(ByteBuffer.wrap(result).getInt());
+                receiver.accept(counts);
             }
         });
         read(
                 new ReadTask(ReadTask.Kind.LINEARIZABLE, 0, 0, timeoutMillis, caller),
                 caller,
-                List.of(KeyedCommand.bytesOf(key)),
-                query -> ByteBuffer.allocate(Integer.BYTES).putInt(countOf(key)).array());
+                keys.stream().map(KeyedCommand::bytesOf).toList(),
+                query -> {
+                    GroupRange range = ranges().range();
+                    HashSlotRange owned = range == null ? atFounding : range.owned();
+                    counts.clear();
+                    IntStream.range(0, KeyedCommand.KEYS)
+                            .filter(key ->
+                                    keys.isEmpty() ? owned.contains(KeyedCommand.hashSlotOf(key)) : keys.contains(key))
+                            .forEach(key -> counts.put(key, keyCounts().countOf(key)));
+                    return query;
+                });
     }
 
-    int countOf(int key) {
-        return application.counts().countOf(key);
+    KeyCounts keyCounts() {
+        return application.counts();
     }
 
     Exchange exchange() {

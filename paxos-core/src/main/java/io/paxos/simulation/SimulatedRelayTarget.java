@@ -113,6 +113,7 @@ final class SimulatedRelayTarget implements RelayTarget {
             return false;
         }
         commands.forEach(clients::onForwarded);
+        commands.forEach(clients::maybeRepeatLate);
         process.submitForClients(commands);
         clients.maybeCopyLate(process, commands);
         return true;

@@ -36,6 +36,10 @@ final class SimulatedRelayThread {
         runAfter(RUN_DELAY_MICROS);
     }
 
+    void executeInExchange(Runnable action) {
+        execute(() -> process.core().relay().exchange().execute(action));
+    }
+
     void submit(int group, byte[] payload, long timeoutMillis, Consumer<CommandOutcome> completion) {
         PendingCommand command = open(payload, timeoutMillis, completion);
         execute(() -> process.core().relay().submit(group, command, nowMillis()));

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -180,6 +181,16 @@ final class SimulatedStore implements DiskApplication {
     @Override
     public List<byte[]> keys(byte[] command) {
         return application.keys(command);
+    }
+
+    @Override
+    public boolean isTransactional() {
+        return application.isTransactional();
+    }
+
+    @Override
+    public Optional<String> check(List<byte[]> commands) {
+        return application.check(commands);
     }
 
     @Override

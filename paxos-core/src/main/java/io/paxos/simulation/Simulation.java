@@ -160,8 +160,17 @@ public final class Simulation<S, I, O> {
      * The run adds commands with keys of its own.
      */
     public Simulation<S, I, O> withSplittingHosts() {
-        var splitting = new RunOverrides(null, overrides.exactTiming(), false, true, true);
+        var splitting = new RunOverrides(null, overrides.exactTiming(), false, true, true, false);
         return new Simulation<>(workload, options, properties, splitting, budget);
+    }
+
+    /**
+     * Like {@link #withSplittingHosts}, and the run's own keys also exchange messages and take part in transactions.
+     * The workload's commands and reads then wait for their locks.
+     */
+    public Simulation<S, I, O> withTransactions() {
+        var exchanging = new RunOverrides(null, overrides.exactTiming(), false, true, true, true);
+        return new Simulation<>(workload, options, properties, exchanging, budget);
     }
 
     HostRun<S, I, O> newHostRun(long seed, Workload<S, I, O> adapted) {

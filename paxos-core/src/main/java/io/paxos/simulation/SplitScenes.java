@@ -34,10 +34,12 @@ final class SplitScenes {
 
     private static final int CHILDREN_MAX = 3;
     private static final int SETTLE_ELECTION_TIMEOUTS = 40;
+    private static final int EXCHANGE_ELECTION_TIMEOUTS = 200;
 
     private final HostCluster cluster;
     private final KeyHistories histories;
     private final KeyedClients clients;
+    private final @Nullable ExchangeScenes exchange;
     private final FaultScheduler faults;
     private final SplittableRandom random;
     private final SplittableRandom lateSteps;
@@ -50,6 +52,7 @@ final class SplitScenes {
         this.histories = histories;
         this.operator = operator;
         this.clients = new KeyedClients(cluster, histories);
+        this.exchange = histories.hasExchange() ? new ExchangeScenes(cluster, histories, clients) : null;
         this.faults = new FaultScheduler(cluster.scheduler());
         this.random = faults.random();
         this.lateSteps = cluster.scheduler().independentRandom("late range steps");
@@ -58,6 +61,9 @@ final class SplitScenes {
 
     void begin() {
         clients.run();
+        if (exchange != null) {
+            exchange.run();
+        }
         faults.repeat(timeoutMillis, () -> split(CHILDREN_MAX));
         cluster.checks().addPlacementListener(this::disturbCuts);
     }
@@ -141,12 +147,18 @@ final class SplitScenes {
                 () -> "no split succeeds: " + latest().groups().values());
         reachTargets.run();
         clients.stop();
+        if (exchange != null) {
+            exchange.finish(condition -> await.test(EXCHANGE_ELECTION_TIMEOUTS, condition));
+        }
         require(await.test(SETTLE_ELECTION_TIMEOUTS, clients::isDone), "SplitsSucceed", () -> "a command stays open");
         requireAnswers(await);
         var unused = await.test(SETTLE_ELECTION_TIMEOUTS, () -> wrongState() == null);
         WrongState wrong = wrongState();
         if (wrong != null) {
             require(false, wrong.property, wrong::explanation);
+        }
+        if (cluster.checks().violation() == null) {
+            histories.checkSerialOrder();
         }
     }
 
@@ -184,10 +196,10 @@ final class SplitScenes {
                 }
                 for (int key = 0; key < KeyedCommand.KEYS; key++) {
                     int wanted = known.hashSlots().contains(KeyedCommand.hashSlotOf(key)) ? histories.countOf(key) : 0;
-                    if (replica.countOf(key) != wanted) {
+                    if (replica.keyCounts().countOf(key) != wanted) {
                         return new WrongState(
                                 "GroupsHoldTheirKeys",
-                                subject + replica.countOf(key) + " of " + wanted + " for key " + key);
+                                subject + replica.keyCounts().countOf(key) + " of " + wanted + " for key " + key);
                     }
                 }
             }

@@ -179,6 +179,16 @@ final class TracedApplication implements Application {
     }
 
     @Override
+    public boolean isTransactional() {
+        return cluster.hasExchange();
+    }
+
+    @Override
+    public Optional<String> check(List<byte[]> commands) {
+        return counts == null ? Optional.empty() : counts.check(commands);
+    }
+
+    @Override
     public void retain(HashSlotRange range) {
         counts().retain(range);
     }

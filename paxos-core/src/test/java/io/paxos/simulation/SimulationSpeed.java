@@ -8,7 +8,8 @@ import java.util.stream.IntStream;
  * Runs a range of seeds on all processors, and prints the failures and the rate. Exits with 1 if a seed fails.
  *
  * <p>Usage: {@code java … io.paxos.simulation.SimulationSpeed firstSeed seeds [nodesMin nodesMax [none]]}. The property
- * {@code simulation.kind} selects {@code plain}, {@code stores} or {@code hosts}. {@code none} disables the faults.
+ * {@code simulation.kind} selects {@code plain}, {@code stores}, {@code hosts}, {@code splits} or {@code transactions}.
+ * {@code none} disables the faults.
  *
  * <p>{@code -Dsimulation.members=changing} puts membership changes into every run, and {@code
  * -Dsimulation.always=SLOW_LINKS} does the same for a {@code FaultClass}. Pass {@code -XX:+UseParallelGC

@@ -45,7 +45,7 @@ public final class TestRuns {
 
     private TestRuns() {}
 
-    /** Returns the simulation for {@code plain}, {@code stores} or {@code hosts}. */
+    /** Returns the simulation of a kind, such as {@code plain} or {@code hosts}. */
     static Simulation<?, ?, ?> ofKind(String kind, SimulationOptions options) {
         Simulation<?, ?, ?> plain = Simulation.of(new KeyValueWorkload(4)).with(options);
         return switch (kind) {
@@ -53,7 +53,9 @@ public final class TestRuns {
             case "stores" -> plain.with(options.withFaults(options.faults().with(FaultClass.STORES_ON_DISK)));
             case "hosts" -> plain.withHosts();
             case "splits" -> plain.withSplittingHosts();
-            default -> throw new IllegalArgumentException(kind + " is none of plain, stores, hosts and splits");
+            case "transactions" -> plain.withTransactions();
+            default ->
+                throw new IllegalArgumentException(kind + " is none of plain, stores, hosts, splits and transactions");
         };
     }
 

@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.commit.run.TransactionItem;
+import io.paxos.commit.run.TransactionRun;
+import io.paxos.exchange.ExchangeStatus;
+import io.paxos.model.Position;
+import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Placement;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.simulation.KeyedCommand.Booking;
+import io.paxos.simulation.KeyedCommand.Kind;
+import io.paxos.transaction.TransactionOutcome;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds a bank to a run with splits: transfers and audits as transactions, and payments as messages. Each command also
+ * appends to its key's list, so {@link KeyHistories} checks their order. This class adds these properties:
+ *
+ * <ul>
+ *   <li>{@code AllOrNothing}: all commands of a transaction take effect, or none, as its outcome states.
+ *   <li>{@code AuditsBalance}: in a run without payments, each audit finds the first total. So does the final state.
+ *   <li>{@code LocksEnd}: after the faults, all locks, transactions and messages end, and a further transfer commits.
+ *   <li>{@code MessagesArriveOnce}: each payment results in its deposit or its refund.
+ * </ul>
+ */
+final class ExchangeScenes {
+    private static final int BURST_MAX = 3;
+    private static final int MISSING_GROUP = 99;
+
+    /** Some runs have only transactions, and some only messages. */
+    private static final int MIXES = 4;
+
+    private record Attempt(List<KeyedCommand> commands, SimulatedHostProcess process) {}
+
+    private final HostCluster hosts;
+    private final KeyHistories histories;
+    private final KeyedClients keyedClients;
+    private final SplittableRandom random;
+    private final long timeoutMillis;
+    private final boolean hasPayments;
+    private final boolean hasTransactions;
+
+    /** Runs with few accounts have many conflicts. */
+    private final int accounts;
+
+    private final List<Attempt> transactions = new ArrayList<>();
+    private final List<Attempt> open = new ArrayList<>();
+    private boolean isStopped;
+
+    ExchangeScenes(HostCluster hosts, KeyHistories histories, KeyedClients keyedClients) {
+        this.hosts = hosts;
+        this.histories = histories;
+        this.keyedClients = keyedClients;
+        this.random = hosts.scheduler().independentRandom("exchange");
+        this.timeoutMillis = hosts.config().electionTimeoutMaxMillis();
+        int mix = random.nextInt(MIXES);
+        this.hasPayments = mix != 0;
+        this.hasTransactions = mix != 1;
+        this.accounts = random.nextBoolean() ? KeyedCommand.KEYS : random.nextInt(3, KeyedCommand.KEYS);
+    }
+
+    /** The clients are less busy after the faults, except during a split, because each command makes a seed slower. */
+    void run() {
+        if (isStopped) {
+            return;
+        }
+        Placement placement = hosts.checks().latest();
+        for (int left = random.nextInt(BURST_MAX); left >= 0 && placement.settings() != null; left--) {
+            SimulatedHostProcess process =
+                    hosts.hosts().get(random.nextInt(hosts.hosts().size())).process();
+            if (process != null && hasPayments && (!hasTransactions || random.nextBoolean())) {
+                pay(process, placement);
+            } else if (process != null) {
+                begin(process, random.nextInt(6) == 0 ? audit() : transfer(), outcome -> {});
+            }
+        }
+        boolean isBusy =
+                hosts.hasFaults() || placement.groups().values().stream().anyMatch(GroupRecord::isUnborn);
+        hosts.scheduler().after(random.nextLong(1, (isBusy ? 600 : 6_000) * timeoutMillis), this::run);
+    }
+
+    private void pay(SimulatedHostProcess process, Placement placement) {
+        int payer = random.nextInt(accounts);
+        int payee = random.nextInt(accounts);
+        int owner = placement.groups().values().stream()
+                .filter(group -> group.hashSlots().contains(KeyedCommand.hashSlotOf(payee)))
+                .mapToInt(GroupRecord::number)
+                .sum();
+        int group = random.nextInt(4) > 0 ? 0 : random.nextInt(4) > 0 ? owner : MISSING_GROUP;
+        for (int left = random.nextInt(BURST_MAX); left >= 0; left--) {
+            int number = histories.begin(3);
+            var booking = new Booking(Kind.PAYMENT, number, random.nextInt(8), payee + KeyedCommand.KEYS * group);
+            var payment = new KeyedCommand(number, KeyedCommand.UNORDERED, payer, booking);
+            process.relayThread()
+                    .submitToOwner(
+                            KeyedCommand.hashSlotOf(payer),
+                            payment.toPayload(),
+                            8 * timeoutMillis,
+                            outcome -> histories.onOutcome(payment, outcome));
+        }
+    }
+
+    private List<KeyedCommand> transfer() {
+        int amount = random.nextInt(KeyedCommand.FIRST_BALANCE);
+        int size = random.nextInt(4) == 0 ? random.nextInt(3, 5) : 2;
+        int unit = histories.begin(size);
+        List<KeyedCommand> commands = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            Kind kind = i < 2 || random.nextBoolean() ? Kind.CHANGE : Kind.READ;
+            var booking = new Booking(kind, unit, i == 0 ? -amount : i == 1 ? amount : 0, 0);
+            commands.add(new KeyedCommand(unit + i, KeyedCommand.UNORDERED, random.nextInt(accounts), booking));
+        }
+        Collections.rotate(commands, random.nextInt(size));
+        return commands;
+    }
+
+    private List<KeyedCommand> audit() {
+        int unit = histories.begin(accounts);
+        return IntStream.range(0, accounts)
+                .mapToObj(key ->
+                        new KeyedCommand(unit + key, KeyedCommand.UNORDERED, key, new Booking(Kind.READ, unit, 0, 0)))
+                .toList();
+    }
+
+    private void begin(
+            SimulatedHostProcess process, List<KeyedCommand> commands, Consumer<TransactionOutcome> listener) {
+        var attempt = new Attempt(commands, process);
+        transactions.add(attempt);
+        List<TransactionItem> items = commands.stream()
+                .map(each -> new TransactionItem(0, KeyedCommand.hashSlotOf(each.key()), each.toPayload()))
+                .toList();
+        start(
+                attempt,
+                new TransactionRun(items, process.core().relay().exchange().transactions()),
+                listener);
+        readOneAfterAnother(commands.iterator());
+    }
+
+    /** Reads of the two sides of a transfer, one after the other, would show a read that passes a lock. */
+    private void readOneAfterAnother(Iterator<KeyedCommand> commands) {
+        int key = commands.next().key();
+        hosts.scheduler().after(random.nextLong(1, 200 * timeoutMillis), () -> {
+            keyedClients.read(key, random.nextInt(8) == 0);
+            if (commands.hasNext()) {
+                readOneAfterAnother(commands);
+            }
+        });
+    }
+
+    private void start(Attempt attempt, TransactionRun run, Consumer<TransactionOutcome> listener) {
+        open.add(attempt);
+        long waitMillis = hosts.hasFaults() ? random.nextLong(1, 16 * timeoutMillis) : 60 * timeoutMillis;
+        attempt.process
+                .relayThread()
+                .executeInExchange(() -> run.start(waitMillis, outcome -> {
+                    open.remove(attempt);
+                    check(attempt.commands, outcome);
+                    listener.accept(outcome);
+                    if (outcome instanceof TransactionOutcome.Unknown && !isStopped && random.nextInt(4) > 0) {
+                        hosts.scheduler()
+                                .after(random.nextLong(1, 1_000 * timeoutMillis), () -> start(attempt, run, listener));
+                    }
+                }));
+    }
+
+    private void check(List<KeyedCommand> commands, TransactionOutcome outcome) {
+        if (outcome instanceof TransactionOutcome.Committed committed) {
+            int total = 0;
+            for (int i = 0; i < commands.size(); i++) {
+                byte[] result = committed.results().get(i);
+                histories.onOutcome(commands.get(i), new CommandOutcome.Applied(result, Position.FIRST));
+                total += ByteBuffer.wrap(result).getInt(Integer.BYTES);
+            }
+            boolean isAudit = commands.stream().allMatch(each -> each.is(Kind.READ));
+            require(!isAudit || hasPayments || total == 0, "AuditsBalance", commands + " finds a gain of " + total);
+        } else if (outcome instanceof TransactionOutcome.Refused refused) {
+            var refusal = new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, refused.detail());
+            commands.forEach(command -> histories.onOutcome(command, refusal));
+        } else {
+            require(outcome instanceof TransactionOutcome.Unknown, "AllOrNothing", commands + " ends with " + outcome);
+        }
+    }
+
+    // ---- after the faults ----
+
+    /** @param await runs the cluster until the condition holds, and returns false at its deadline */
+    void finish(Predicate<BooleanSupplier> await) {
+        isStopped = true;
+        if (hosts.processes().stream().anyMatch(each -> each.transport().isOld())) {
+            return; // A host with an older version has no courier.
+        }
+        requireEnd(await);
+        SimulatedHostProcess process =
+                hosts.host(hosts.checks().latest().servingHosts().get(0).node()).process();
+        if (process != null) {
+            begin(
+                    process,
+                    audit(),
+                    outcome -> require(outcome.isCommitted(), "LocksEnd", "an audit ends with " + outcome));
+            requireEnd(await);
+        }
+        for (Attempt attempt : transactions) {
+            long applied =
+                    attempt.commands.stream().filter(histories::hasApplied).count();
+            require(
+                    applied % attempt.commands.size() == 0,
+                    "AllOrNothing",
+                    applied + " of " + attempt.commands + " are applied");
+        }
+        histories
+                .unsettledPayment()
+                .ifPresent(payment -> require(
+                        false, "MessagesArriveOnce", "payment " + payment + " has no deposit or refund, or both"));
+        int total = hosts.checks().groups().stream()
+                .flatMap(group -> votersOf(group).stream().limit(1))
+                .mapToInt(replica -> IntStream.range(0, KeyedCommand.KEYS)
+                        .map(replica.keyCounts()::gainOf)
+                        .sum())
+                .sum();
+        require(total == 0, "AuditsBalance", "the bank ends with a gain of " + total);
+    }
+
+    private void requireEnd(Predicate<BooleanSupplier> await) {
+        if (!await.test(() -> unfinishedWork() == null)) {
+            require(false, "LocksEnd", String.valueOf(unfinishedWork()));
+        }
+    }
+
+    private @Nullable String unfinishedWork() {
+        open.removeIf(attempt -> attempt.process.hasEnded());
+        if (!open.isEmpty()) {
+            return open.get(0).commands + " has no outcome";
+        }
+        for (SimulatedGroup<?, ?, ?> group : hosts.checks().groups()) {
+            GroupRecord known = hosts.checks().latest().groups().get(group.group());
+            for (SimulatedProcess replica : votersOf(group)) {
+                ExchangeStatus status = replica.exchange().status();
+                boolean isIdle = status == null
+                        || (status.locks().isEmpty()
+                                && status.transactions().open().isEmpty()
+                                && status.messages().count() == 0
+                                && !status.messages().isHeld());
+                if (!isIdle
+                        || replica.appliedSlot() < group.appliedSlot()
+                        || !Objects.equals(
+                                replica.ranges().range(),
+                                Objects.requireNonNull(known).range())) {
+                    return "group " + group.group() + " has " + status + " at slot " + replica.appliedSlot();
+                }
+            }
+        }
+        return null;
+    }
+
+    private List<SimulatedProcess> votersOf(SimulatedGroup<?, ?, ?> group) {
+        GroupRecord known = hosts.checks().latest().groups().get(group.group());
+        return known == null || group.isRetired()
+                ? List.of()
+                : known.voters().stream()
+                        .map(host -> group.cluster().node(host).process())
+                        .filter(Objects::nonNull)
+                        .toList();
+    }
+
+    private void require(boolean condition, String property, String explanation) {
+        if (!condition && hosts.checks().violation() == null) {
+            hosts.checks().report(property, explanation);
+        }
+    }
+}
