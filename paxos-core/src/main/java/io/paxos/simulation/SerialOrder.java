@@ -56,7 +56,7 @@ final class SerialOrder {
         }
     }
 
-    /** Returns the units of a cycle in their order, or none. Call it once, at the end. */
+    /** Returns the units of a cycle in their order, or none. */
     List<Integer> findCycle() {
         for (Read read : reads) {
             List<Integer> list = lists.getOrDefault(read.key, List.of());

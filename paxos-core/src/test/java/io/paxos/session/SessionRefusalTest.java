@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.build.GoldenFile;
 import io.paxos.model.Command;
+import io.paxos.model.Decline;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -22,7 +23,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Commands that a split refuses. The sample is a table of level 5, which every later release must read. */
+/** Commands that a split or a lock refuses. The samples have the levels 5 and 6, which every later release must read. */
 class SessionRefusalTest {
 
     private static final SessionId CLIENT = new SessionId(0, 7);
@@ -107,5 +108,27 @@ class SessionRefusalTest {
         open(NODE, 2);
         reload();
         assertEquals(List.of(Fate.FORGOTTEN, Fate.FORGOTTEN, Fate.FORGOTTEN, Fate.TOOK_EFFECT), fatesOfNode());
+    }
+
+    @Test
+    void aDeclinedCommandOutlastsItsCachedResult() throws IOException {
+        open(CLIENT, 1);
+        assertEquals(Verdict.APPLY, judge(CLIENT, 2, 0));
+        table.postpone();
+        assertEquals(Verdict.GAP, judge(CLIENT, 3, 0));
+        for (long sequence = 2; sequence <= 3; sequence++) {
+            assertEquals(Verdict.APPLY, judge(CLIENT, sequence, 0));
+            table.declined(POSITION, Decline.LOCKED);
+        }
+        apply(CLIENT, 4, 4);
+        refuse(CLIENT, 5);
+        assertArrayEquals(GoldenFile.read("exchange", "sessions-v6.hex"), reload());
+
+        assertEquals(List.of("3 DECLINED", "4 APPLIED", "5 KEY_MOVED"), resultsOf(CLIENT));
+        assertEquals(
+                List.of(Fate.FORGOTTEN, Fate.NEVER, Fate.TOOK_EFFECT),
+                LongStream.rangeClosed(2, 4)
+                        .mapToObj(each -> table.fateOf(CLIENT, 1, each))
+                        .toList());
     }
 }

@@ -43,6 +43,14 @@ public final class TestRuns {
                     .withDrawn(FaultClass.DELAY)
                     .withDrawn(FaultClass.WIPED_DIRECTORY));
 
+    /** For {@link Simulation#withTransactions}: the faults that cause second couriers, snapshots and replays. */
+    public static final SimulationOptions TRANSACTIONS = SimulationOptions.DEFAULT
+            .withLoad(10, 2_000)
+            .withFaults(FaultPlan.only(FaultClass.KILLS, FaultClass.SNAPSHOTS)
+                    .withDrawn(FaultClass.STORES_ON_DISK)
+                    .withDrawn(FaultClass.PARTITIONS)
+                    .withDrawn(FaultClass.DELAY));
+
     private TestRuns() {}
 
     /** Returns the simulation of a kind, such as {@code plain} or {@code hosts}. */

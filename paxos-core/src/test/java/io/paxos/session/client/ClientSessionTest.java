@@ -158,6 +158,16 @@ class ClientSessionTest {
     }
 
     @Test
+    void aMissingResultBeforeADeclinedCommandIsUnknown() {
+        open();
+
+        result(20, 3, Status.DECLINED);
+        move(30, 4);
+
+        assertOutcomes("2 OVERLOADED", "1 unknown 2");
+    }
+
+    @Test
     void clientWithoutCommandsSendsNothing() {
         client.onHomeConnected(LIMITS, 0);
         for (long now = 0; now < 100_000; now += 10) {

@@ -43,6 +43,7 @@ final class Ledger {
         all.addAll(HostMutants.all());
         all.addAll(HostLogMutants.all());
         all.addAll(SplitMutants.all());
+        all.addAll(ExchangeMutants.all());
         all.addAll(LearnerMutants.all());
         all.addAll(AddressMutants.all());
         all.addAll(SessionMutants.all());

@@ -86,6 +86,11 @@ record Mutant(
         return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.SPLITS);
     }
 
+    /** Returns a copy for a bug that needs messages or transactions between groups. */
+    Mutant inRunsWithTransactions() {
+        return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.TRANSACTIONS);
+    }
+
     /** Whether a violation of that property shows the bug. */
     boolean isShownBy(String property) {
         return stalls || !OF_LIVENESS.contains(property);

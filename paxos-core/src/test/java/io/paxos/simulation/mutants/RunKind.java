@@ -11,7 +11,8 @@ enum RunKind {
     LOG_READERS,
     STORES,
     HOSTS,
-    SPLITS;
+    SPLITS,
+    TRANSACTIONS;
 
     SimulationOptions options() {
         return switch (this) {
@@ -20,6 +21,7 @@ enum RunKind {
             case LOG_READERS -> TestRuns.LOG_READERS;
             case STORES -> TestRuns.STORES;
             case HOSTS, SPLITS -> TestRuns.HOSTS;
+            case TRANSACTIONS -> TestRuns.TRANSACTIONS;
         };
     }
 }

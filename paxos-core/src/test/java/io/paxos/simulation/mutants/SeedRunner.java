@@ -25,6 +25,7 @@ public final class SeedRunner implements BiFunction<Long, String, String[]> {
                 switch (kind) {
                     case HOSTS -> simulation.withHosts();
                     case SPLITS -> simulation.withSplittingHosts();
+                    case TRANSACTIONS -> simulation.withTransactions();
                     default -> simulation;
                 };
         SimulationResult result = ofKind.run(seed);

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.exchange;
+
+import static io.paxos.exchange.ScriptedGroup.bytes;
+import static io.paxos.exchange.ScriptedGroup.commands;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.paxos.exchange.ExchangeCommand.Answer;
+import io.paxos.exchange.ExchangeCommand.Delivery;
+import io.paxos.exchange.ExchangeCommand.Existence;
+import io.paxos.exchange.ExchangeCommand.Lookup;
+import io.paxos.exchange.ExchangeCommand.Part;
+import io.paxos.exchange.ExchangeCommand.Pause;
+import io.paxos.exchange.ExchangeCommand.Receipt;
+import io.paxos.exchange.ExchangeCommand.Replies;
+import io.paxos.exchange.ExchangeCommand.Request;
+import io.paxos.exchange.ExchangeCommand.Requests;
+import io.paxos.exchange.ExchangeCommand.Route;
+import io.paxos.exchange.ExchangeCommand.Step;
+import io.paxos.exchange.ExchangeCommand.Submission;
+import io.paxos.exchange.ExchangeCommand.Unlock;
+import io.paxos.message.MalformedFrameException;
+import io.paxos.model.Command;
+import io.paxos.model.GroupMessage;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Any bytes are refused as malformed, or they decode to a value that survives its encoding. */
+final class ExchangeFuzzTest {
+    private static final Position ID = new Position(7, 1);
+    private static final Route ROUTE = new Route(2, HashSlotRange.ALL, false);
+
+    static Stream<byte[]> inputs() {
+        ScriptedGroup group = new ScriptedGroup();
+        var submission = new Submission(List.of(new Part(1, commands("1 a")), new Part(2, commands("2 b"))));
+        group.send(GroupMessage.toKey(bytes("k"), bytes("2 m")).ifRefused(bytes("1 r")));
+        byte[] reply = group.log(submission);
+        Stream<ExchangeCommand> all = Stream.of(
+                submission,
+                new Requests(1, ID, List.of(new Request(ID, Step.PREPARE, commands("2 b"), "invalid"))),
+                new Replies(2, List.of(new Answer(ID, Step.COMMIT, TransactionReply.decode(reply)))),
+                new Delivery(1, ROUTE, group.tables.outbox().next(ROUTE, 100)),
+                new Receipt(ROUTE, ID),
+                new Lookup(2, Existence.EXISTS, ID),
+                new Pause(),
+                new Unlock(1));
+        return Stream.concat(
+                all.map(ExchangeCodec::encode), Stream.of(reply, group.tables.encodeSection(), new byte[0]));
+    }
+
+    @MethodSource("inputs")
+    @FuzzTest(maxDuration = "3m")
+    void bytesAreRefusedOrSurviveTheirEncoding(byte[] bytes) {
+        for (Command.Kind kind : List.of(Command.Kind.TRANSACTION, Command.Kind.EXCHANGE)) {
+            check(
+                    bytes,
+                    each -> ExchangeCodec.encode(
+                            ExchangeCodec.decode(new Command(kind, new SessionId(0, 1), 1, 2, 0, each))));
+        }
+        check(bytes, each -> TransactionReply.decode(each).encode());
+        check(bytes, each -> ExchangeCodec.encodeReplies(ExchangeCodec.decodeReplies(each)));
+        check(bytes, each -> {
+            ExchangeTables tables = ExchangeTables.readSection(ByteBuffer.wrap(each));
+            return tables == null ? each : tables.encodeSection();
+        });
+    }
+
+    private static void check(byte[] bytes, UnaryOperator<byte[]> decodeAndEncode) {
+        byte[] encoded;
+        try {
+            encoded = decodeAndEncode.apply(bytes);
+        } catch (MalformedFrameException malformed) {
+            assertNotNull(malformed.getMessage());
+            return;
+        }
+        assertArrayEquals(encoded, decodeAndEncode.apply(encoded));
+    }
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.exchange;
+
+import static io.paxos.exchange.ScriptedGroup.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.paxos.exchange.ExchangeCommand.Delivery;
+import io.paxos.exchange.ExchangeCommand.Existence;
+import io.paxos.exchange.ExchangeCommand.Lookup;
+import io.paxos.exchange.ExchangeCommand.Part;
+import io.paxos.exchange.ExchangeCommand.Receipt;
+import io.paxos.exchange.ExchangeCommand.Route;
+import io.paxos.exchange.ExchangeCommand.Submission;
+import io.paxos.model.Decline;
+import io.paxos.model.GroupMessage;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.HashSlots;
+import io.paxos.model.Position;
+import io.paxos.split.GroupRange;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Group 1 sends, and group 2 receives. */
+class MessageTablesTest {
+    private static final Route TO_SELF = new Route(1, HashSlotRange.EMPTY, true);
+    private static final Route TO_TWO = new Route(2, HashSlotRange.ALL, false);
+
+    private final ScriptedGroup one = new ScriptedGroup();
+    private final ScriptedGroup two = new ScriptedGroup();
+
+    private static List<Envelope> next(ScriptedGroup sender, Route route) {
+        return sender.tables.outbox().next(route, 1 << 20);
+    }
+
+    private Position last() {
+        return one.tables.outbox().status().oldest();
+    }
+
+    @Test
+    void aMessageIsEitherReturnedOrDeliveredToANewGroup() {
+        one.send(GroupMessage.toGroup(2, bytes("2 a")).ifRefused(bytes("1 back")));
+        assertEquals(List.of(), next(one, TO_TWO));
+
+        one.log(new Lookup(2, Existence.EXISTS, last()));
+        one.log(new Lookup(2, Existence.NOT_CREATED, last()));
+        assertEquals(1, next(one, TO_TWO).size());
+        assertEquals(List.of(), next(one, TO_SELF));
+
+        one.log(new Lookup(2, Existence.DELETED, last()));
+        one.log(new Delivery(1, TO_SELF, next(one, TO_SELF)));
+        assertEquals(List.of("1 back"), one.applied);
+        assertFalse(one.tables.outbox().hasDueMessages());
+    }
+
+    @Test
+    void aRepeatedRefusalReturnsOnceAndOneWithoutARefundIsCounted() {
+        one.send(GroupMessage.toKey(bytes("k"), bytes("2 bad")).ifRefused(bytes("1 bad")));
+        one.send(GroupMessage.toKey(bytes("k"), bytes("2 bad")));
+        var delivery = new Delivery(1, TO_TWO, next(one, TO_TWO));
+        two.log(delivery);
+        two.log(delivery);
+        two.log(new Lookup(1, Existence.EXISTS, Position.FIRST));
+        var back = new Route(1, HashSlotRange.EMPTY, false);
+        one.log(new Delivery(2, back, next(two, back)));
+
+        assertEquals(List.of(), two.applied);
+        assertEquals(List.of("1 bad"), one.applied);
+        assertEquals(1, two.tables.outbox().status().droppedCount());
+    }
+
+    @Test
+    void aFullOutboxDeclinesClientsAndStillTakesMessages() {
+        for (int i = 0; i < Outbox.MESSAGES_MAX - 1; i++) {
+            two.send(GroupMessage.toGroup(3, bytes("3 a")));
+        }
+        assertNull(two.tables.admit(bytes("2 a"), two));
+        two.send(GroupMessage.toGroup(3, bytes("3 a")));
+        one.send(GroupMessage.toKey(bytes("k"), bytes("2 b")));
+
+        assertEquals(new Admission.Declined(Decline.OUTBOX_FULL), two.tables.admit(bytes("2 a"), two));
+        var alone = new Submission(List.of(new Part(2, ScriptedGroup.commands("2 c"))));
+        assertEquals(
+                TransactionReply.Status.OVERLOADED,
+                TransactionReply.decode(two.log(alone)).status());
+        two.log(new Delivery(1, TO_TWO, next(one, TO_TWO)));
+        assertEquals(List.of("2 b"), two.applied);
+    }
+
+    @Test
+    void aChildTakesAnOldMessageToItsNumber() {
+        one.send(GroupMessage.toGroup(3, bytes("3 early")));
+        one.send(GroupMessage.toGroup(2, bytes("2 late")));
+        one.log(new Lookup(2, Existence.EXISTS, last()));
+        two.log(new Delivery(1, TO_TWO, next(one, TO_TWO)));
+        ScriptedGroup child = new ScriptedGroup();
+        child.tables = two.tables.forChild();
+
+        one.log(new Lookup(3, Existence.EXISTS, last()));
+        var toChild = new Route(3, HashSlotRange.EMPTY, false);
+        child.log(new Delivery(1, toChild, next(one, toChild)));
+        assertEquals(List.of("3 early"), child.applied);
+    }
+
+    @Test
+    void aDeliveryForOtherHashSlotsIsNotTaken() {
+        one.send(GroupMessage.toKey(bytes("k"), bytes(HashSlots.of(bytes("k")) + " a")));
+        two.range = GroupRange.settled(1, HashSlotRange.ALL);
+        var narrow = new Route(2, new HashSlotRange(1, HashSlots.COUNT - 1), false);
+
+        assertEquals(0, two.log(new Delivery(1, narrow, next(one, narrow))).length);
+        assertEquals(last(), ExchangeCodec.decodePosition(two.log(new Delivery(1, TO_TWO, next(one, TO_TWO)))));
+    }
+
+    @Test
+    void aChildSendsOnlyAfterTheEarlierMessagesOfItsParent() {
+        var cut = new GroupRange(1, HashSlotRange.ALL, 8_192, false);
+        var toChild = new Route(3, cut.ofChild().owned(), false);
+        var toTenant = new Route(9, HashSlotRange.EMPTY, false);
+        one.send(GroupMessage.toGroup(9, bytes("9 first")));
+        Position first = last();
+        one.tables.onRangeChanged(++one.slot, null, cut);
+        ScriptedGroup child = new ScriptedGroup();
+        child.tables = one.tables.forChild();
+        one.tables.onRangeChanged(++one.slot, cut, GroupRange.settled(2, cut.served()));
+        child.send(GroupMessage.toGroup(9, bytes("9 second")));
+        child.log(new Lookup(9, Existence.EXISTS, first));
+        assertEquals(List.of(), next(child, toTenant));
+        assertEquals(List.of(), next(one, toChild));
+
+        one.log(new Receipt(toTenant, first));
+        child.log(new Delivery(1, toChild, next(one, toChild)));
+        assertEquals(1, next(child, toTenant).size());
+    }
+}

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.exchange;
+
+import static io.paxos.exchange.ScriptedGroup.bytes;
+import static io.paxos.exchange.ScriptedGroup.commands;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.build.GoldenFile;
+import io.paxos.exchange.ExchangeCommand.Answer;
+import io.paxos.exchange.ExchangeCommand.Delivery;
+import io.paxos.exchange.ExchangeCommand.Existence;
+import io.paxos.exchange.ExchangeCommand.Lookup;
+import io.paxos.exchange.ExchangeCommand.Part;
+import io.paxos.exchange.ExchangeCommand.Replies;
+import io.paxos.exchange.ExchangeCommand.Request;
+import io.paxos.exchange.ExchangeCommand.Requests;
+import io.paxos.exchange.ExchangeCommand.Route;
+import io.paxos.exchange.ExchangeCommand.Step;
+import io.paxos.exchange.ExchangeCommand.Submission;
+import io.paxos.exchange.ExchangeCommand.Unlock;
+import io.paxos.exchange.TransactionReply.Status;
+import io.paxos.model.Decline;
+import io.paxos.model.GroupMessage;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.Position;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Group 1 coordinates, and group 2 takes part. The sample is a section that every later release must read. */
+class TransactionTablesTest {
+    private static final Position FIRST = new Position(2, 0);
+
+    private final ScriptedGroup one = new ScriptedGroup();
+    private final ScriptedGroup two = new ScriptedGroup();
+
+    private Status submit(String own, String other) {
+        var submission = new Submission(List.of(new Part(1, commands(own)), new Part(2, commands(other))));
+        return TransactionReply.decode(one.log(submission)).status();
+    }
+
+    private Requests due(int group) {
+        return one.tables.coordinator().dueRequests(1, group, Map.of(), 1 << 20);
+    }
+
+    private TransactionReply ask(Requests requests) {
+        return ExchangeCodec.decodeReplies(two.log(requests)).get(0);
+    }
+
+    private void report(Step step, TransactionReply reply) {
+        one.log(new Replies(2, List.of(new Answer(FIRST, step, reply))));
+    }
+
+    private TransactionReply outcome() {
+        return one.tables.coordinator().outcomeOf(FIRST);
+    }
+
+    @Test
+    void aTimeoutAfterTheDecisionToCommitIsVoid() {
+        submit("1 a", "2 b");
+        report(Step.PREPARE, ask(due(2)));
+        report(Step.PREPARE, TransactionReply.of(Status.UNREACHABLE));
+        one.log(due(ExchangeCommand.OWN_GROUP));
+        assertNull(outcome());
+        report(Step.COMMIT, ask(due(2)));
+
+        assertEquals(List.of(List.of("1 a"), List.of("2 b")), List.of(one.applied, two.applied));
+        assertArrayEquals(commands("1 a", "2 b").toArray(), outcome().results().toArray());
+        assertFalse(one.tables.coordinator().hasOpenTransactions());
+    }
+
+    @Test
+    void repeatedRequestsHaveNoSecondEffect() {
+        submit("1 a", "2 b");
+        Requests prepare = due(2);
+        ask(prepare);
+        report(Step.PREPARE, ask(prepare));
+        Requests commit = due(2);
+        ask(commit);
+
+        assertArrayEquals(bytes("2 b"), ask(commit).results().get(0));
+        assertEquals(Status.CONFLICT, ask(prepare).status());
+        assertEquals(List.of("2 b"), two.applied);
+        assertFalse(two.tables.locks.hasLocks());
+    }
+
+    @Test
+    void anAbortThatOvertakesItsPrepareLeavesNoLock() {
+        submit("1 a", "2 b");
+        Requests prepare = due(2);
+        Request ownCommit = one.tables.coordinator().ownCommitAfterOneVote(FIRST);
+        report(Step.PREPARE, TransactionReply.of(Status.UNREACHABLE));
+        one.log(new Requests(ExchangeCommand.OWN_GROUP, FIRST, List.of(ownCommit)));
+        report(Step.ABORT, ask(due(2)));
+
+        assertEquals(Status.CONFLICT, ask(prepare).status());
+        assertEquals(Status.UNREACHABLE, outcome().status());
+        assertEquals(List.of(), one.applied);
+        assertFalse(one.tables.locks.hasLocks() || two.tables.locks.hasLocks());
+        assertFalse(one.tables.coordinator().hasOpenTransactions());
+    }
+
+    @Test
+    void aCommandWaitsForAYoungLockAndIsDeclinedAtAnOldOne() {
+        submit("1 a", "2 b");
+        one.timeMillis = SlotLocks.WAIT_MILLIS - 1;
+        assertEquals(new Admission.Waits(new TransactionId(0, FIRST)), one.tables.admit(bytes("1 c"), one));
+        assertNull(one.tables.admit(bytes("3 c"), one));
+
+        one.timeMillis++;
+        assertEquals(new Admission.Declined(Decline.LOCKED), one.tables.admit(bytes("1 c"), one));
+    }
+
+    @Test
+    void aWaitingCommandComesBeforeTheNextLock() {
+        submit("1 a", "2 b");
+        one.tables.admit(bytes("1 c"), one);
+        report(Step.PREPARE, TransactionReply.of(Status.CONFLICT));
+
+        assertEquals(Status.CONFLICT, submit("1 d", "2 e"));
+        assertNull(one.tables.admit(bytes("1 c"), one));
+        assertEquals(Status.PENDING, submit("1 d", "2 e"));
+    }
+
+    @Test
+    void aReservationEndsShortlyAfterItsLock() {
+        submit("1 a", "2 b");
+        one.tables.admit(bytes("1 c"), one);
+        report(Step.PREPARE, TransactionReply.of(Status.CONFLICT));
+
+        one.timeMillis = SlotLocks.COMMAND_GRACE_MILLIS - 1;
+        assertEquals(Status.CONFLICT, submit("1 d", "2 e"));
+        one.timeMillis++;
+        assertEquals(Status.PENDING, submit("1 d", "2 e"));
+    }
+
+    @Test
+    void aFailedGroupFillsOnlyItsShareOfTheTable() {
+        for (int i = 0; i < Coordinator.OPEN_PER_GROUP_MAX; i++) {
+            var submission = new Submission(List.of(new Part(1, commands(i + " a")), new Part(2, commands("0 b"))));
+            one.tables.apply(new Position(++one.slot, 0), submission, one);
+        }
+
+        assertEquals(Status.OVERLOADED, submit("5000 a", "2 b"));
+        var toOther = new Submission(List.of(new Part(1, commands("5000 a")), new Part(3, commands("2 b"))));
+        assertEquals(Status.PENDING, TransactionReply.decode(one.log(toOther)).status());
+    }
+
+    @Test
+    void oversizedResultsAreDroppedAndTheTransactionCommits() {
+        two.resultBytes = Participant.RESULT_BYTES_MAX + 1;
+        submit("1 a", "2 b");
+        report(Step.PREPARE, ask(due(2)));
+        one.log(due(ExchangeCommand.OWN_GROUP));
+        report(Step.COMMIT, ask(due(2)));
+
+        assertEquals(Status.RESULTS_GONE, outcome().status());
+        assertEquals(List.of("2 b"), two.applied);
+    }
+
+    @Test
+    void aCommitAfterAnOperatorsUnlockIsReportedAsBroken() {
+        submit("1 a", "2 b");
+        report(Step.PREPARE, ask(due(2)));
+        two.log(new Unlock(3));
+        assertTrue(two.tables.locks.hasLocks());
+        two.log(new Unlock(1));
+        one.log(due(ExchangeCommand.OWN_GROUP));
+        report(Step.COMMIT, ask(due(2)));
+
+        assertEquals(Status.BROKEN, outcome().status());
+        assertEquals(List.of(), two.applied);
+    }
+
+    @Test
+    void aRestoredCoordinatorEndsTheLocksThatItHasForgotten() {
+        submit("1 a", "2 b");
+        ask(due(2));
+        one.tables = new ExchangeTables();
+        one.slot = 1_000;
+        submit("1 c", "2 d");
+
+        assertEquals(Status.PREPARED, ask(due(2)).status());
+    }
+
+    @Test
+    void theSampleSectionKeepsItsBytes() throws IOException {
+        one.send(GroupMessage.toGroup(2, bytes("2 m")).ifRefused(bytes("1 r")));
+        one.log(new Lookup(2, Existence.EXISTS, FIRST));
+        submit("1 a", "2 b");
+        one.tables.admit(bytes("1 c"), one);
+        var message = new Envelope(FIRST, Envelope.Type.COMMAND, new Envelope.Target(7), bytes("7 n"), null);
+        one.log(new Delivery(2, new Route(1, HashSlotRange.ALL, false), List.of(message)));
+        for (Step step : List.of(Step.PREPARE, Step.COMMIT)) {
+            one.log(new Requests(2, FIRST, List.of(new Request(FIRST, step, commands("8 p"), null))));
+        }
+
+        assertArrayEquals(GoldenFile.read("exchange", "tables-v1.hex"), one.tables.encodeSection());
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.mutants;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Bugs in messages and transactions. Each removes one rule that docs/architecture.md states for them. */
+final class ExchangeMutants {
+
+    private static final String TABLES = "exchange/ExchangeTables";
+    private static final String OPEN = "exchange/OpenTransaction";
+    private static final String PARTICIPANT = "exchange/Participant";
+    private static final String OUTBOX = "exchange/Outbox";
+    private static final String MESSAGE_TEST = "io.paxos.exchange.MessageTablesTest#";
+
+    private ExchangeMutants() {}
+
+    static List<Mutant> all() {
+        return Stream.concat(ofTransactions().stream(), ofMessages().stream())
+                .map(Mutant::inRunsWithTransactions)
+                .toList();
+    }
+
+    private static List<Mutant> ofTransactions() {
+        return List.of(
+                Mutant.of("commit-without-all-votes", "M11", "the first vote decides for a commit")
+                        .in(OPEN, "replies.stream().allMatch(", "replies.stream().anyMatch("),
+                Mutant.of("unlock-before-apply", "M11", "the coordinator releases its own lock at the decision")
+                        .in(
+                                TABLES,
+                                "if (coordinator.onAnswer(group, answer)) {",
+                                "if (coordinator.onAnswer(group, answer) || coordinator.isOwnCommitDue(answer.transaction())) {")
+                        .in(
+                                PARTICIPANT,
+                                "if (!locks.isHeldBy(id)) {",
+                                "if (!locks.isHeldBy(id) && id.coordinator() != 0) {"),
+                Mutant.of("read-passes-lock", "M11", "a linearizable read shows half a transaction")
+                        .in("exchange/ReadGuard", "lock != null && lock.slot() <= firstSlot", "false"),
+                Mutant.of("command-passes-lock", "M11", "a command changes a key between its check and the commit")
+                        .in(TABLES, "if (locks.isIdle(nowMillis)) {", "if (true) {"),
+                Mutant.of("timeout-after-commit", "M11", "a late timeout aborts a transaction that is committed")
+                        .in(
+                                OPEN,
+                                "if (answered != step ||",
+                                "if (step == Step.COMMIT && reply.status() == Status.UNREACHABLE) { step = Step.PREPARE; replies.set(part, NO_VOTE); } if (answered != step ||")
+                        .caughtBy(
+                                "io.paxos.exchange.TransactionTablesTest#aTimeoutAfterTheDecisionToCommitIsVoid",
+                                "it needs a second courier whose timeout arrives within one round trip"),
+                Mutant.of("late-prepare-locks", "M11", "a late copy of a request locks the keys again")
+                        .in(PARTICIPANT, "if (!passes(id)) {", "if (!passes(id) && locks.isHeldBy(id)) {"),
+                Mutant.of("snapshot-without-locks", "M11", "a replica that has installed a snapshot knows no lock")
+                        .in("exchange/SlotLocks", ".forEach(locks::lock);", ".size();"),
+                Mutant.of("store-without-tape", "M11", "a store's replay loses the messages of ordinary commands")
+                        .in("apply/LogApplier", "exchange.sendRecorded(position);", ""),
+                Mutant.of("split-ignores-locks", "M11", "a child begins without the locks of its keys")
+                        .in(TABLES, "locks.oldestIn(step.ofChild().owned());", "null;"),
+                Mutant.of(
+                                "evicted-refusal",
+                                "M11",
+                                "a declined command whose result is evicted seems to have taken effect")
+                        .in("session/client/ClientSession", "first > lastDeclined", "true")
+                        .caughtBy(
+                                "io.paxos.session.client.ClientSessionTest#aMissingResultBeforeADeclinedCommandIsUnknown",
+                                "no run fills the cache of results"));
+    }
+
+    private static List<Mutant> ofMessages() {
+        return List.of(
+                Mutant.of("repeated-message", "M12", "a second delivery applies a message again")
+                        .in(TABLES, "!inbox.isRepeated(delivery.sender(), message)", "true"),
+                Mutant.of("message-passes-lock", "M12", "a message changes a key that a transaction has locked")
+                        .in(TABLES, "reserveOrPass(hashSlots, machine.agreedTimeMillis()) != null", "false"),
+                Mutant.of("child-forgets-senders", "M12", "a child applies a message that its parent has applied")
+                        .in("exchange/Inbox", "child.lastToKeys.putAll(lastToKeys);", ""),
+                Mutant.of("child-inherits-outbox", "M12", "parent and child both deliver a message")
+                        .in(OUTBOX, "child.isHeld = holdsChild;", "messages.values().forEach(child::put);"),
+                Mutant.of("child-sends-early", "M12", "a key's later message overtakes one that waits in the parent")
+                        .in(OUTBOX, "child.isHeld = holdsChild;", "")
+                        .caughtBy(
+                                MESSAGE_TEST + "aChildSendsOnlyAfterTheEarlierMessagesOfItsParent",
+                                "a parent's messages rarely stay unconfirmed for a whole split"),
+                Mutant.of(
+                                "delivery-for-other-range",
+                                "M12",
+                                "a delivery without an earlier message makes that look repeated")
+                        .in(TABLES, "!range.owned().equals(delivery.route().hashSlots())", "false")
+                        .caughtBy(
+                                MESSAGE_TEST + "aDeliveryForOtherHashSlotsIsNotTaken",
+                                "it needs a courier that knows of a split's end before the parent does"),
+                Mutant.of("returned-and-delivered", "M12", "a message returns, and also reaches the new group")
+                        .in(OUTBOX, " || !knownGroups.contains(group)) {", " || true) {")
+                        .caughtBy(
+                                MESSAGE_TEST + "aMessageIsEitherReturnedOrDeliveredToANewGroup",
+                                "no run creates a group to which messages are addressed"));
+    }
+}
