@@ -77,7 +77,9 @@ final class MessageLane {
         }
         Envelope first = next.get(0);
         boolean isOversized = first.number().equals(oversized) || first.bytes() > courier.limitBytes();
-        List<Envelope> messages = isOversized ? List.of(first.rejected()) : next;
+        // A refund cannot be refused. It waits until an operator raises the limit.
+        List<Envelope> messages =
+                isOversized && first.type() == Envelope.Type.COMMAND ? List.of(first.rejected()) : next;
         isBusy = true;
         courier.submit(target, new Delivery(courier.group, route, messages), outcome -> {
             isBusy = false;

@@ -71,11 +71,11 @@ public final class Coordinator {
         return ofGroup == null ? null : ofGroup.get(id);
     }
 
-    /** Records the answer of a group. Returns true if it aborts the transaction. The caller then ends the own lock. */
-    synchronized boolean onAnswer(int group, Answer answer) {
+    /** Records the answer of a group. If that aborts the transaction, returns the abort of the own part. */
+    synchronized @Nullable Request onAnswer(int group, Answer answer) {
         OpenPart part = find(group, answer.transaction());
         if (part == null || !part.transaction.onReply(part.index, answer.step(), answer.reply())) {
-            return false;
+            return null;
         }
         OpenTransaction transaction = part.transaction;
         boolean aborts = answer.step() == Step.PREPARE && transaction.step() == Step.ABORT;
@@ -93,7 +93,7 @@ public final class Coordinator {
                 addOutcome(transaction.id, transaction.committedOutcome());
             }
         }
-        return aborts;
+        return aborts ? transaction.requestOf(0, Step.ABORT) : null;
     }
 
     private void forgetPart(int group, Position id) {

@@ -12,6 +12,7 @@ import io.paxos.exchange.ExchangeCommand.Replies;
 import io.paxos.exchange.ExchangeCommand.Request;
 import io.paxos.exchange.ExchangeCommand.Requests;
 import io.paxos.exchange.ExchangeCommand.Route;
+import io.paxos.exchange.ExchangeCommand.Seniority;
 import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.ExchangeCommand.Submission;
 import io.paxos.exchange.ExchangeCommand.Unlock;
@@ -22,9 +23,10 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes {@link ExchangeCommand}s and their results. {@code docs/journal-format.md} has the layouts. Decoding throws
+ * Encodes {@link ExchangeCommand}s and their results. {@code docs/exchange-format.md} has the layouts. Decoding throws
  * {@link MalformedFrameException} for malformed bytes.
  */
 public final class ExchangeCodec {
@@ -51,13 +53,10 @@ public final class ExchangeCodec {
     public static byte[] encode(ExchangeCommand command) {
         FieldBuffer out = FieldBuffer.empty();
         if (command instanceof Submission submission) {
-            writeParts(submission.parts(), out.putByte(SUBMISSION));
+            writeSubmission(submission, out.putByte(SUBMISSION));
         } else if (command instanceof Requests all) {
             out.putByte(REQUESTS).putInt(all.coordinator()).putPosition(all.oldestOpen());
-            out.putList(all.requests(), request -> out.putPosition(request.transaction())
-                    .putConstant(request.step())
-                    .putList(request.commands(), out::putBytes)
-                    .putOptional(request.rejection(), out::putText));
+            out.putList(all.requests(), request -> writeRequest(request, out));
         } else if (command instanceof Replies replies) {
             out.putByte(REPLIES).putInt(replies.participant()).putList(replies.answers(), answer -> answer.reply()
                     .writeTo(out.putPosition(answer.transaction()).putConstant(answer.step())));
@@ -90,7 +89,7 @@ public final class ExchangeCodec {
     private static ExchangeCommand read(FieldBuffer in) {
         int type = in.getByte();
         return switch (type) {
-            case SUBMISSION -> new Submission(readParts(in));
+            case SUBMISSION -> readSubmission(in);
             case REQUESTS -> new Requests(in.getInt(), in.getPosition(), in.getList(() -> readRequest(in)));
             case REPLIES -> new Replies(in.getInt(), in.getList(() -> readAnswer(in)));
             case DELIVERY -> new Delivery(in.getInt(), readRoute(in), in.getList(() -> Envelope.readFrom(in)));
@@ -102,21 +101,39 @@ public final class ExchangeCodec {
         };
     }
 
+    private static void writeRequest(Request request, FieldBuffer out) {
+        out.putPosition(request.transaction()).putConstant(request.step()).putList(request.commands(), out::putBytes);
+        writeSeniority(request.seniority(), out.putOptional(request.rejection(), out::putText));
+    }
+
     private static Request readRequest(FieldBuffer in) {
         return new Request(
-                in.getPosition(), in.getConstant(Step.values()), in.getList(in::getBytes), in.getOptional(in::getText));
+                in.getPosition(),
+                in.getConstant(Step.values()),
+                in.getList(in::getBytes),
+                in.getOptional(in::getText),
+                readSeniority(in));
     }
 
     private static Answer readAnswer(FieldBuffer in) {
         return new Answer(in.getPosition(), in.getConstant(Step.values()), TransactionReply.readFrom(in));
     }
 
-    static void writeParts(List<Part> parts, FieldBuffer out) {
-        out.putList(parts, part -> out.putInt(part.group()).putList(part.commands(), out::putBytes));
+    static void writeSubmission(Submission submission, FieldBuffer out) {
+        out.putList(submission.parts(), part -> out.putInt(part.group()).putList(part.commands(), out::putBytes));
+        writeSeniority(submission.seniority(), out);
     }
 
-    static List<Part> readParts(FieldBuffer in) {
-        return in.getList(() -> new Part(in.getInt(), in.getList(in::getBytes)));
+    static Submission readSubmission(FieldBuffer in) {
+        return new Submission(in.getList(() -> new Part(in.getInt(), in.getList(in::getBytes))), readSeniority(in));
+    }
+
+    private static void writeSeniority(@Nullable Seniority seniority, FieldBuffer out) {
+        out.putOptional(seniority, each -> out.putLong(each.token()).putInt(each.ageMillis()));
+    }
+
+    private static @Nullable Seniority readSeniority(FieldBuffer in) {
+        return in.getOptional(() -> new Seniority(in.getLong(), in.getInt()));
     }
 
     private static void writeRoute(Route route, FieldBuffer out) {

@@ -41,16 +41,28 @@ public sealed interface ExchangeCommand {
     }
 
     /**
+     * Lets a transaction that has often conflicted claim its hash slots. See {@link LockClaims}.
+     *
+     * @param token a random number that is equal in all attempts
+     * @param ageMillis the time since the first attempt
+     */
+    record Seniority(long token, int ageMillis) {}
+
+    /**
      * Begins a transaction, whose id is this command's position. The result is a {@link TransactionReply}.
      *
      * @param parts the first is that of the coordinator
      */
-    record Submission(List<Part> parts) implements ExchangeCommand {
+    record Submission(List<Part> parts, @Nullable Seniority seniority) implements ExchangeCommand {
         public Submission {
             parts = List.copyOf(parts);
             if (parts.isEmpty() || parts.stream().map(Part::group).distinct().count() < parts.size()) {
                 throw new IllegalArgumentException("a transaction needs parts for different groups");
             }
+        }
+
+        public Submission(List<Part> parts) {
+            this(parts, null);
         }
 
         @Override
@@ -71,13 +83,15 @@ public sealed interface ExchangeCommand {
      *
      * @param commands empty for an abort
      * @param rejection null unless the validation has refused the commands of a {@code PREPARE}
+     * @param seniority that of the submission. An abort has it only if a conflict is the cause, so a retry follows
      */
     record Request(
             Position transaction,
             Step step,
             List<byte[]> commands,
-            @Nullable String rejection) {
-        private static final int OVERHEAD_BYTES = 24;
+            @Nullable String rejection,
+            @Nullable Seniority seniority) {
+        private static final int OVERHEAD_BYTES = 32;
 
         /** Returns an upper bound of the encoded size, without a rejection. */
         public int bytes() {

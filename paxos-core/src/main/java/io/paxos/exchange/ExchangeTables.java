@@ -148,7 +148,7 @@ public final class ExchangeTables {
     public byte[] apply(Position position, ExchangeCommand command, ExchangeMachine machine) {
         long nowMillis = machine.agreedTimeMillis();
         if (command instanceof Submission submission) {
-            return submit(position, submission.parts(), machine).encode();
+            return submit(position, submission, machine).encode();
         } else if (command instanceof Requests requests) {
             return ExchangeCodec.encodeReplies(answer(requests, machine));
         } else if (command instanceof Delivery delivery) {
@@ -173,7 +173,8 @@ public final class ExchangeTables {
         return NO_RESULT;
     }
 
-    private TransactionReply submit(Position id, List<Part> parts, ExchangeMachine machine) {
+    private TransactionReply submit(Position id, Submission submission, ExchangeMachine machine) {
+        List<Part> parts = submission.parts();
         String obstacle = outbox.isFull() ? Decline.OUTBOX_FULL.describe() : coordinator.obstacleOf(parts);
         List<byte[]> own = parts.get(0).commands();
         TransactionReply reply;
@@ -182,19 +183,22 @@ public final class ExchangeTables {
         } else if (parts.size() == 1) {
             reply = participant.runAlone(own, machine);
         } else {
-            reply = participant.prepare(new TransactionId(ExchangeCommand.OWN_GROUP, id), own, machine);
+            reply = participant.prepare(
+                    new TransactionId(ExchangeCommand.OWN_GROUP, id), own, submission.seniority(), machine);
         }
         if (reply.status() != Status.PREPARED) {
             coordinator.count(reply);
             return reply;
         }
-        coordinator.add(new OpenTransaction(id, machine.agreedTimeMillis(), parts));
+        coordinator.add(new OpenTransaction(id, machine.agreedTimeMillis(), submission));
         return TransactionReply.of(Status.PENDING);
     }
 
     private void onAnswer(int group, Answer answer, long nowMillis) {
-        if (coordinator.onAnswer(group, answer)) {
-            locks.unlock(new TransactionId(ExchangeCommand.OWN_GROUP, answer.transaction()), nowMillis);
+        Request abort = coordinator.onAnswer(group, answer);
+        if (abort != null) {
+            participant.abort(
+                    new TransactionId(ExchangeCommand.OWN_GROUP, abort.transaction()), abort.seniority(), nowMillis);
         }
     }
 
@@ -223,13 +227,16 @@ public final class ExchangeTables {
 
     private TransactionReply answer(TransactionId id, Request request, int entry, ExchangeMachine machine) {
         if (request.step() == Step.PREPARE && outbox.isFull() && !locks.isHeldBy(id)) {
-            var unused = participant.abort(id, machine.agreedTimeMillis());
+            participant.abort(id, null, machine.agreedTimeMillis());
             return TransactionReply.of(Status.OVERLOADED, Decline.OUTBOX_FULL.describe());
         }
         return switch (request.step()) {
             case PREPARE -> participant.vote(id, request, machine);
             case COMMIT -> participant.commit(id, request.commands(), entry, machine);
-            case ABORT -> participant.abort(id, machine.agreedTimeMillis());
+            case ABORT -> {
+                participant.abort(id, request.seniority(), machine.agreedTimeMillis());
+                yield TransactionReply.of(Status.ABORTED);
+            }
         };
     }
 

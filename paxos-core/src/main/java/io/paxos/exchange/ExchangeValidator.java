@@ -83,7 +83,7 @@ public record ExchangeValidator(
     }
 
     private static Request rejected(Request request, String problem) {
-        return new Request(request.transaction(), request.step(), List.of(), problem);
+        return new Request(request.transaction(), request.step(), List.of(), problem, null);
     }
 
     private Envelope mark(Envelope message) {

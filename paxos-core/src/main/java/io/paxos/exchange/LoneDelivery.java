@@ -34,8 +34,8 @@ public final class LoneDelivery {
         }
         int bytesMax = commandBytesMax - ExchangeCodec.SLACK_BYTES / 2;
         List<Envelope> messages = outbox.next(ROUTE, bytesMax).stream()
-                .map(each -> each.bytes() > bytesMax
-                                || (each.type() == Envelope.Type.COMMAND && !isValid.test(each.command()))
+                .map(each -> each.type() == Envelope.Type.COMMAND
+                                && (each.bytes() > bytesMax || !isValid.test(each.command()))
                         ? each.rejected()
                         : each)
                 .toList();

@@ -3,6 +3,7 @@ package io.paxos.exchange;
 
 import io.paxos.exchange.ExchangeCommand.Part;
 import io.paxos.exchange.ExchangeCommand.Request;
+import io.paxos.exchange.ExchangeCommand.Seniority;
 import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.ExchangeCommand.Submission;
 import io.paxos.exchange.TransactionReply.Status;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction in its coordinator's table. The first part is the coordinator's own, and is prepared from the start.
@@ -30,16 +32,18 @@ final class OpenTransaction {
     final Position id;
     final long sinceMillis;
     final List<Part> parts;
+    private final @Nullable Seniority seniority;
 
     /** The latest reply of each part. */
     private final List<TransactionReply> replies;
 
     private Step step = Step.PREPARE;
 
-    OpenTransaction(Position id, long sinceMillis, List<Part> parts) {
+    OpenTransaction(Position id, long sinceMillis, Submission submission) {
         this.id = id;
         this.sinceMillis = sinceMillis;
-        this.parts = parts;
+        this.parts = submission.parts();
+        this.seniority = submission.seniority();
         this.replies = new ArrayList<>(Collections.nCopies(parts.size(), NO_VOTE));
         replies.set(0, TransactionReply.of(Status.PREPARED));
     }
@@ -67,8 +71,11 @@ final class OpenTransaction {
     }
 
     Request requestOf(int part, Step wanted) {
-        return new Request(
-                id, wanted, wanted == Step.ABORT ? List.of() : parts.get(part).commands(), null);
+        if (wanted != Step.ABORT) {
+            return new Request(id, wanted, parts.get(part).commands(), null, seniority);
+        }
+        boolean isRetried = replies.stream().anyMatch(vote -> vote.status() == Status.CONFLICT);
+        return new Request(id, wanted, List.of(), null, isRetried ? seniority : null);
     }
 
     /** Records a reply. Returns false if it is outdated. So the decision is made once, and a late timeout is void. */
@@ -118,7 +125,8 @@ final class OpenTransaction {
     }
 
     void writeTo(FieldBuffer out) {
-        ExchangeCodec.writeParts(parts, out.putPosition(id).putLong(sinceMillis));
+        ExchangeCodec.writeSubmission(
+                new Submission(parts, seniority), out.putPosition(id).putLong(sinceMillis));
         out.putConstant(step);
         replies.forEach(reply -> reply.writeTo(out));
     }
@@ -126,7 +134,7 @@ final class OpenTransaction {
     static OpenTransaction readFrom(FieldBuffer in) {
         Position id = in.getPosition();
         long sinceMillis = in.getLong();
-        var open = new OpenTransaction(id, sinceMillis, new Submission(ExchangeCodec.readParts(in)).parts());
+        var open = new OpenTransaction(id, sinceMillis, ExchangeCodec.readSubmission(in));
         open.step = in.getConstant(Step.values());
         open.replies.replaceAll(none -> TransactionReply.readFrom(in));
         return open;

@@ -2,6 +2,7 @@
 package io.paxos.exchange;
 
 import io.paxos.exchange.ExchangeCommand.Request;
+import io.paxos.exchange.ExchangeCommand.Seniority;
 import io.paxos.exchange.TransactionReply.Status;
 import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Position;
@@ -35,6 +36,7 @@ final class Participant {
             TransactionReply.of(Status.CONFLICT, "another transaction has locked one of its keys");
 
     private final SlotLocks locks;
+    private final LockClaims claims = new LockClaims();
 
     /** By coordinator, the lowest id that may still be prepared. */
     private final TreeMap<Integer, Position> firstPreparable = new TreeMap<>();
@@ -75,19 +77,27 @@ final class Participant {
             return locks.isHeldBy(id) ? PREPARED : CONFLICT;
         }
         return request.rejection() == null
-                ? prepare(id, request.commands(), machine)
+                ? prepare(id, request.commands(), request.seniority(), machine)
                 : TransactionReply.of(Status.INVALID, request.rejection());
     }
 
     /** Checks the commands, and locks their hash slots. It never waits for a lock, so there is no deadlock. */
-    TransactionReply prepare(TransactionId id, List<byte[]> commands, ExchangeMachine machine) {
+    TransactionReply prepare(
+            TransactionId id, List<byte[]> commands, @Nullable Seniority seniority, ExchangeMachine machine) {
         List<Integer> hashSlots = machine.hashSlotsOf(commands);
-        TransactionReply refusal =
-                refusalOf(commands, hashSlots, locks.admits(hashSlots, machine.agreedTimeMillis()), machine);
+        long nowMillis = machine.agreedTimeMillis();
+        boolean isFree = claims.admits(hashSlots, seniority, nowMillis) && locks.admits(hashSlots, nowMillis);
+        SlotLocks.Lock blocking = locks.oldestOn(hashSlots);
+        if (seniority != null && !isFree && (blocking == null || blocking.isYoung(nowMillis))) {
+            claims.add(seniority, hashSlots, nowMillis);
+        } else if (seniority != null) {
+            claims.remove(seniority);
+        }
+        TransactionReply refusal = refusalOf(commands, hashSlots, isFree, machine);
         if (refusal != null) {
             return refusal;
         }
-        locks.lock(new SlotLocks.Lock(id, hashSlots, machine.slot(), machine.agreedTimeMillis()));
+        locks.lock(new SlotLocks.Lock(id, hashSlots, machine.slot(), nowMillis));
         return PREPARED;
     }
 
@@ -155,16 +165,20 @@ final class Participant {
                 : TransactionReply.of(Status.RESULTS_GONE);
     }
 
-    TransactionReply abort(TransactionId id, long nowMillis) {
+    /** @param seniority null unless the transaction keeps its claim for its next attempt */
+    void abort(TransactionId id, @Nullable Seniority seniority, long nowMillis) {
         var unused = passes(id);
-        locks.unlock(id, nowMillis);
-        return TransactionReply.of(Status.ABORTED);
+        SlotLocks.Lock released = locks.unlock(id, nowMillis);
+        if (released != null && seniority != null) {
+            claims.add(seniority, released.hashSlots(), nowMillis);
+        }
     }
 
     void writeTo(FieldBuffer out) {
         out.putList(List.copyOf(firstPreparable.entrySet()), each -> out.putInt(each.getKey())
                 .putPosition(each.getValue()));
         kept.writeTo(out);
+        claims.writeTo(out);
     }
 
     static Participant readFrom(FieldBuffer in, SlotLocks locks) {
@@ -172,6 +186,7 @@ final class Participant {
         in.getList(() -> TransactionId.readFrom(in))
                 .forEach(first -> participant.firstPreparable.put(first.coordinator(), first.position()));
         participant.kept.readFrom(in);
+        participant.claims.readFrom(in);
         return participant;
     }
 }

@@ -107,8 +107,8 @@ public final class SlotLocks {
         keysOf(lock.hashSlots).forEach(key -> byHashSlot.put(key, lock));
     }
 
-    /** Releases the owner's lock, if it has one. */
-    synchronized void unlock(TransactionId owner, long nowMillis) {
+    /** Releases the owner's lock, and returns it. Returns null if it has none. */
+    synchronized @Nullable Lock unlock(TransactionId owner, long nowMillis) {
         Lock lock = byOwner.remove(owner);
         if (lock != null) {
             keysOf(lock.hashSlots).forEach(byHashSlot::remove);
@@ -116,6 +116,7 @@ public final class SlotLocks {
                     ? each
                     : new Reservation(Math.min(each.untilMillis, nowMillis + each.graceMillis), each.graceMillis));
         }
+        return lock;
     }
 
     /** Releases the locks of the owners from the first id inclusive to the second exclusive. Returns their number. */

@@ -19,6 +19,7 @@ import io.paxos.exchange.ExchangeCommand.Replies;
 import io.paxos.exchange.ExchangeCommand.Request;
 import io.paxos.exchange.ExchangeCommand.Requests;
 import io.paxos.exchange.ExchangeCommand.Route;
+import io.paxos.exchange.ExchangeCommand.Seniority;
 import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.ExchangeCommand.Submission;
 import io.paxos.exchange.ExchangeCommand.Unlock;
@@ -139,6 +140,36 @@ class TransactionTablesTest {
         assertEquals(Status.PENDING, submit("1 d", "2 e"));
     }
 
+    private Status submit(Seniority seniority, String... own) {
+        var parts = List.of(new Part(1, commands(own)), new Part(2, commands("2 b")));
+        return TransactionReply.decode(one.log(new Submission(parts, seniority)))
+                .status();
+    }
+
+    @Test
+    void theOldestRepeatedTransactionGetsItsKeys() {
+        one.timeMillis = 1_000;
+        submit("1 a", "2 b");
+        assertEquals(Status.CONFLICT, submit(new Seniority(7, 100), "1 audit", "3 audit", "4 audit"));
+        report(Step.PREPARE, TransactionReply.of(Status.REFUSED));
+
+        assertEquals(Status.CONFLICT, submit("3 new", "2 b"));
+        assertEquals(Status.CONFLICT, submit(new Seniority(8, 99), "3 younger"));
+        assertEquals(Status.PENDING, submit("5 other", "2 b"));
+        assertEquals(Status.PENDING, submit(new Seniority(7, 100), "1 audit", "3 audit", "4 audit"));
+    }
+
+    @Test
+    void aClaimOutlastsAConflictInAnotherGroupUntilItExpires() {
+        submit(new Seniority(7, 100), "1 audit");
+        report(Step.PREPARE, TransactionReply.of(Status.CONFLICT));
+
+        one.timeMillis = LockClaims.LIFE_MILLIS - 1;
+        assertEquals(Status.CONFLICT, submit("1 new", "2 b"));
+        one.timeMillis++;
+        assertEquals(Status.PENDING, submit("1 new", "2 b"));
+    }
+
     @Test
     void aFailedGroupFillsOnlyItsShareOfTheTable() {
         for (int i = 0; i < Coordinator.OPEN_PER_GROUP_MAX; i++) {
@@ -194,10 +225,11 @@ class TransactionTablesTest {
         one.log(new Lookup(2, Existence.EXISTS, FIRST));
         submit("1 a", "2 b");
         one.tables.admit(bytes("1 c"), one);
+        submit(new Seniority(7, 100), "1 d");
         var message = new Envelope(FIRST, Envelope.Type.COMMAND, new Envelope.Target(7), bytes("7 n"), null);
         one.log(new Delivery(2, new Route(1, HashSlotRange.ALL, false), List.of(message)));
         for (Step step : List.of(Step.PREPARE, Step.COMMIT)) {
-            one.log(new Requests(2, FIRST, List.of(new Request(FIRST, step, commands("8 p"), null))));
+            one.log(new Requests(2, FIRST, List.of(new Request(FIRST, step, commands("8 p"), null, null))));
         }
 
         assertArrayEquals(GoldenFile.read("exchange", "tables-v1.hex"), one.tables.encodeSection());

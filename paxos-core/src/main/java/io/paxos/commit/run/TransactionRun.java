@@ -3,6 +3,7 @@ package io.paxos.commit.run;
 
 import io.paxos.exchange.ExchangeCodec;
 import io.paxos.exchange.ExchangeCommand.Part;
+import io.paxos.exchange.ExchangeCommand.Seniority;
 import io.paxos.exchange.ExchangeCommand.Submission;
 import io.paxos.exchange.ExchangeValidator;
 import io.paxos.exchange.TransactionReply;
@@ -32,16 +33,19 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class TransactionRun {
-    /** The pause after a conflict is at most this many times as long as the attempt. */
-    private static final int PAUSE_FACTOR_MAX = 8;
+    /** From this many failed attempts on, the transaction claims its hash slots, and pauses only briefly. */
+    private static final int ATTEMPTS_BEFORE_CLAIM = 3;
 
-    private static final long PAUSE_MILLIS_MAX = 250;
+    /** Stays well below the life of a claim. */
+    private static final long PAUSE_MILLIS_MAX = 100;
 
     private final List<TransactionItem> items;
     private final TransactionPort port;
 
     private Consumer<TransactionOutcome> completion = outcome -> {};
     private long deadlineMillis;
+    private long startMillis;
+    private long token;
 
     // The latest attempt.
     private int attempts;
@@ -65,7 +69,8 @@ public final class TransactionRun {
      */
     public void start(long timeoutMillis, Consumer<TransactionOutcome> receiver) {
         completion = receiver;
-        deadlineMillis = port.nowMillis() + timeoutMillis;
+        startMillis = port.nowMillis();
+        deadlineMillis = startMillis + timeoutMillis;
         attempts = 0;
         if (resumption != null) {
             resumption.run();
@@ -105,9 +110,11 @@ public final class TransactionRun {
                 group, indexes.stream().map(index -> items.get(index).command()).toList())));
         order = indexesByGroup.values().stream().flatMap(List::stream).toList();
         coordinator = parts.get(0).group();
-        attempts++;
         beganMillis = port.nowMillis();
-        byte[] payload = ExchangeCodec.encode(new Submission(parts));
+        token = attempts == ATTEMPTS_BEFORE_CLAIM ? port.random(Long.MAX_VALUE - 1) : token;
+        Seniority seniority =
+                attempts++ < ATTEMPTS_BEFORE_CLAIM ? null : new Seniority(token, (int) (beganMillis - startMillis));
+        byte[] payload = ExchangeCodec.encode(new Submission(parts, seniority));
         port.submit(coordinator, new PendingCommand(Command.Kind.TRANSACTION, payload, deadlineMillis, this::onResult));
     }
 
@@ -185,8 +192,8 @@ public final class TransactionRun {
     private void retry(boolean needsRoutes, Reason reason, String detail) {
         long nowMillis = port.nowMillis();
         long attemptMillis = Math.max(1, nowMillis - beganMillis);
-        long pauseMillis =
-                port.random(Math.min(PAUSE_MILLIS_MAX, attemptMillis * Math.min(attempts, PAUSE_FACTOR_MAX)));
+        long factor = attempts <= ATTEMPTS_BEFORE_CLAIM ? attempts + 1 : 2;
+        long pauseMillis = port.random(Math.min(PAUSE_MILLIS_MAX, factor * attemptMillis));
         if (nowMillis + pauseMillis + 2 * attemptMillis >= deadlineMillis) {
             refuse(reason, detail);
         } else {

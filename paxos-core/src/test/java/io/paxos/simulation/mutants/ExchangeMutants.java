@@ -4,7 +4,7 @@ package io.paxos.simulation.mutants;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Bugs in messages and transactions. Each removes one rule that docs/architecture.md states for them. */
+/** Bugs in messages and transactions. docs/architecture.md states the main rules that they break. */
 final class ExchangeMutants {
 
     private static final String TABLES = "exchange/ExchangeTables";
@@ -28,8 +28,10 @@ final class ExchangeMutants {
                 Mutant.of("unlock-before-apply", "M11", "the coordinator releases its own lock at the decision")
                         .in(
                                 TABLES,
-                                "if (coordinator.onAnswer(group, answer)) {",
-                                "if (coordinator.onAnswer(group, answer) || coordinator.isOwnCommitDue(answer.transaction())) {")
+                                "if (abort != null) {",
+                                "if (coordinator.isOwnCommitDue(answer.transaction())) {"
+                                        + " locks.unlock(new TransactionId(0, answer.transaction()), nowMillis); }"
+                                        + " if (abort != null) {")
                         .in(
                                 PARTICIPANT,
                                 "if (!locks.isHeldBy(id)) {",
