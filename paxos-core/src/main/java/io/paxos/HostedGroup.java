@@ -38,4 +38,12 @@ public record HostedGroup<M extends StateMachine>(int number, PaxosNode node, M 
     public HashSlotRange servedHashSlots() {
         return node.keys.served();
     }
+
+    /**
+     * Returns whether a transaction has locked any key, as of the applied state. A command or read without keys would
+     * then wait. The answer can change at once, so use it only as a hint. Any thread may call this method.
+     */
+    public boolean hasLocks() {
+        return node.keys.hasLocks();
+    }
 }

@@ -100,6 +100,10 @@ final class MachineKeys {
         return range == null ? atFounding : range.served();
     }
 
+    boolean hasLocks() {
+        return reads.hasLocks();
+    }
+
     void requireServed(List<byte[]> keys) {
         reads.name(keys);
         GroupRange range = ranges.refusalOf(keys);

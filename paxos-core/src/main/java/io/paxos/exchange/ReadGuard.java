@@ -43,6 +43,12 @@ public final class ReadGuard {
         return isGuarding;
     }
 
+    /** Returns whether a transaction has locked any key of the group. Any thread may call it. */
+    public boolean hasLocks() {
+        ExchangeTables tables = exchange.tables();
+        return tables != null && tables.locks.hasLocks();
+    }
+
     /** Names keys that the read in progress uses. No keys stand for the whole group. */
     public void name(List<byte[]> keys) {
         if (isGuarding) {
