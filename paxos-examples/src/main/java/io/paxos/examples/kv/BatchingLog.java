@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The reads of a batch have one level, and cost the node one read. That read begins after all of them have arrived,
  * so its level holds for each. Writes keep their order. {@link RequestLanes} orders the reads and writes of a client.
  *
+ * <p>Each write stays a command of its own, with its own keys. A batch of reads waits if one of its keys is locked. So
+ * while the log has locks, each read is a batch of its own.
+ *
  * <p>Only the event loop may use this object. The futures of reads complete on it.
  */
 final class BatchingLog implements KvLog {
@@ -33,6 +36,11 @@ final class BatchingLog implements KvLog {
         CompletableFuture<List<byte[]>> readAll(List<Read> reads, ReadLevel level);
 
         List<CompletableFuture<byte[]>> submitAll(List<KvCommand> commands);
+
+        /** Returns whether a transaction has locked keys of this log. */
+        default boolean hasLocks() {
+            return false;
+        }
     }
 
     /** Requests that wait for the end of the loop's pass, with the futures of their callers. */
@@ -68,7 +76,7 @@ final class BatchingLog implements KvLog {
     @Override
     public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
         scheduleSend();
-        if (reads.requests.size() == REQUESTS_MAX || !level.equals(readLevel)) {
+        if (reads.requests.size() == REQUESTS_MAX || !level.equals(readLevel) || target.hasLocks()) {
             sendReads();
         }
         readLevel = level;

@@ -8,7 +8,9 @@ import io.paxos.rocksdb.engine.RocksStore;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +63,11 @@ final class DiskKvStateMachine extends KvStateMachine implements KeyedDiskStateM
     public synchronized byte[] apply(Entry entry) {
         isBetweenTransactions = false;
         return super.apply(entry);
+    }
+
+    @Override
+    public synchronized Optional<String> check(List<byte[]> commands) {
+        return super.check(commands);
     }
 
     @Override

@@ -4,7 +4,9 @@ package io.paxos.examples.kv;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import java.nio.charset.StandardCharsets;
-import java.util.stream.IntStream;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
 
 /** Finds the {@linkplain HashSlots hash slot} that decides which group executes a request. */
 final class KeySlots {
@@ -39,9 +41,18 @@ final class KeySlots {
         return slot;
     }
 
-    /** Returns a key in a range that is not empty. The numbers below 110,000 cover all hash slots. */
+    /** Returns the slot of these keys. */
+    static int of(List<byte[]> keys) {
+        int slot = NONE;
+        for (byte[] key : keys) {
+            slot = combine(slot, HashSlots.of(key));
+        }
+        return slot;
+    }
+
+    /** Returns a key in a range that is not empty. It is random, so that a second call avoids a locked hash slot. */
     static byte[] anyKeyIn(HashSlotRange range) {
-        return IntStream.iterate(0, number -> number + 1)
+        return ThreadLocalRandom.current().ints()
                 .mapToObj(number -> Integer.toString(number).getBytes(StandardCharsets.US_ASCII))
                 .filter(range::containsKey)
                 .findFirst()

@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.KeyedStateMachine;
 import io.paxos.Snapshot;
+import io.paxos.TransactionalStateMachine;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.Entry;
@@ -18,7 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * The state machine of the store. It decodes a command, executes it and returns the reply in RESP2. A malformed command
  * changes nothing, and gets the same error reply on every node.
  */
-sealed class KvStateMachine implements KeyedStateMachine, UncheckedKeys permits DiskKvStateMachine {
+sealed class KvStateMachine implements KeyedStateMachine, TransactionalStateMachine, UncheckedKeys
+        permits DiskKvStateMachine {
 
     /**
      * Raise this number whenever the reply to a logged command changes. Release 1 has no {@link MatchBudget}. It
@@ -67,6 +69,15 @@ sealed class KvStateMachine implements KeyedStateMachine, UncheckedKeys permits 
         } catch (CorruptCommandException e) {
             return List.of(); // a corrupt command has no effect
         }
+    }
+
+    /**
+     * Needs no new {@link #RELEASE}. Transactions consist of the existing operations, and the library starts none while
+     * a host lacks this method.
+     */
+    @Override
+    public Optional<String> check(List<byte[]> commands) {
+        return Preconditions.check(keyspace, commands);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.paxos.ResultGoneException;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.examples.kv.Refusals.Limit;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.model.Decline;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,6 +85,9 @@ final class LogErrors {
             return RespReply.error("TRYAGAIN no leader, not applied: " + cause.getMessage());
         }
         if (cause instanceof OverloadedException) {
+            if (String.valueOf(cause.getMessage()).contains(Decline.LOCKED.describe())) {
+                return RespReply.error("TRYAGAIN not applied: " + Decline.LOCKED.describe());
+            }
             return Limit.IN_FLIGHT.refusal("too many writes are in flight, not applied: " + cause.getMessage());
         }
         if (cause instanceof CommandTooLargeException) {

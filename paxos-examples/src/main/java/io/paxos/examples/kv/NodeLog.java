@@ -82,6 +82,9 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
     private volatile boolean replayed;
     private volatile boolean loaded;
 
+    /** Whether the timer has ever found a lock in the group. */
+    private boolean hasMetLocks;
+
     /** Creates the only log of a server. */
     NodeLog(KvStateMachine stateMachine, StoreBound storeBound) {
         this(stateMachine, new StoreGate(storeBound, stateMachine::storeBytes), new ReadCounts());
@@ -116,21 +119,38 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
         ExpiryTicker expiry = new ExpiryTicker(
                 stateMachine.keyspace(),
                 () -> node.status().role() == NodeStatus.Role.LEADING,
-                () -> node.submit(KvCommand.of(Operation.TICK).encode()).exceptionallyCompose(this::tickWithKey),
+                () -> tick(node),
                 System.nanoTime());
         running = new Running(node, once, upgrade, expiry, node.status().knownChosen());
     }
 
-    /** A split refuses commands without keys. The keys that it has not paused must still expire. */
-    private CompletableFuture<byte[]> tickWithKey(Throwable failure) {
+    /**
+     * A {@code TICK} has no keys. A split refuses it, although the keys that are not paused must still expire. At any
+     * lock, it would hold up all writes of this host, and all new transactions. In both cases a read of one key
+     * replaces it.
+     */
+    private CompletableFuture<byte[]> tick(PaxosNode node) {
+        hasMetLocks |= hasLocks();
+        return hasMetLocks
+                ? tickWithKey(node)
+                : node.submit(KvCommand.of(Operation.TICK).encode())
+                        .exceptionallyCompose(failure -> failure instanceof KeyMovedException
+                                ? tickWithKey(node)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<byte[]> tickWithKey(PaxosNode node) {
         HostedGroup<?> replica = group;
         HashSlotRange served = replica == null ? HashSlotRange.EMPTY : replica.servedHashSlots();
-        if (replica == null || served.count() == 0 || !(failure instanceof KeyMovedException)) {
-            return CompletableFuture.failedFuture(failure);
-        }
-        return replica.node()
-                .submit(KvCommand.of(Operation.EXISTS, KeySlots.anyKeyIn(served))
-                        .encode());
+        return served.count() == 0
+                ? CompletableFuture.completedFuture(LogErrors.KEY_MOVED)
+                : node.submit(KvCommand.of(Operation.EXISTS, KeySlots.anyKeyIn(served)).encode());
+    }
+
+    @Override
+    public boolean hasLocks() {
+        HostedGroup<?> replica = group;
+        return replica != null && replica.hasLocks();
     }
 
     /** Starts a thread that runs the task every {@link #POLL_MILLIS}, with the current {@link System#nanoTime}. */

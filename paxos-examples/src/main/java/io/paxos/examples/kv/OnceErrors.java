@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.Refusals.Limit;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.model.Decline;
 
 /** The error replies to a {@link OnceCommand}. The leading error code states whether the command took effect. */
 final class OnceErrors {
@@ -14,6 +15,18 @@ final class OnceErrors {
         return RespReply.error("APPLIED sequence " + sequence + " of client '" + name.client()
                 + "' was applied before, and its reply is no longer stored; the last applied sequence is "
                 + lastApplied);
+    }
+
+    /** The command had no effect. Unlike after all other refusals, the same number cannot be used again. */
+    static byte[] declined(OnceName name, long sequence, Decline cause) {
+        return RespReply.error("DECLINED sequence " + sequence + " of client '" + name.client()
+                + "' is not applied, and is used up, so send the command with your next number: " + cause.describe());
+    }
+
+    /** The reply is no longer stored, and the log remembers only the last command that it has declined. */
+    static byte[] appliedOrDeclined(OnceName name, long sequence) {
+        return RespReply.error("UNKNOWN sequence " + sequence + " of client '" + name.client()
+                + "' was applied or declined, and is used up. Its reply is no longer stored, so do not retry");
     }
 
     /** The client skipped a sequence number. */

@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.ClientGateway;
 import io.paxos.model.Command;
+import io.paxos.model.Decline;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionOpening;
@@ -116,6 +117,9 @@ final class OnceSession implements SessionReceiver {
 
     /** The next sequence that the session accepts, or 0 while it is unknown. */
     private long expectedSequence;
+
+    /** The last command that the group has declined. An earlier one without a stored reply may be declined too. */
+    private @Nullable SessionResult lastDeclined;
 
     private long sentNanos;
     private boolean needsResend;
@@ -241,10 +245,30 @@ final class OnceSession implements SessionReceiver {
     }
 
     private byte[] answerTo(long sequence) {
-        SessionResult result = answers.get(sequence);
-        return result != null && result.status() == SessionResult.Status.APPLIED
-                ? result.result()
+        SessionResult declined = lastDeclined;
+        SessionResult result = declined != null && declined.sequence() == sequence ? declined : answers.get(sequence);
+        if (result != null && result.status() == SessionResult.Status.APPLIED) {
+            return result.result();
+        }
+        if (result != null && result.status() == SessionResult.Status.DECLINED) {
+            return OnceErrors.declined(name, sequence - 1, Decline.decode(result.result()));
+        }
+        return declined != null && sequence < declined.sequence()
+                ? OnceErrors.appliedOrDeclined(name, sequence - 1)
                 : OnceErrors.replyNotStored(name, sequence - 1, expectedSequence - FIRST_COMMAND);
+    }
+
+    private void remember(SessionResult result) {
+        answers.putIfAbsent(result.sequence(), result);
+        if (result.status() == SessionResult.Status.DECLINED
+                && (lastDeclined == null || lastDeclined.sequence() < result.sequence())) {
+            lastDeclined = result;
+        }
+    }
+
+    private void forgetAnswers() {
+        answers.clear();
+        lastDeclined = null;
     }
 
     // ---- commands to the log ----
@@ -307,8 +331,8 @@ final class OnceSession implements SessionReceiver {
                 return;
             }
             expectedSequence = reportedSequence;
-            answers.clear();
-            cached.forEach(result -> answers.put(result.sequence(), result));
+            forgetAnswers();
+            cached.forEach(this::remember);
             isFenced = answers.values().removeIf(result -> result.status() == SessionResult.Status.KEY_MOVED);
             if (expectedSequence == OPENING && !pending.isEmpty() && !pending.containsKey(OPENING)) {
                 failPending(OnceErrors::expiredWithUnknownOutcome);
@@ -344,7 +368,7 @@ final class OnceSession implements SessionReceiver {
         failPending(expectedSequence > OPENING ? OnceErrors::expiredWithUnknownOutcome : OnceErrors::notOpened);
         failWaiting(OnceErrors::notOpened);
         expectedSequence = OPENING;
-        answers.clear();
+        forgetAnswers();
         return true;
     }
 
@@ -357,7 +381,7 @@ final class OnceSession implements SessionReceiver {
 
     private void onResult(SessionResult result) {
         switch (result.status()) {
-            case APPLIED, RESULT_GONE -> onApplied(result);
+            case APPLIED, RESULT_GONE, DECLINED -> onSequenceUsed(result);
             case EXPIRED -> onExpired(result.sequence());
             case KEY_MOVED -> {
                 isFenced = true;
@@ -368,10 +392,10 @@ final class OnceSession implements SessionReceiver {
         }
     }
 
-    private void onApplied(SessionResult result) {
+    private void onSequenceUsed(SessionResult result) {
         long sequence = result.sequence();
         expectedSequence = Math.max(expectedSequence, sequence + 1);
-        answers.putIfAbsent(sequence, result);
+        remember(result);
         answers.headMap(expectedSequence - ANSWERS_KEPT, false).clear();
         Pending entry = pending.remove(sequence);
         if (entry != null) {
@@ -391,7 +415,7 @@ final class OnceSession implements SessionReceiver {
             }
         } else if (!pending.containsKey(OPENING)) {
             expectedSequence = OPENING;
-            answers.clear();
+            forgetAnswers();
             failPending(OnceErrors::expired);
         }
     }

@@ -49,7 +49,7 @@ final class UnixTimeWrites {
         if (held.isEmpty() && !UnixTimes.occurIn(command)) {
             return log.submit(command);
         }
-        return hold(() -> log.submit(convert(command)), error -> error, eventLoop);
+        return hold(command, () -> log.submit(convert(command)), error -> error, eventLoop);
     }
 
     /** Works like {@link KvLog#submitOnce}. */
@@ -59,6 +59,7 @@ final class UnixTimeWrites {
         }
         // Other errors would promise that the command had no effect, but an earlier attempt may have been applied.
         return hold(
+                once.command(),
                 () -> log.submitOnce(
                         new OnceCommand(once.user(), once.client(), once.sequence(), convert(once.command()))),
                 error -> ErrorCode.of(error) == ErrorCode.TRYAGAIN ? error : OnceErrors.unknown(once),
@@ -74,20 +75,20 @@ final class UnixTimeWrites {
     }
 
     private CompletableFuture<byte[]> hold(
-            Supplier<CompletableFuture<byte[]>> write, Function<byte[], byte[]> refusal, Executor eventLoop) {
+            KvCommand command, Supplier<CompletableFuture<byte[]>> write, Function<byte[], byte[]> refusal, Executor eventLoop) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         held.add(new Held(write, refusal, reply));
         if (held.size() == 1) {
-            var unused = start(this::probeLog)
+            var unused = start(() -> probeLog(command.keys().get(0)))
                     .exceptionally(LogErrors::replyToRead)
                     .thenAcceptAsync(this::release, eventLoop);
         }
         return reply;
     }
 
-    /** Waits for a leader, and then for the {@link UpgradeGuard}. Neither request changes a key. */
-    private CompletableFuture<byte[]> probeLog() {
-        return log.read(KvCommand.of(Operation.DBSIZE), ReadLevel.LINEARIZABLE, Supplier::get)
+    /** Waits for a leader, for a lock on the key, and then for the {@link UpgradeGuard}. It changes no key. */
+    private CompletableFuture<byte[]> probeLog(byte[] key) {
+        return log.read(KvCommand.of(Operation.EXISTS, key), ReadLevel.LINEARIZABLE, Supplier::get)
                 .thenCompose(reply -> !isError(reply) && log.mayDelay(Operation.TICK)
                         ? log.submit(KvCommand.of(Operation.TICK))
                         : CompletableFuture.completedFuture(reply));
@@ -111,7 +112,7 @@ final class UnixTimeWrites {
         return CompletableFuture.completedFuture(request).thenCompose(Supplier::get);
     }
 
-    /** A split refuses the probe because it has no keys. The read has still found a leader. */
+    /** A split can refuse the probe. The read has still found a leader. */
     private static boolean isError(byte[] reply) {
         return reply[0] == '-' && reply != LogErrors.KEY_MOVED;
     }
