@@ -6,7 +6,7 @@ import io.paxos.ReadLevel;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.admin.member.MemberRequest;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -63,10 +63,10 @@ sealed interface Action {
     record Describe(Function<ClientOptions, byte[]> reply) implements Action {}
 
     /**
-     * Watches keys for the next transaction. {@code ticket} receives the number that {@link WatchedKeys} assigns
-     * when the command is applied.
+     * Watches keys for the next transaction. {@code tickets} receives the number that {@link WatchedKeys} assigns
+     * to each key when the command is applied.
      */
-    record Watch(KvCommand command, AtomicLong ticket) implements Action {}
+    record Watch(KvCommand command, AtomicLongArray tickets) implements Action {}
 
     /**
      * Submits a transaction that has watched keys. The supplier builds the command from the ticket of each

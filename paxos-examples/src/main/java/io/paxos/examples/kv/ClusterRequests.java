@@ -6,7 +6,9 @@ import io.paxos.GroupLayout;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.login.UserRight;
+import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +35,9 @@ final class ClusterRequests {
     private final RedisLogin login;
     private final SplitRetries retries;
 
+    /** Null without {@code --cross-slot}. */
+    private final @Nullable CrossSlotRequests crossSlot;
+
     /** The number of ranges in the map that has routed the requests in flight. Each split raises it. */
     private int routedRanges;
 
@@ -50,10 +55,14 @@ final class ClusterRequests {
         this.client = new ClientRouting(map == null ? 0 : map.epoch());
         this.login = login;
         this.retries = new SplitRetries(channel, routes::isPaused, routes::pauseNanosMax);
+        this.crossSlot = routes.isCrossSlot() ? new CrossSlotRequests(routes, channel) : null;
     }
 
     /** Returns the action, or its rejection. Call it for each request, before the {@link MultiBlock} sees it. */
     Action check(Action action) {
+        if (crossSlotFor(action) != null) {
+            return checkAnyKeys(action);
+        }
         if (transaction.isEmpty()) {
             transactionSlot = KeySlots.NONE;
         }
@@ -88,6 +97,43 @@ final class ClusterRequests {
         return action;
     }
 
+    /** {@code ONCE} is never relayed, because its session needs a replica. */
+    private @Nullable CrossSlotRequests crossSlotFor(Action action) {
+        return action instanceof Action.Once ? null : crossSlot;
+    }
+
+    private Action checkAnyKeys(Action action) {
+        KvCommand command = NodeRequests.commandOf(action);
+        if (command == null) {
+            return action;
+        }
+        for (byte[] key : login.isLimited() ? command.keys() : List.<byte[]>of()) {
+            Action denial = denialOf(action, HashSlots.of(key));
+            if (denial != null) {
+                return denial;
+            }
+        }
+        if (transaction.isOpen() && CrossSlotRequests.isConditional(command)) {
+            return CrossSlotRequests.CONDITION_IN_TRANSACTION;
+        }
+        return transaction.isOpen() && GroupListings.lists(command) ? LISTING_IN_TRANSACTION : action;
+    }
+
+    /** Returns the request's lane, given the one from {@link NodeRequests#laneOf}. */
+    Object laneOf(Action action, Object lane) {
+        return crossSlot == null ? lane : crossSlot.laneOf(action, lane);
+    }
+
+    /** Returns the memory that the reply needs besides {@link NodeRequests#reservationOf}. */
+    int reservationOf(Action action) {
+        return crossSlot == null ? 0 : crossSlot.reservationOf(action);
+    }
+
+    /** Returns whether the connection must take no further request. */
+    boolean mustClose() {
+        return crossSlot != null && crossSlot.hasUnknownWrite();
+    }
+
     /** Returns null if the user's groups include that of the hash slot. */
     private @Nullable Action denialOf(Action action, int slot) {
         SlotMap map = routes.map();
@@ -111,10 +157,27 @@ final class ClusterRequests {
         Action action = requested instanceof Action.Commit commit
                 ? new Action.Submit(commit.command().get())
                 : requested;
+        if (mustClose()) {
+            return CompletableFuture.completedFuture(
+                    action instanceof Action.Once once
+                            ? OnceErrors.unknown(once.command())
+                            : CrossSlotRequests.AFTER_UNKNOWN);
+        }
+        CompletableFuture<byte[]> reply = dispatch(action, level, right, gate, host);
+        return crossSlot != null && (action instanceof Action.Submit || action instanceof Action.Flush)
+                ? reply.thenApply(crossSlot::onWritten)
+                : reply;
+    }
+
+    private CompletableFuture<byte[]> dispatch(
+            Action action, ReadLevel level, UserRight right, KvLog.ReadGate gate, NodeRequests host) {
         if (action instanceof Action.Flush) {
             return flush(scopeOf(right));
         }
-        int slot = KeySlots.of(action);
+        int slot = crossSlot == null ? KeySlots.of(action) : CrossSlotRequests.slotOf(action);
+        if (crossSlot != null && slot == KeySlots.SEVERAL) {
+            return crossSlot.relay(action, level, gate);
+        }
         if (slot == KeySlots.NONE) {
             return action instanceof Action.Read read
                     ? retries.send(
@@ -136,8 +199,15 @@ final class ClusterRequests {
         if (ranges != routedRanges) { // in the child, it could overtake a write that the parent is about to refuse
             return CompletableFuture.completedFuture(LogErrors.KEY_MOVED);
         }
-        KvReplica replica = replicaFor(map, slot);
-        if (replica == null && map != null && routes.awaitsChild(map, map.rangeOf(slot))) {
+        CrossSlotRequests relay = crossSlotFor(action);
+        KvReplica replica = relay == null ? replicaFor(map, slot) : relay.replicaFor(map, slot);
+        if (relay != null && relay.hasUnknownWrite()) { // this request was held meanwhile
+            return CompletableFuture.completedFuture(CrossSlotRequests.AFTER_UNKNOWN);
+        }
+        if (relay != null && relay.choosesRelay(replica != null, isAlone)) {
+            return relay.relay(action, level, gate);
+        }
+        if (replica == null && map != null && (relay != null || routes.awaitsChild(map, map.rangeOf(slot)))) {
             return CompletableFuture.completedFuture(LogErrors.KEY_MOVED);
         }
         boolean needsLeader = !(action instanceof Action.Read) || level.equals(ReadLevel.LINEARIZABLE);
@@ -174,15 +244,19 @@ final class ClusterRequests {
     private CompletableFuture<byte[]> erase(
             ListingScope scope, ListingScope.Groups groups, AtomicBoolean wasInterrupted) {
         Map<GroupLayout, KvReplica> replicas = new LinkedHashMap<>();
+        List<KvLog> logs = new ArrayList<>();
         for (GroupLayout group : groups.list()) {
+            if (crossSlot != null) {
+                logs.add(new RelayedListings(routes, group));
+                continue;
+            }
             KvReplica replica = routes.runningVoter(group);
             if (replica == null) {
                 return ListingScope.refuse(scope.absenceOf(group));
             }
             replicas.put(group, replica);
+            logs.add(replica.log);
         }
-        List<KvLog> logs =
-                replicas.values().stream().<KvLog>map(replica -> replica.log).toList();
         SlotMap map = routes.map();
         boolean hasSplit = map == null || map.layout().hasSplit();
         return KeyEraser.eraseGroups(logs, hasSplit, channel.eventLoop()).thenApply(reply -> {
@@ -228,6 +302,9 @@ final class ClusterRequests {
     private byte[] afterFailure(Action action, int slot, byte[] reply) {
         KvReplica replica =
                 routes.replicaFor(Objects.requireNonNull(routes.map()).rangeOf(slot));
+        if (crossSlotFor(action) != null) {
+            return replica == null ? LogErrors.KEY_MOVED : reply; // the next attempt is relayed
+        }
         boolean isServedHere =
                 replica != null && !(replica.isLedBy(NodeId.NONE) && ErrorCode.of(reply) == ErrorCode.TRYAGAIN);
         return isServedHere ? reply : redirect(action, slot);
@@ -252,7 +329,11 @@ final class ClusterRequests {
     }
 
     private byte[] redirect(Action action, int slot) {
-        byte[] error = RespReply.error(routes.redirect(slot, client));
+        SlotMap map = crossSlotFor(action) == null ? null : routes.map();
+        byte[] error = RespReply.error(
+                map == null
+                        ? routes.redirect(slot, client)
+                        : ClusterRoutes.down(map.rangeOf(slot).group()));
         return action instanceof Action.Once && ErrorCode.of(error) == ErrorCode.LOADING
                 ? NodeLog.STARTING_ONCE
                 : error;

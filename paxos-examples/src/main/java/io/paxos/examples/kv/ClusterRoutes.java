@@ -34,13 +34,15 @@ final class ClusterRoutes {
     private final NodeId self;
     private final ClusterOption.Address ownAddress;
     private final boolean listsAllGroups;
+    private final boolean isCrossSlot;
     private volatile @Nullable KvReplicas replicas;
     private volatile @Nullable SlotMap map;
 
-    ClusterRoutes(NodeId self, ClusterOption.Address ownAddress, boolean listsAllGroups) {
+    ClusterRoutes(NodeId self, ClusterOption.Address ownAddress, boolean listsAllGroups, boolean isCrossSlot) {
         this.self = self;
         this.ownAddress = ownAddress;
-        this.listsAllGroups = listsAllGroups;
+        this.listsAllGroups = listsAllGroups || isCrossSlot;
+        this.isCrossSlot = isCrossSlot;
     }
 
     /** Begins to route requests, and publishes this host's address. */
@@ -56,6 +58,16 @@ final class ClusterRoutes {
 
     boolean listsAllGroups() {
         return listsAllGroups;
+    }
+
+    /** Returns whether this host relays requests instead of redirecting them. */
+    boolean isCrossSlot() {
+        return isCrossSlot;
+    }
+
+    /** Call it only after {@link #map} has returned a map. */
+    KvReplicas replicas() {
+        return Objects.requireNonNull(replicas);
     }
 
     /** Returns a recent map of the current layout, or null until the host knows its groups. */

@@ -23,7 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * Translates a request into an {@link Action}, and checks its arity and limits. The translation has no side effects, so
@@ -60,8 +60,7 @@ final class CommandTable {
         for (Action.Control control : Action.Control.values()) {
             define(control.name(), 0, 0, a -> control);
         }
-        ActionParser watch =
-                a -> new Action.Watch(new KvCommand(Operation.WATCH, a), new AtomicLong(WatchedKeys.NO_TICKET));
+        ActionParser watch = a -> new Action.Watch(new KvCommand(Operation.WATCH, a), new AtomicLongArray(a.size()));
         entries.put("WATCH", new CommandDefinition(1, UNLIMITED, "k*", watch));
         define("ONCE", 3, UNLIMITED, this::parseOnce);
         define("PING", 0, UNLIMITED, CommandTable::parsePing);

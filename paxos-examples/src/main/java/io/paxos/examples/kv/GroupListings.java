@@ -56,7 +56,7 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
         for (GroupLayout group : groups) {
             total = total.thenCompose(earlier -> isFinal(earlier)
                     ? CompletableFuture.completedFuture(earlier)
-                    : readGroup(group, command, (machine, storeRead) -> {
+                    : readGroup(group, command, storeRead -> {
                         byte[] own = storeRead.get();
                         return isFinal(own) ? own : merge.apply(earlier, own);
                     }));
@@ -69,8 +69,15 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
         return reply.length == 0 || reply[0] == '-';
     }
 
+    private CompletableFuture<byte[]> readGroup(GroupLayout group, KvCommand command, KvLog.ReadGate reader) {
+        return scope.routes().isCrossSlot()
+                ? new RelayedListings(scope.routes(), group)
+                        .read(command, level, storeRead -> gate.read(() -> reader.read(storeRead)))
+                : readReplica(group, command, (machine, storeRead) -> reader.read(storeRead));
+    }
+
     /** @param reader builds the reply on the group's apply thread; its supplier executes the command */
-    private CompletableFuture<byte[]> readGroup(
+    private CompletableFuture<byte[]> readReplica(
             GroupLayout group, KvCommand command, BiFunction<KvStateMachine, Supplier<byte[]>, byte[]> reader) {
         KvReplica replica = scope.routes().runningVoter(group);
         if (replica == null) {
@@ -85,7 +92,7 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
     }
 
     private static byte[] add(byte[] first, byte[] second) {
-        return RespReply.integer(headerOf(first) + headerOf(second));
+        return RespReply.integer(RespReply.numberOf(first) + RespReply.numberOf(second));
     }
 
     private static byte[] concatenate(byte[] first, byte[] second) {
@@ -93,17 +100,13 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
             return KvStore.TOO_MANY_KEYS;
         }
         ByteArrayOutputStream both = new ByteArrayOutputStream(first.length + second.length);
-        both.writeBytes(("*" + (headerOf(first) + headerOf(second)) + "\r\n").getBytes(StandardCharsets.US_ASCII));
+        both.writeBytes(("*" + (RespReply.numberOf(first) + RespReply.numberOf(second)) + "\r\n")
+                .getBytes(StandardCharsets.US_ASCII));
         for (byte[] array : List.of(first, second)) {
             int start = headerEnd(array) + 2;
             both.write(array, start, array.length - start);
         }
         return both.toByteArray();
-    }
-
-    /** Returns the number in the reply's first line. */
-    private static long headerOf(byte[] reply) {
-        return Long.parseLong(new String(reply, 1, headerEnd(reply) - 1, StandardCharsets.US_ASCII));
     }
 
     private static int headerEnd(byte[] reply) {
@@ -135,7 +138,11 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
         long first = firstCursorOf(remaining.get(0)) + version;
         long afterGroup = remaining.size() == 1 ? 0 : firstCursorOf(remaining.get(1)) + version;
         ScanPage.Cursors cursors = new ScanPage.Cursors(first, GROUP_BITS + VERSION_BITS, VERSION_BITS, afterGroup);
-        return readGroup(
+        if (scope.routes().isCrossSlot()) {
+            return new RelayedListings(scope.routes(), remaining.get(0))
+                    .scan(cursors, Math.max(cursor, first), command.number(1), command.argument(2), gate);
+        }
+        return readReplica(
                 remaining.get(0),
                 command,
                 (machine, storeRead) -> machine.scan(cursors, Math.max(cursor, first), command));

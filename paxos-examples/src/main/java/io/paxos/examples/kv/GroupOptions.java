@@ -47,6 +47,7 @@ final class GroupOptions {
             int replicasPerHost,
             ClusterOption.Address redisAddress,
             boolean listsAllGroups,
+            boolean isCrossSlot,
             @Nullable Integer meteredGroupsMax) {
 
         /** Refuses a founding with a mistake that would be permanent. Any other start only warns about its limits. */
@@ -106,6 +107,12 @@ final class GroupOptions {
             description = "Make DBSIZE, KEYS, SCAN and FLUSHALL cover all groups, for clients without cluster support."
                     + " Cluster clients then see each key once per host (default: the groups that this host owns).")
     private boolean listsAllGroups;
+
+    @Option(
+            names = "--cross-slot",
+            description = "Serve every key, for clients without cluster support. Commands and transactions over several"
+                    + " hash slots are atomic. Includes --list-all-groups. One log needs no such option.")
+    private boolean isCrossSlot;
 
     @Option(
             names = "--metered-groups-max",
@@ -202,6 +209,7 @@ final class GroupOptions {
                     (groups * replicas() + hostCount - 1) / hostCount,
                     Objects.requireNonNullElse(redisAddress, reached),
                     listsAllGroups,
+                    isCrossSlot,
                     meteredGroupsMax);
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(command, invalid.getMessage());

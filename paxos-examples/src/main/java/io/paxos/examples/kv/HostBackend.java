@@ -39,7 +39,8 @@ final class HostBackend implements KvBackend {
         this.groups = groups;
         this.stores = stores;
         this.transport = transport;
-        this.routes = new ClusterRoutes(settings.id(), groups.redisAddress(), groups.listsAllGroups());
+        this.routes =
+                new ClusterRoutes(settings.id(), groups.redisAddress(), groups.listsAllGroups(), groups.isCrossSlot());
     }
 
     /** Returns null until the host has started. */

@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-
 /** Finds the {@linkplain HashSlots hash slot} that decides which group executes a request. */
 final class KeySlots {
 
@@ -52,7 +51,8 @@ final class KeySlots {
 
     /** Returns a key in a range that is not empty. It is random, so that a second call avoids a locked hash slot. */
     static byte[] anyKeyIn(HashSlotRange range) {
-        return ThreadLocalRandom.current().ints()
+        return ThreadLocalRandom.current()
+                .ints()
                 .mapToObj(number -> Integer.toString(number).getBytes(StandardCharsets.US_ASCII))
                 .filter(range::containsKey)
                 .findFirst()

@@ -204,14 +204,16 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             ReadLevel level = readLevel;
             UserRight right = client.login().right(); // a later AUTH must not widen a request that waits
             reply.request = () -> startRequest(action, level, right, reply);
-            lanes.add(node.laneOf(action), reply.request);
+            Object lane = node.laneOf(action);
+            lanes.add(cluster == null ? lane : cluster.laneOf(action, lane), reply.request);
             startReady();
         }
     }
 
     private void startRequest(Action action, ReadLevel level, UserRight right, PendingReply reply) {
         // Twice the reservation is a quarter of the largest reply. Such replies then fit into a quarter of the heap.
-        int reservedBytes = 2 * NodeRequests.reservationOf(action);
+        int reservedBytes =
+                2 * (NodeRequests.reservationOf(action) + (cluster == null ? 0 : cluster.reservationOf(action)));
         if (reservedBytes > 0 && !reply.tryReserve(reservedBytes)) {
             reply.defer();
             onEnded();
@@ -326,6 +328,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     /** Starts requests and writes replies. Any failure closes the connection. */
     private void drain() {
         try {
+            closing |= cluster != null && cluster.mustClose();
             startReady();
             write();
             if (replyBudget.isClosed()) {

@@ -7,6 +7,7 @@ import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** One start of a group's replica, with the parts that serve its Redis clients. Thread-safe. */
@@ -37,10 +38,19 @@ final class KvReplica implements AutoCloseable {
         log = new NodeLog(machine, storeGate, reads);
         once = new OnceSessions(
                 node.clients(),
-                () -> node.read(ReadLevel.LINEARIZABLE, machine::storeBytes),
+                () -> node.read(ReadLevel.LINEARIZABLE, this::readNothing),
                 command -> storeGate.refusal(command, storeGate.usedBytes()),
                 sessions);
         log.startServingGroup(group, once);
+    }
+
+    /** Lets a read only catch up. If it named no key, it would wait until the group has no lock. */
+    private boolean readNothing() {
+        HashSlotRange served = group.servedHashSlots();
+        if (group.hasLocks() && served.count() > 0) {
+            group.requireKeys(List.of(KeySlots.anyKeyIn(served)));
+        }
+        return true;
     }
 
     /**

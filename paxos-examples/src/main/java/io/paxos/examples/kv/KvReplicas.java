@@ -2,10 +2,12 @@
 package io.paxos.examples.kv;
 
 import io.paxos.ClusterLayout;
+import io.paxos.GroupLayout;
 import io.paxos.HostedGroup;
 import io.paxos.NodeCounts;
 import io.paxos.NodeTimings;
 import io.paxos.PaxosHost;
+import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionCensus;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,12 +142,26 @@ final class KvReplicas implements AutoCloseable {
         }
     }
 
+    /** Returns the error reply if a voter of the key's group has no space for an encoded command, or else null. */
+    byte @Nullable [] storeRefusal(byte[] key, byte[] command) {
+        ClusterLayout layout = host.layout();
+        GroupLayout group = layout.groupOfHashSlot(HashSlots.of(key)).orElseThrow();
+        KvReplica own = byGroup.get(group.number());
+        StoreGate gate = own == null ? new StoreGate(bound, () -> 0) : own.storeGate;
+        if (own == null) {
+            otherFullHosts(layout).filter(group.voters()::contains).findFirst().ifPresent(gate::setFullVoter);
+        }
+        return gate.refusal(command, gate.usedBytes());
+    }
+
     /** A host that is down cannot report that it has space again, so it does not count. */
+    private Stream<NodeId> otherFullHosts(ClusterLayout layout) {
+        return layout.fullHosts().stream().filter(other -> !other.equals(host.node()) && host.isReachable(other));
+    }
+
     private void findFullVoters() {
         ClusterLayout layout = host.layout();
-        List<NodeId> full = layout.fullHosts().stream()
-                .filter(other -> !other.equals(host.node()) && host.isReachable(other))
-                .toList();
+        List<NodeId> full = otherFullHosts(layout).toList();
         byGroup.forEach((group, replica) -> replica.storeGate.setFullVoter(
                 full.isEmpty()
                         ? null

@@ -23,7 +23,7 @@ record ListingScope(ClusterRoutes routes, ClientRouting client, UserRight right,
             + " command would omit. Reconnect with a cluster client, or start the server with --list-all-groups";
     static final String OWNERS_CHANGED =
             "CLUSTERDOWN not applied: hash slots have a new master. Reload the slot map, and begin again";
-    private static final String UNCONFIRMED =
+    static final String UNCONFIRMED =
             "CLUSTERDOWN not applied: the placement has not confirmed which groups this host owns";
 
     /** Makes the versions of two processes differ. */

@@ -5,6 +5,7 @@ import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -189,8 +190,9 @@ final class MultiBlock {
     private static KvCommand buildWatchedTransaction(List<Action.Watch> watches, List<byte[]> commands) {
         List<byte[]> all = new ArrayList<>();
         for (Action.Watch watch : watches) {
-            for (byte[] key : watch.command().arguments()) {
-                all.add(encodeUnchangedCheck(key, watch.ticket().get()));
+            for (int i = 0; i < watch.tickets().length(); i++) {
+                all.add(encodeUnchangedCheck(
+                        watch.command().argument(i), watch.tickets().get(i)));
             }
         }
         all.addAll(commands);
@@ -202,14 +204,19 @@ final class MultiBlock {
     }
 
     /**
-     * Stores the result of an applied {@code WATCH}, which is its {@linkplain WatchedKeys ticket}. Returns the reply
-     * for the client. Any thread may call it.
+     * Stores the result of an applied {@code WATCH}, which is its {@linkplain WatchedKeys ticket}. Across hash slots,
+     * it is an array with a ticket for each key. Returns the reply for the client. Any thread may call it.
      */
     static byte[] onWatched(Action.Watch watch, byte[] result) {
-        if (result[0] != ':') {
+        if (result[0] == '-') {
             return result;
         }
-        watch.ticket().set(Long.parseLong(OptionParser.text(result).substring(1).strip()));
+        List<byte[]> tickets = result[0] == '*'
+                ? RespReply.elementsOf(result)
+                : Collections.nCopies(watch.tickets().length(), result);
+        for (int i = 0; i < tickets.size(); i++) {
+            watch.tickets().set(i, RespReply.numberOf(tickets.get(i)));
+        }
         return RespReply.status("OK");
     }
 

@@ -144,7 +144,8 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
         HashSlotRange served = replica == null ? HashSlotRange.EMPTY : replica.servedHashSlots();
         return served.count() == 0
                 ? CompletableFuture.completedFuture(LogErrors.KEY_MOVED)
-                : node.submit(KvCommand.of(Operation.EXISTS, KeySlots.anyKeyIn(served)).encode());
+                : node.submit(KvCommand.of(Operation.EXISTS, KeySlots.anyKeyIn(served))
+                        .encode());
     }
 
     @Override

@@ -75,7 +75,10 @@ final class UnixTimeWrites {
     }
 
     private CompletableFuture<byte[]> hold(
-            KvCommand command, Supplier<CompletableFuture<byte[]>> write, Function<byte[], byte[]> refusal, Executor eventLoop) {
+            KvCommand command,
+            Supplier<CompletableFuture<byte[]>> write,
+            Function<byte[], byte[]> refusal,
+            Executor eventLoop) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         held.add(new Held(write, refusal, reply));
         if (held.size() == 1) {

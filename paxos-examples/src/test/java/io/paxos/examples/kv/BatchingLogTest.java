@@ -24,6 +24,12 @@ class BatchingLogTest {
     private static final class EchoTarget extends StubKvLog implements BatchingLog.Target {
         final List<String> batches = new ArrayList<>();
         boolean fails;
+        boolean hasLocks;
+
+        @Override
+        public boolean hasLocks() {
+            return hasLocks;
+        }
 
         private List<byte[]> keysOf(String name, Stream<KvCommand> commands) {
             if (fails) {
@@ -69,6 +75,16 @@ class BatchingLogTest {
                 .map(future -> future.handle((reply, failure) -> failure == null ? OptionParser.text(reply) : "-")
                         .getNow("?"))
                 .collect(Collectors.joining());
+    }
+
+    @Test
+    void readsTravelAloneWhileKeysAreLocked() {
+        target.hasLocks = true;
+        var futures = List.of(read('a', ReadLevel.LINEARIZABLE), read('b', ReadLevel.LINEARIZABLE));
+        runLoop();
+
+        assertEquals(List.of("linearizable a", "linearizable b"), target.batches);
+        assertEquals("ab", replies(futures));
     }
 
     @Test

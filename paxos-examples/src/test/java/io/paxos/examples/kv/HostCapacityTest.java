@@ -28,8 +28,8 @@ class HostCapacityTest {
 
     @Test
     void onlyAFoundingIsRefused() throws LastingFailure {
-        var settings =
-                new GroupOptions.Settings(80, 1, Map.of(), false, 80, new ClusterOption.Address("a", 1), false, null);
+        var settings = new GroupOptions.Settings(
+                80, 1, Map.of(), false, 80, new ClusterOption.Address("a", 1), false, false, null);
         HostCapacity capacity = new HostCapacity(256, 1 << 30);
         settings.check(capacity, 1, false, false);
         assertEquals(

@@ -71,7 +71,8 @@ final class InProcessKvNode implements AutoCloseable {
 
     /** Returns the table of a host that has not started. It has all commands. */
     static CommandTable tableOfHost() {
-        ClusterRoutes routes = new ClusterRoutes(new NodeId(1), new ClusterOption.Address("localhost", 1), false);
+        ClusterRoutes routes =
+                new ClusterRoutes(new NodeId(1), new ClusterOption.Address("localhost", 1), false, false);
         ClusterCommands cluster = new ClusterCommands(new ClusterId("kv"), routes);
         return new CommandTable(new HandshakeCommands("test", () -> "info", cluster), new Saves(() -> null), 512 << 10);
     }

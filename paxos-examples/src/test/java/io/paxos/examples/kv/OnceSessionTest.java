@@ -10,6 +10,7 @@ import io.paxos.ReadLevel;
 import io.paxos.ReadReceiver;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
+import io.paxos.model.Decline;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -116,6 +117,17 @@ class OnceSessionTest {
                 .encode();
         table.judge(new Command(Command.Kind.SESSION_OPEN, session.name().session(), 1, 1, 1, opening), 0);
         return table.applied(Position.FIRST, new byte[0]);
+    }
+
+    @Test
+    void numberBeforeADeclinedOneIsNotReportedAsAppliedWithoutItsReply() {
+        var declined = new SessionResult(3, SessionResult.Status.DECLINED, Position.FIRST, Decline.LOCKED.encode());
+        session.attached(5, List.of(declined));
+
+        assertTrue(text(call(1)).startsWith("-UNKNOWN sequence 1 of client 'c' was applied or declined"));
+        assertTrue(text(call(2)).startsWith("-DECLINED sequence 2 of client 'c' is not applied, and is used up"));
+        assertTrue(text(call(3)).startsWith("-APPLIED sequence 3"));
+        assertEquals(List.of(), sent);
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.paxos.examples.kv.resp;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -111,6 +113,47 @@ public final class RespReply {
         }
         converted.write(reply, copied, reply.length - copied);
         return converted.toByteArray();
+    }
+
+    /** Returns the number in the first line of a well-formed integer, array or bulk string. */
+    public static long numberOf(byte[] reply) {
+        return numberAt(reply, 0);
+    }
+
+    /** Returns the encoded elements of a well-formed array. */
+    public static List<byte[]> elementsOf(byte[] array) {
+        List<byte[]> elements = new ArrayList<>();
+        int start = nextLine(array, 0);
+        while (start < array.length) {
+            int end = endOf(array, start);
+            elements.add(Arrays.copyOfRange(array, start, end));
+            start = end;
+        }
+        return elements;
+    }
+
+    private static int endOf(byte[] reply, int start) {
+        int end = start;
+        for (long open = 1; open > 0; open--) {
+            byte type = reply[end];
+            long size = type == '$' || type == '*' ? numberAt(reply, end) : -1;
+            end = nextLine(reply, end) + (type == '$' && size >= 0 ? (int) size + 2 : 0);
+            open += type == '*' ? Math.max(0, size) : 0;
+        }
+        return end;
+    }
+
+    private static long numberAt(byte[] reply, int start) {
+        int digits = nextLine(reply, start) - start - 3;
+        return Long.parseLong(new String(reply, start + 1, digits, StandardCharsets.US_ASCII));
+    }
+
+    private static int nextLine(byte[] reply, int start) {
+        int end = start;
+        while (reply[end] != '\r') {
+            end++;
+        }
+        return end + 2;
     }
 
     private static byte[] concatenate(byte[] header, List<byte[]> replies) {

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.resp;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class RespReplyTest {
@@ -51,6 +54,33 @@ class RespReplyTest {
                 "999999999999999999999")) {
             assertEquals(true, Decimal.parse(none).isEmpty(), none);
         }
+    }
+
+    @Test
+    void elementsOfAnArrayAreFoundWhateverItsValuesContain() {
+        Random random = new Random(1);
+        for (int round = 0; round < 500; round++) {
+            List<byte[]> elements = randomReplies(random, 3);
+            assertArrayEquals(
+                    elements.toArray(),
+                    RespReply.elementsOf(RespReply.array(elements)).toArray());
+        }
+    }
+
+    private static List<byte[]> randomReplies(Random random, int depth) {
+        List<byte[]> replies = new ArrayList<>();
+        for (int count = random.nextInt(5); count > 0; count--) {
+            replies.add(
+                    switch (random.nextInt(depth == 0 ? 5 : 6)) {
+                        case 0 -> RespReply.bulk("*2\r\n$-1\r\n".substring(random.nextInt(10)));
+                        case 1 -> RespReply.bulk((byte[]) null);
+                        case 2 -> RespReply.integer(random.nextLong());
+                        case 3 -> RespReply.error("ERR $5");
+                        case 4 -> RespReply.nullArray();
+                        default -> RespReply.array(randomReplies(random, depth - 1));
+                    });
+        }
+        return replies;
     }
 
     private static String shown(byte[] reply) {
