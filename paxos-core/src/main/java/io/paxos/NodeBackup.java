@@ -24,7 +24,7 @@ final class NodeBackup {
 
     private NodeBackup(PaxosNode node) {
         this.node = node;
-        this.confirmation = node.read(ReadLevel.LINEARIZABLE, () -> true);
+        this.confirmation = node.confirmCurrent();
     }
 
     /** Asks a quorum whether the node is up to date, without waiting. */

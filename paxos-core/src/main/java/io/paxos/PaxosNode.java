@@ -282,6 +282,14 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
         return read(level, reader, configuration.submitTimeout());
     }
 
+    /** Confirms with a quorum that this node is up to date. Unlike a linearizable read, it waits for no lock. */
+    CompletableFuture<ReadResult<Boolean>> confirmCurrent() {
+        return read(ReadLevel.LINEARIZABLE, () -> {
+            runtime.exchange().reads().useNoKeys();
+            return true;
+        });
+    }
+
     /**
      * Reads this node's state machine as soon as its state satisfies the level. Any node can read, and nothing is
      * written to the log. It is always safe to repeat a read.

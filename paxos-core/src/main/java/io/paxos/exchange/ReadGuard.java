@@ -49,6 +49,11 @@ public final class ReadGuard {
         return tables != null && tables.locks.hasLocks();
     }
 
+    /** Declares that the read in progress uses no state of the application, so that no lock delays it. */
+    public void useNoKeys() {
+        hasNamedKeys = true;
+    }
+
     /** Names keys that the read in progress uses. No keys stand for the whole group. */
     public void name(List<byte[]> keys) {
         if (isGuarding) {

@@ -4,11 +4,11 @@ package io.paxos.transport.netty.admin.member;
 import io.paxos.HostedGroup;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
-import io.paxos.ReadLevel;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Takes snapshots that include every acknowledged command of their group, for backups. Thread-safe. */
@@ -52,7 +52,9 @@ final class SnapshotJobs {
         if (goal.allowsStale()) {
             return snapshot(node);
         }
-        return node.read(ReadLevel.LINEARIZABLE, () -> true, CONFIRMATION_TIMEOUT)
+        return node.reader()
+                .end() // A linearizable read would wait for the locks of transactions.
+                .orTimeout(CONFIRMATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((read, failure) -> failure == null)
                 .thenCompose(confirmed ->
                         confirmed ? snapshot(node) : CompletableFuture.completedFuture(stale("no quorum answers")));
