@@ -317,7 +317,11 @@ public final class LogApplier {
             case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS -> applySessionCommand(position, command, null);
             case RANGE_STEP -> {
                 if (command.session().isNone()) {
-                    tables.range = RangeKeeper.afterRestore(tables.range, GroupRange.decode(command.payload()));
+                    GroupRange restored = RangeKeeper.afterRestore(tables.range, GroupRange.decode(command.payload()));
+                    if (tables.exchange != null) { // A backup from the pause of a split must still release the child.
+                        tables.exchange.onRangeChanged(position.slot(), tables.range, restored);
+                    }
+                    tables.range = restored;
                 } else {
                     applySessionCommand(position, command, null);
                 }

@@ -5,6 +5,7 @@ import io.paxos.exchange.ExchangeCommand.Request;
 import io.paxos.exchange.ExchangeCommand.Seniority;
 import io.paxos.exchange.TransactionReply.Status;
 import io.paxos.message.buffer.FieldBuffer;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import io.paxos.model.emitted.EventOverflow;
 import io.paxos.split.GroupRange;
@@ -111,7 +112,7 @@ final class Participant {
             locks.reserve(hashSlots, blocking, SlotLocks.COMMAND_GRACE_MILLIS, machine.agreedTimeMillis());
         }
         TransactionReply refusal = refusalOf(commands, hashSlots, blocking == null, machine);
-        return refusal == null ? apply(commands, 0, machine) : refusal;
+        return refusal == null ? apply(commands, 0, machine, null) : refusal;
     }
 
     private static @Nullable TransactionReply refusalOf(
@@ -135,7 +136,9 @@ final class Participant {
                     ? earlier
                     : TransactionReply.of(Status.BROKEN, "a restore or an operator has removed the locks of a group");
         }
-        TransactionReply reply = apply(commands, firstEntry, machine);
+        GroupRange range = machine.range();
+        HashSlotRange only = range == null || locks.isWithin(id, range.owned()) ? null : range.owned();
+        TransactionReply reply = apply(commands, firstEntry, machine, only);
         locks.unlock(id, machine.agreedTimeMillis());
         if (id.coordinator() == ExchangeCommand.OWN_GROUP) {
             return reply;
@@ -145,11 +148,20 @@ final class Participant {
         return reply;
     }
 
-    private static TransactionReply apply(List<byte[]> commands, int firstEntry, ExchangeMachine machine) {
+    /**
+     * @param only null, or the hash slots whose commands run. A backup from before a split can have locks on the keys
+     *     of a child. The split has waited for those locks, so the child's state includes their commands
+     */
+    private static TransactionReply apply(
+            List<byte[]> commands, int firstEntry, ExchangeMachine machine, @Nullable HashSlotRange only) {
         List<byte[]> results = new ArrayList<>(commands.size());
         EventOverflow overflow = null;
         int bytesLeft = RESULT_BYTES_MAX;
         for (int i = 0; i < commands.size(); i++) {
+            if (only != null
+                    && !machine.hashSlotsOf(List.of(commands.get(i))).stream().allMatch(only::contains)) {
+                continue;
+            }
             ExchangeMachine.Execution execution = machine.apply(firstEntry + i, commands.get(i), bytesLeft);
             overflow = overflow == null ? execution.overflow() : overflow;
             if (execution.result() != null) {

@@ -67,6 +67,12 @@ public final class SlotLocks {
         return byOwner.containsKey(owner);
     }
 
+    /** Returns whether the owner's lock names its hash slots, and all are in the range. */
+    synchronized boolean isWithin(TransactionId owner, HashSlotRange range) {
+        Lock lock = byOwner.get(owner);
+        return lock != null && keysOf(lock.hashSlots).stream().allMatch(range::contains);
+    }
+
     /** Returns the oldest lock on one of the hash slots, or null. */
     synchronized @Nullable Lock oldestOn(List<Integer> hashSlots) {
         if (hashSlots.isEmpty()) {

@@ -28,6 +28,7 @@ import io.paxos.model.Decline;
 import io.paxos.model.GroupMessage;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
+import io.paxos.split.GroupRange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,17 @@ class TransactionTablesTest {
         assertEquals(List.of(List.of("1 a"), List.of("2 b")), List.of(one.applied, two.applied));
         assertArrayEquals(commands("1 a", "2 b").toArray(), outcome().results().toArray());
         assertFalse(one.tables.coordinator().hasOpenTransactions());
+    }
+
+    @Test
+    void aRestoredParentSkipsTheCommandsOfItsChild() {
+        one.log(new Submission(List.of(new Part(1, commands("1 a")), new Part(2, commands("2 own", "9 moved")))));
+        report(Step.PREPARE, ask(due(2)));
+        two.range = GroupRange.settled(1, new HashSlotRange(0, 5));
+
+        assertEquals(Status.RESULTS_GONE, ask(due(2)).status());
+        assertEquals(List.of("2 own"), two.applied);
+        assertFalse(two.tables.locks.hasLocks());
     }
 
     @Test
