@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ public final class Exchange {
     private final TreeMap<Position, List<Consumer<TransactionReply>>> waiters = new TreeMap<>();
     private long appliedSlot;
     private long agreedTimeMillis;
+    private ExchangeAges ages = new ExchangeAges(() -> 0);
 
     /** @param isTransactional whether the state machine has a check */
     public Exchange(boolean isTransactional) {
@@ -50,6 +52,9 @@ public final class Exchange {
     public void publish(@Nullable ExchangeTables current, long slot, long timeMillis) {
         List<Runnable> answers = new ArrayList<>(0);
         synchronized (this) {
+            ages.onApplied(
+                    appliedSlot,
+                    current == null ? null : current.outbox.status().oldest());
             tables = current;
             appliedSlot = slot;
             agreedTimeMillis = timeMillis;
@@ -135,6 +140,24 @@ public final class Exchange {
     }
 
     // ---- operators ----
+
+    /** Sets the clock of the ages. Without one, they grow only with agreed time. */
+    public synchronized void setClock(LongSupplier clockMillis) {
+        ExchangeTables current = tables;
+        ages = new ExchangeAges(clockMillis);
+        ages.onApplied(
+                appliedSlot, current == null ? null : current.outbox.status().oldest());
+    }
+
+    /** Estimates the present agreed time, which runs on in an idle group. Locks and transactions age with it. */
+    public synchronized long presentTimeMillis() {
+        return agreedTimeMillis + ages.idleMillis();
+    }
+
+    /** Returns the age of a message in the outbox, or 0 for null. */
+    public synchronized long ageMillisOf(@Nullable Position message) {
+        return message == null ? 0 : ages.ageMillisOf(message);
+    }
 
     /** Returns null while {@link #tables} does. */
     public @Nullable ExchangeStatus status() {

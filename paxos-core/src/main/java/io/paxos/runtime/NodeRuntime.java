@@ -148,6 +148,7 @@ public final class NodeRuntime {
         shutdown.runAtEnd(volume::close);
         this.ranges = workers.tasks().applier().state().ranges();
         this.exchange = workers.tasks().applier().state().exchange();
+        exchange.setClock(RelayThread::nowMillis);
         shutdown.runAtEnd(ranges::releaseFork);
         this.journalTasks = workers.tasks().journal();
         this.events = workers.tasks().snapshots().events();
