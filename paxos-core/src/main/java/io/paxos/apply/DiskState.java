@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.exchange.ExchangeTables;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
@@ -19,6 +20,7 @@ import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -279,8 +281,7 @@ public final class DiskState {
             requireSpace(directory.usableBytes(), directory.toString(), store.estimateBytes());
         })) {
             requireSpace(directory.usableBytes(), directory.toString(), checkpoint.bytes());
-            try (SnapshotWriter writer =
-                    files.store().create(meta, rangeSectionOf(flush.base()), untilStop(throttle))) {
+            try (SnapshotWriter writer = files.store().create(meta, sectionsOf(flush.base()), untilStop(throttle))) {
                 checkpoint.packTo(writer.state());
                 return writer.finish();
             }
@@ -289,10 +290,18 @@ public final class DiskState {
         }
     }
 
-    /** The store holds the tables, so an archive repeats only the range, for the tools that check backups. */
-    private static byte[] rangeSectionOf(StoreBase base) {
+    /**
+     * The store holds the tables. For the tools that check backups, an archive repeats the range, and marks the use of
+     * the exchange with empty tables.
+     */
+    private static byte[] sectionsOf(StoreBase base) {
         GroupRange range = GroupRange.ofTables(base.tables());
-        return range == null ? new byte[0] : range.encodeSection();
+        byte[] first = range == null ? new byte[0] : range.encodeSection();
+        byte[] second = ExchangeTables.hasSection(base.tables()) ? new ExchangeTables().encodeSection() : new byte[0];
+        return ByteBuffer.allocate(first.length + second.length)
+                .put(first)
+                .put(second)
+                .array();
     }
 
     /**

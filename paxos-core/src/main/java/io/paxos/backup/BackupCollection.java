@@ -37,7 +37,13 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
      * @param hashSlots those whose keys it holds
      */
     public record GroupBackup(
-            Path file, GroupName name, long slot, long bytes, long epochMillis, HashSlotRange hashSlots) {}
+            Path file,
+            GroupName name,
+            long slot,
+            long bytes,
+            long epochMillis,
+            HashSlotRange hashSlots,
+            boolean usesExchange) {}
 
     static String fileName(int group, NodeId host) {
         return "group-" + group + "-" + host + ".backup";
@@ -163,6 +169,13 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
                 .orElseThrow(() -> new IOException(file + " holds " + header.cluster() + ", and not group " + group));
         HashSlotRange hashSlots =
                 Objects.requireNonNullElse(intact.afterSplits(), KeyRanges.atFounding(group, name.hashSlotGroups()));
-        return new GroupBackup(file, name, header.slot(), intact.bytes(), header.backupEpochMillis(), hashSlots);
+        return new GroupBackup(
+                file,
+                name,
+                header.slot(),
+                intact.bytes(),
+                header.backupEpochMillis(),
+                hashSlots,
+                intact.usesExchange());
     }
 }

@@ -48,7 +48,7 @@ public final class BackupFile {
 
     /** The header and the length of a backup whose checksums are right. */
     public record Intact(
-            SnapshotMeta header, long bytes, @Nullable HashSlotRange afterSplits) {}
+            SnapshotMeta header, long bytes, @Nullable HashSlotRange afterSplits, boolean usesExchange) {}
 
     private BackupFile() {}
 
@@ -58,10 +58,11 @@ public final class BackupFile {
             LongConsumer progress = bytes -> observer.progress(bytes, source.bytes());
             ClusterId cluster = source.meta().cluster();
             if (cluster != null && GroupName.parse(cluster).isPresent()) {
-                return new Intact(source.meta(), source.bytes(), BackupRange.verify(source, progress));
+                BackupScan found = BackupScan.verify(source, progress);
+                return new Intact(source.meta(), source.bytes(), found.hashSlots(), found.usesExchange());
             }
             source.verify(progress);
-            return new Intact(source.meta(), source.bytes(), null);
+            return new Intact(source.meta(), source.bytes(), null, false);
         } catch (SnapshotException unusable) {
             throw explain(backup, unusable);
         }

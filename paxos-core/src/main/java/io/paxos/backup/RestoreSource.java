@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
+import io.paxos.journal.JournalException;
+import io.paxos.journal.SurvivingLog;
 import io.paxos.model.HashSlotRange;
 import io.paxos.placement.KeyRanges;
+import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +34,8 @@ public final class RestoreSource {
 
     /** Verifying a backup reads all of it, so each is verified once. */
     private final Map<Integer, BackupCollection.GroupBackup> verified = new HashMap<>();
+
+    private BackupFile.@Nullable Intact verifiedFile;
 
     public RestoreSource(Path path) throws IOException {
         this.path = path;
@@ -95,13 +100,35 @@ public final class RestoreSource {
     /** Returns the hash slots that splits have left in the group's backup. Returns null if it states none. */
     public @Nullable HashSlotRange hashSlotsOf(int group, BackupObserver observer) throws IOException {
         if (!isCollection) {
-            return Files.isRegularFile(path)
-                    ? BackupFile.verify(path, warning -> {}).afterSplits()
-                    : null;
+            return Files.isRegularFile(path) ? verifiedFile().afterSplits() : null;
         }
         BackupCollection.GroupBackup backup = newestOf(group, observer);
         HashSlotRange atFounding = KeyRanges.atFounding(group, backup.name().hashSlotGroups());
         return backup.hashSlots().equals(atFounding) ? null : backup.hashSlots();
+    }
+
+    /** Returns whether the group's data shows transactions or messages. */
+    public boolean usesExchange(int group, BackupObserver observer) throws IOException {
+        if (isCollection) {
+            return newestOf(group, observer).usesExchange();
+        }
+        Path data = pathOf(group, observer);
+        if (!Files.isDirectory(data)) {
+            return Files.isRegularFile(data) && verifiedFile().usesExchange();
+        }
+        try {
+            FileStorage replica = new FileStorage(data);
+            return !SurvivingLog.isInUse(replica) && BackupScan.usesExchange(replica);
+        } catch (JournalException unusable) {
+            return false; // The restore refuses this directory, and explains why.
+        }
+    }
+
+    private BackupFile.Intact verifiedFile() throws IOException {
+        if (verifiedFile == null) {
+            verifiedFile = BackupFile.verify(path, warning -> {});
+        }
+        return verifiedFile;
     }
 
     private BackupCollection.GroupBackup newestOf(int group, BackupObserver observer) throws IOException {

@@ -331,6 +331,12 @@ public final class ExchangeTables {
         return section;
     }
 
+    /** Returns whether encoded tables have the section. Their first bytes suffice. */
+    public static boolean hasSection(byte[] tables) {
+        int start = GroupRange.ofTables(tables) == null ? 0 : GroupRange.SECTION_BYTES;
+        return tables.length >= start + Integer.BYTES && ByteBuffer.wrap(tables).getInt(start) == SECTION_MARKER;
+    }
+
     /**
      * Reads the section at the buffer's position, or returns null if there is none.
      *

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-class BackupRangeTest {
+class BackupScanTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Test
@@ -39,7 +39,9 @@ class BackupRangeTest {
 
             try (SnapshotSource file =
                     BackupFile.open(copy.resolve(SnapshotSource.fileOf(report.firstNewSlot() - 1)))) {
-                assertEquals(new HashSlotRange(0, 8_192), BackupRange.verify(file, bytes -> {}));
+                assertEquals(
+                        new HashSlotRange(0, 8_192),
+                        BackupScan.verify(file, bytes -> {}).hashSlots());
             }
         }
     }
