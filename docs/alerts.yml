@@ -61,6 +61,28 @@ groups:
           summary: "A split in {{ $labels.cluster }} has paused keys for more than a minute"
           description: Run paxos-kv group list. Start the hosts that it names, or run group split with --cancel.
 
+      - alert: PaxosOldLock
+        expr: max by (cluster, group) (paxos_group_lock_age_seconds) > 30
+        labels: {severity: critical}
+        annotations:
+          summary: "A lock in group {{ $labels.group }} of {{ $labels.cluster }} refuses commands"
+          description: Run paxos-kv transaction list. Start the awaited groups, or resolve the lock.
+
+      - alert: PaxosOutboxStuck
+        expr: max by (cluster, group) (paxos_group_outbox_age_seconds) > 60
+        labels: {severity: warning}
+        annotations:
+          summary: "A message of group {{ $labels.group }} of {{ $labels.cluster }} has waited for more than a minute"
+          description: Run paxos-kv transaction list. Start the uncovered groups, and end the old locks.
+
+      - alert: PaxosOutboxFull
+        expr: max by (cluster, group) (paxos_group_outbox_full) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Group {{ $labels.group }} of {{ $labels.cluster }} has a full outbox, and refuses commands"
+          description: Run paxos-kv transaction list. Start the uncovered groups, or send fewer messages.
+
       - alert: PaxosNodeWithoutVote
         expr: paxos_awaiting_vote == 1
         for: 10m

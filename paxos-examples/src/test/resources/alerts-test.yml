@@ -135,6 +135,23 @@ tests:
         eval_time: 5m30s
         exp_samples:
           - {labels: '{alertname="PaxosSplitStuck",cluster="stuck"}', value: 1}
+  # A busy group always has young locks and messages.
+  - interval: 1m
+    input_series:
+      - {series: 'paxos_group_lock_age_seconds{group="1",node="n1"}', values: 0+60x9}
+      - {series: 'paxos_group_lock_age_seconds{group="1",node="n2"}', values: 0+60x9}
+      - {series: 'paxos_group_lock_age_seconds{group="2",node="n1"}', values: 1+0x9}
+      - {series: 'paxos_group_outbox_age_seconds{group="2",node="n1"}', values: 3+0x9}
+      - {series: 'paxos_group_outbox_age_seconds{group="3",node="n1"}', values: 0+60x9}
+      - {series: 'paxos_group_outbox_full{group="2",node="n1"}', values: 0+0x9}
+      - {series: 'paxos_group_outbox_full{group="other",node="n1"}', values: 2+0x9}
+    promql_expr_test:
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 5m30s
+        exp_samples:
+          - {labels: '{alertname="PaxosOldLock",group="1"}', value: 1}
+          - {labels: '{alertname="PaxosOutboxStuck",group="3"}', value: 1}
+          - {labels: '{alertname="PaxosOutboxFull",group="other"}', value: 1}
   # Only the dead reader fires. The others are idle, or catch up from time to time.
   - interval: 1m
     input_series:

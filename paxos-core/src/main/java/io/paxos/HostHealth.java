@@ -37,10 +37,12 @@ final class HostHealth {
 
     private final HostRuntime<?> host;
     private final NodeId self;
+    private final PlanSubmitter plans;
     private final Supplier<ClusterLayout> layouts;
     private volatile RecentReasons recent = new RecentReasons(List.of(), 0);
 
-    HostHealth(HostRuntime<?> host, Supplier<ClusterLayout> layouts) {
+    HostHealth(HostRuntime<?> host, PlanSubmitter plans, Supplier<ClusterLayout> layouts) {
+        this.plans = plans;
         this.layouts = layouts;
         this.host = host;
         this.self = host.configuration.node;
@@ -171,6 +173,11 @@ final class HostHealth {
             if (local != null && (votes || HostReadiness.hangs(local))) {
                 reasons.addAll(NodeHealth.of(local.node().status(), COMMAND).reasons());
                 reasons.addAll(local.node().runtime().leaderTasks().problems());
+                ExchangeFigures exchange = ExchangeFigures.of(local.node());
+                if (exchange != null) {
+                    reasons.addAll(exchange.reasons(
+                            placement.hasExchange() ? List.of() : plans.possiblyOlderHosts(placement)));
+                }
             } else if (votes && !failed.contains(group.number())) {
                 reasons.add("the replica is starting");
             }

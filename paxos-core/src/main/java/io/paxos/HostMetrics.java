@@ -41,6 +41,7 @@ public final class HostMetrics implements ServerMetrics {
     private final MeasuredCapacity<?> sizes;
     private final RecentFigures recent;
     private final SplitPauses pauses = new SplitPauses();
+    private final ExchangeMetrics exchange;
     private final ReplicaMetrics placement;
     private final Map<PaxosNode, ReplicaMetrics> replicas = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<NodeTimings> observers = new CopyOnWriteArrayList<>();
@@ -54,6 +55,7 @@ public final class HostMetrics implements ServerMetrics {
         this.runtime = runtime;
         this.counts = new HostCounts(runtime.placementNode);
         this.sizes = new MeasuredCapacity<>(runtime);
+        this.exchange = new ExchangeMetrics(runtime, this::firstOtherGroup);
         this.recent = new RecentFigures(counts::total);
         this.placement = new ReplicaMetrics(0, runtime.placementNode);
         List<Metric> models = new ArrayList<>(placement.source.all());
@@ -137,6 +139,7 @@ public final class HostMetrics implements ServerMetrics {
     @Override
     public List<Metric> all() {
         List<Metric> all = new ArrayList<>(ofHost);
+        all.addAll(exchange.ofHost());
         Listing ofPlacement = placement.listing();
         all.addAll(ofPlacement.shared);
         all.addAll(ofPlacement.tagged);
@@ -146,9 +149,13 @@ public final class HostMetrics implements ServerMetrics {
                 .limit(meteredGroupsMax())
                 .map(group -> replicas.get(group.node()))
                 .filter(Objects::nonNull)
-                .forEach(replica -> all.addAll(replica.listing().tagged));
+                .forEach(replica -> {
+                    all.addAll(replica.listing().tagged);
+                    all.addAll(exchange.of(replica.group, replica.node));
+                });
         if (firstOther < Integer.MAX_VALUE) {
             all.addAll(ofOtherGroups);
+            all.addAll(exchange.ofOtherGroups());
         }
         return Collections.unmodifiableList(all);
     }
@@ -190,6 +197,11 @@ public final class HostMetrics implements ServerMetrics {
     @Override
     public List<Metric> figures() {
         return placement.source.figures();
+    }
+
+    /** Returns the part of {@link #all} that sums up transactions and messages. It is empty until a replica has any. */
+    public List<Metric> acrossGroups() {
+        return exchange.ofHost();
     }
 
     /** Returns the sums over all replicas, including those that have ended. Group 0 does not count. */

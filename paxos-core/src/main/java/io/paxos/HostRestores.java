@@ -4,10 +4,12 @@ package io.paxos;
 import io.paxos.backup.BackupObserver;
 import io.paxos.backup.RestoreSource;
 import io.paxos.model.HashSlotRange;
+import io.paxos.placement.Placement;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -19,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one restore at a time on a host, and finds each group's data in the source. */
 final class HostRestores {
+    static final String RISK = "A restored group shows another moment than the others. Transactions may then be applied"
+            + " in only some groups. Messages may be lost, or come from a state that no longer exists. Locks may stay"
+            + " until transaction resolve removes them";
+
     private final HostRuntime<?> host;
     private final PlanSubmitter plans;
     private final Supplier<ClusterLayout> layouts;
@@ -32,18 +38,21 @@ final class HostRestores {
     }
 
     /** Implements {@link PaxosHost#restoreGroup}. */
-    RestoreReport restoreOne(int group, Path source, BackupListener listener, Duration timeout)
+    RestoreReport restoreOne(int group, Path path, BackupListener listener, Duration timeout, boolean isForced)
             throws IOException, InterruptedException {
         begin();
         try {
-            return restore(group, new RestoreSource(source), listener, timeout);
+            RestoreSource source = new RestoreSource(path);
+            checkRisk(usesExchange(List.of(group), source, listener, timeout), isForced, listener);
+            return restore(group, source, listener, timeout);
         } finally {
             isRestoring.set(false);
         }
     }
 
     /** Implements {@link PaxosHost#restoreStoppedGroups}. */
-    SortedMap<Integer, RestoreReport> restoreStopped(Path path, BackupListener listener, Duration timeout)
+    SortedMap<Integer, RestoreReport> restoreStopped(
+            Path path, BackupListener listener, Duration timeout, boolean isForced)
             throws IOException, InterruptedException {
         begin();
         try {
@@ -55,13 +64,55 @@ final class HostRestores {
             if (source.groups().isEmpty()) {
                 throw new IllegalArgumentException(path + " is no directory with backups of groups");
             }
-            addChildren(
-                    source.isHostDirectory() ? childrenOfHost(path, timeout) : childrenOf(source, listener), timeout);
+            Placement old = source.isHostDirectory() ? placementOfHost(path, timeout) : null;
+            SortedMap<Integer, Integer> children =
+                    old == null ? childrenOf(source, listener) : SurvivingPlacement.childrenIn(old);
+            checkRisk(
+                    (old != null && old.hasExchange()) || usesExchange(source.groups(), source, listener, timeout),
+                    isForced,
+                    listener);
+            addChildren(children, timeout);
             SortedMap<Integer, RestoreReport> reports = restoreEach(source, listener, timeout);
             requireComplete(path, source, reports);
             return Collections.unmodifiableSortedMap(reports);
         } finally {
             isRestoring.set(false);
+        }
+    }
+
+    /** Messages can wait in an outbox before the placement has enabled the exchange. */
+    boolean isExchangeInUse() {
+        return host.placement().hasExchange()
+                || host.groups().stream()
+                        .anyMatch(group -> group.node().runtime().exchange().tables() != null);
+    }
+
+    /** Returns whether the cluster, or the source of one of the groups, has used transactions or messages. */
+    private boolean usesExchange(
+            Collection<Integer> groups, RestoreSource source, BackupListener listener, Duration timeout)
+            throws IOException, InterruptedException {
+        host.placementNode.prepareToBlock();
+        var unused = PaxosNode.await(host.placementNode.read(ReadLevel.LINEARIZABLE, () -> true, timeout));
+        if (isExchangeInUse()) {
+            return true;
+        }
+        BackupObserver observer = new Backup.ListenerObserver(listener);
+        for (int group : groups) {
+            if (OwnReplica.at(source.pathOf(group, observer), host, group) == null
+                    && source.usesExchange(group, observer)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static void checkRisk(boolean usesExchange, boolean isForced, BackupListener listener) {
+        if (usesExchange && !isForced) {
+            throw new IllegalArgumentException("the groups use transactions or messages, so nothing was restored. "
+                    + RISK + ". To accept that, add --force, or pass isForced");
+        }
+        if (usesExchange) {
+            listener.warning(RISK);
         }
     }
 
@@ -74,12 +125,12 @@ final class HostRestores {
     }
 
     /** Only the placement lists all splits. Its loss must not stop the restore of groups that cannot split. */
-    private SortedMap<Integer, Integer> childrenOfHost(Path path, Duration timeout) {
+    private @Nullable Placement placementOfHost(Path path, Duration timeout) {
         try {
-            return SurvivingPlacement.childrenIn(path, timeout);
+            return SurvivingPlacement.read(path, timeout);
         } catch (IOException | PaxosException unusable) {
             if (layouts.get().groups().stream().noneMatch(this::mayHaveSplit)) {
-                return new TreeMap<>();
+                return null;
             }
             throw new IllegalArgumentException(
                     "cannot read the old placement, which lists the splits: " + IoFailures.describe(unusable)

@@ -138,6 +138,12 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
             }
             case FIRST -> () -> answer(reader.first(), putPosition, false, reply);
             case END -> () -> answer(reader.end(), putPosition, false, reply);
+            case EXCHANGE ->
+                () -> answer(
+                        node.confirmCurrent(),
+                        (read, out) -> ExchangeReport.write(exchange(), read.slot(), out),
+                        false,
+                        reply);
             case HOLD -> {
                 HoldName name = new HoldName(in.getText());
                 Position from = in.getPosition();

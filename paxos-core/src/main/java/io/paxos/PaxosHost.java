@@ -12,6 +12,7 @@ import io.paxos.placement.HostUsage;
 import io.paxos.placement.Placement;
 import io.paxos.runtime.HostFiles;
 import io.paxos.transaction.Transaction;
+import io.paxos.transaction.TransactionListing;
 import io.paxos.transport.RestartHazard;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One host of a cluster with many logs, called <em>groups</em>. Each group lives on a few of the hosts, and each
@@ -49,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  * @param <M> the type of the state machines
  */
 public final class PaxosHost<M extends StateMachine> implements PaxosServer, ReplicatedGroups, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
     private static final int READY_ELECTIONS_MAX = 10;
 
     private record CachedLayout(@Nullable MembershipHistory members, ClusterLayout layout) {}
@@ -71,7 +75,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     PaxosHost(HostRuntime<M> runtime) {
         this.runtime = runtime;
         this.plans = new PlanSubmitter(runtime.placementNode, runtime.machine, runtime::isReachable);
-        this.health = new HostHealth(runtime, this::layout);
+        this.health = new HostHealth(runtime, plans, this::layout);
         this.restores = new HostRestores(runtime, plans, this::layout);
         this.splits = new GroupSplits(runtime, plans);
     }
@@ -352,9 +356,23 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
         return plans.change(planner -> planner.createGroup(group), timeout);
     }
 
-    /** Deletes a group from {@link #createGroup}, with all its data. Its number is never used again. */
+    /**
+     * Deletes a group from {@link #createGroup}, with all its data. Its number is never used again.
+     *
+     * <p>Its undelivered messages are lost, and messages to it return to their senders. Its open transactions may stay
+     * applied in only some groups, and leave locks for {@link #resolveTransactions}. So first check that
+     * {@link #listTransactions} does not name the group.
+     */
     public CompletableFuture<Void> deleteGroup(int group, Duration timeout) {
-        return plans.submit(planner -> planner.deleteGroup(group), timeout);
+        return plans.change(planner -> planner.deleteGroup(group), timeout).thenAccept(isDeleted -> {
+            if (isDeleted && placement().hasExchange()) {
+                LOG.warn(
+                        "{}: group {} is deleted with its outbox and its open transactions. Run transaction list, and"
+                                + " resolve the locks that it has left",
+                        node(),
+                        group);
+            }
+        });
     }
 
     /**
@@ -399,7 +417,8 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * Replaces a group's data, for example after the loss of its majority. All hosts first stop their replicas, and
      * keep them as {@code groups/*.kept}. The group restarts on this host, and then gets its other voters. Blocks.
      *
-     * <p>Like {@code group restore --force}, this also discards the later commands of a group that still serves.
+     * <p>This also discards the later commands of a group that still serves. If the cluster or the source uses
+     * transactions or messages, only the variant with {@code isForced} restores.
      *
      * @param source a backup of the group, a directory of {@link #backup}s, or the directory of a replica or a host.
      *     That may be this running host's. The newest data of the group is used
@@ -410,7 +429,26 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     public RestoreReport restoreGroup(int group, Path source, BackupListener listener, Duration timeout)
             throws IOException, InterruptedException {
-        return restores.restoreOne(group, source, listener, timeout);
+        return restoreGroup(group, source, listener, timeout, false);
+    }
+
+    /**
+     * Like {@link #restoreGroup(int, Path, BackupListener, Duration)}.
+     *
+     * @param isForced accepts the {@link #restoreRisk}. Otherwise that causes an {@link IllegalArgumentException}
+     */
+    public RestoreReport restoreGroup(
+            int group, Path source, BackupListener listener, Duration timeout, boolean isForced)
+            throws IOException, InterruptedException {
+        return restores.restoreOne(group, source, listener, timeout, isForced);
+    }
+
+    /**
+     * Describes what a restore can break in other groups. Returns empty while this cluster has used no transaction and
+     * no message. A source that has used them carries the same risk.
+     */
+    public Optional<String> restoreRisk() {
+        return restores.isExchangeInUse() ? Optional.of(HostRestores.RISK) : Optional.empty();
     }
 
     /**
@@ -425,7 +463,18 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     public SortedMap<Integer, RestoreReport> restoreStoppedGroups(
             Path source, BackupListener listener, Duration timeout) throws IOException, InterruptedException {
-        return restores.restoreStopped(source, listener, timeout);
+        return restoreStoppedGroups(source, listener, timeout, false);
+    }
+
+    /**
+     * Like {@link #restoreStoppedGroups(Path, BackupListener, Duration)}.
+     *
+     * @param isForced accepts the {@link #restoreRisk}. It exists here too, because the backups show different moments
+     */
+    public SortedMap<Integer, RestoreReport> restoreStoppedGroups(
+            Path source, BackupListener listener, Duration timeout, boolean isForced)
+            throws IOException, InterruptedException {
+        return restores.restoreStopped(source, listener, timeout, isForced);
     }
 
     /** Waits until the layout has no {@linkplain ClusterLayout#pendingWork pending work}. Returns false on timeout. */
@@ -437,6 +486,31 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
         runtime.placementNode.prepareToBlock();
         return runtime.thread.await(
                 condition, NodeConfiguration.requireTimeout("timeout", timeout).toMillis());
+    }
+
+    // ---- transactions and messages ----
+
+    /**
+     * Lists the old locks, the open transactions and the outboxes of the whole cluster. This wakes every group. The
+     * future fails if the placement has no quorum.
+     *
+     * @param timeout bounds the wait for each answer. The result names the groups that have not answered
+     */
+    public CompletableFuture<TransactionListing> listTransactions(Duration timeout) {
+        return new TransactionSurvey(runtime.relay, timeout).run();
+    }
+
+    /**
+     * Aborts one group's parts of all transactions of a coordinator, and removes their locks. <b>This can break
+     * atomicity</b>, because other groups may apply their parts. Use it for the locks that a restore or a deletion has
+     * left. It also lets a held outbox send, whose messages can then overtake those of the group's parent.
+     *
+     * @param timeout bounds each wait
+     * @return the number of removed locks
+     * @throws IllegalArgumentException if a number is out of range, or both are equal
+     */
+    public CompletableFuture<Integer> resolveTransactions(int group, int coordinator, Duration timeout) {
+        return new LockResolution(runtime.relay, group, coordinator, timeout).run();
     }
 
     // ---- backups and files ----

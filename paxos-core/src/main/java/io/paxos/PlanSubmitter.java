@@ -61,11 +61,16 @@ record PlanSubmitter(PaxosNode node, PlacementMachine machine, Predicate<NodeId>
                         && node.configuration().transport().frameVersion(host) >= FrameCodec.HOST_VERSION);
     }
 
-    /** The first large plan or split would stop each host of an earlier release. */
-    private void requireThisRelease(Placement placement, String subject) {
-        List<NodeId> unsure = placement.hosts().keySet().stream()
+    /** Returns the hosts that run an earlier release, or cannot be asked. */
+    List<NodeId> possiblyOlderHosts(Placement placement) {
+        return placement.hosts().keySet().stream()
                 .filter(host -> !placement.isAbandoned(host) && !hasThisRelease(host))
                 .toList();
+    }
+
+    /** The first large plan or split would stop each host of an earlier release. */
+    private void requireThisRelease(Placement placement, String subject) {
+        List<NodeId> unsure = possiblyOlderHosts(placement);
         if (!unsure.isEmpty()) {
             throw new IllegalArgumentException(subject + " this release on all hosts; start or upgrade " + unsure);
         }

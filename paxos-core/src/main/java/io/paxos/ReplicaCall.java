@@ -33,7 +33,8 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuffer, T> 
         FIRST,
         END,
         HOLD,
-        RELEASE
+        RELEASE,
+        EXCHANGE
     }
 
     /** The first byte of an answer. The ordinals are codes, so only append to this list. */
@@ -102,6 +103,10 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuffer, T> 
 
     static ReplicaCall<Boolean> release(HoldName name) {
         return new ReplicaCall<>(begin(Kind.RELEASE).putText(name.text()).toArray(), 0, in -> true);
+    }
+
+    static ReplicaCall<ExchangeReport> exchange(int group) {
+        return new ReplicaCall<>(begin(Kind.EXCHANGE).toArray(), 0, in -> ExchangeReport.read(group, in));
     }
 
     /** Returns the answer, or throws the replica's refusal. */

@@ -21,11 +21,9 @@ final class SurvivingPlacement {
     private SurvivingPlacement() {}
 
     /** Returns the first hash slot of each group that a split has created, by group. */
-    static SortedMap<Integer, Integer> childrenIn(Path hostDirectory, Duration timeout) throws IOException {
+    static SortedMap<Integer, Integer> childrenIn(Placement placement) {
         SortedMap<Integer, Integer> starts = new TreeMap<>();
-        for (GroupRecord group : replay(HostDirectory.placementIn(hostDirectory), timeout)
-                .groups()
-                .values()) {
+        for (GroupRecord group : placement.groups().values()) {
             if (group.lineage().origin() != null && !group.isUnborn()) {
                 starts.put(group.number(), group.hashSlots().first());
             }
@@ -34,7 +32,8 @@ final class SurvivingPlacement {
     }
 
     /** Restores the log into a temporary node, which has no network. */
-    private static Placement replay(Path source, Duration timeout) throws IOException {
+    static Placement read(Path hostDirectory, Duration timeout) throws IOException {
+        Path source = HostDirectory.placementIn(hostDirectory);
         Path scratch = Files.createTempDirectory("paxos-placement");
         try {
             ClusterId cluster = new ClusterId(scratch.getFileName().toString());

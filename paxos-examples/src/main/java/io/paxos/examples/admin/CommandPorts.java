@@ -137,7 +137,11 @@ public final class CommandPorts {
     public String describeFailure(ServerAddress server, PortReply reply) {
         if (reply.is(Code.UNKNOWN_COMMAND)) {
             return server + " runs a version without "
-                    + (command.equals("MEMBER") ? "membership changes: upgrade it first" : "groups");
+                    + switch (command) {
+                        case "MEMBER" -> "membership changes: upgrade it first";
+                        case "TRANSACTION" -> "transactions";
+                        default -> "groups";
+                    };
         }
         if (!reply.line().startsWith("-")) {
             return server + ": unexpected reply";

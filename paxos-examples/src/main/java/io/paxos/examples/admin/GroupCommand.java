@@ -100,7 +100,10 @@ public final class GroupCommand implements Runnable {
                             description = "A path on the host of --server: a backup, a directory of backups, or the"
                                     + " directory of a replica or a host.")
                     String source,
-            @Option(names = "--force", description = "Restore the group although it still has a majority.")
+            @Option(
+                            names = "--force",
+                            description = "Restore although the group still has a majority, or although transactions"
+                                    + " and messages can break.")
                     boolean force,
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {

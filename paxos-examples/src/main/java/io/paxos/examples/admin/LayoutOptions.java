@@ -9,6 +9,7 @@ import io.paxos.examples.cli.UsageErrors;
 import io.paxos.transport.netty.admin.member.GroupLoads;
 import io.paxos.transport.netty.admin.member.LayoutRequest;
 import io.paxos.transport.netty.admin.member.MemberListing;
+import io.paxos.transport.netty.admin.member.TransactionRequests;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -25,8 +26,8 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /**
- * The options of the commands {@code host} and {@code group}, and their common steps. Results go to standard output,
- * and progress goes to standard error.
+ * The options of the commands {@code host}, {@code group} and {@code transaction}, and their common steps. Results go
+ * to standard output, and progress goes to standard error.
  */
 final class LayoutOptions {
     static final String EXIT_CODES =
@@ -68,6 +69,16 @@ final class LayoutOptions {
         out.flush();
     }
 
+    /** Returns whether the listing covers all groups. */
+    boolean listTransactions() throws IOException {
+        boolean isComplete =
+                TransactionRequests.print(ports().list(), spec.commandLine().getOut());
+        if (!isComplete) {
+            printToError(spec.qualifiedName() + " list: incomplete: some groups did not answer");
+        }
+        return isComplete;
+    }
+
     /** Returns where to split a group. With a fixed boundary, a repeated request cannot split it a second time. */
     String boundaryOf(String group) throws IOException {
         var unused =
@@ -96,7 +107,7 @@ final class LayoutOptions {
         LayoutRequest request = UsageErrors.read(spec.commandLine(), () -> parser.apply(words));
         CommandPorts ports = ports();
         if (!request.isRepeatable() && ports.servers().size() > 1) {
-            throw usageError("--server: name only the host that has the files");
+            throw usageError("--server: name only " + (isResolve(words) ? "one host" : "the host that has the files"));
         }
         // A restore often follows the first start of its host, which has no listing yet.
         if (request.isRepeatable() || !ports.ask(ports.current(), null).is(Code.TRYAGAIN, Code.LOADING)) {
@@ -119,7 +130,14 @@ final class LayoutOptions {
         return report.end().exitCode;
     }
 
+    private static boolean isResolve(List<String> words) {
+        return words.get(0).equals("resolve");
+    }
+
     private static String adviceFor(LayoutRequest request, List<String> words, ChangeClient client) {
+        if (isResolve(words)) {
+            return "The locks may be removed. Check 'transaction list' before you repeat the command.";
+        }
         if (words.get(0).equals("split") && words.contains("at")) {
             return "The split may continue. Follow it with --at " + words.get(3)
                     + "; without that, it may split again.";

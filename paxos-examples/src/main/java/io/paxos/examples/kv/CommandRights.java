@@ -14,9 +14,10 @@ final class CommandRights {
     /** The commands that a client may send before it logs in. */
     private static final Set<String> BEFORE_LOGIN = Set.of("AUTH", "HELLO", "QUIT");
 
-    private static final Set<String> LISTINGS = Set.of("MEMBER", "HOST", "GROUP");
+    private static final Set<String> LISTINGS = Set.of("MEMBER", "HOST", "GROUP", "TRANSACTION");
     /** These commands act on the hosts, or describe the groups and the readers of other users. */
-    private static final Set<String> OF_OPERATORS = Set.of("BGSAVE", "FAILOVER", "MEMBER", "HOST", "GROUP");
+    private static final Set<String> OF_OPERATORS =
+            Set.of("BGSAVE", "FAILOVER", "MEMBER", "HOST", "GROUP", "TRANSACTION");
 
     private static final Map<String, ClientRight> RIGHTS = new HashMap<>();
 
@@ -27,7 +28,7 @@ final class CommandRights {
         define(ClientRight.WRITE, "SET SETNX SETEX PSETEX MSET MSETNX GETSET GETDEL GETEX APPEND CAS");
         define(ClientRight.WRITE, "INCR DECR INCRBY DECRBY DEL UNLINK EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST");
         define(ClientRight.WRITE, "WATCH ONCE");
-        define(ClientRight.ADMIN, "BGSAVE FAILOVER FLUSHALL FLUSHDB MEMBER HOST GROUP");
+        define(ClientRight.ADMIN, "BGSAVE FAILOVER FLUSHALL FLUSHDB MEMBER HOST GROUP TRANSACTION");
     }
 
     private CommandRights() {}

@@ -83,6 +83,7 @@ final class CommandTable {
         define("MEMBER", 1, UNLIMITED, CommandTable::parseMember);
         define("HOST", 1, UNLIMITED, a -> RedisLayout.parseHost(texts(a)));
         define("GROUP", 1, UNLIMITED, a -> RedisLayout.parseGroup(texts(a)));
+        define("TRANSACTION", 1, UNLIMITED, a -> RedisLayout.parseTransaction(texts(a)));
         define("FAILOVER", 0, 2, CommandTable::parseFailover);
         define("BGSAVE", 0, UNLIMITED, a -> parseBgsave(a, saves));
         define("LASTSAVE", 0, 0, a -> new Action.Describe(client -> saves.answerLastsave()));

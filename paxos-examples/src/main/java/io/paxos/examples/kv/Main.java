@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.examples.admin.GroupCommand;
 import io.paxos.examples.admin.HostCommand;
 import io.paxos.examples.admin.StatusCommand;
+import io.paxos.examples.admin.TransactionCommand;
 import io.paxos.examples.admin.TransferCommand;
 import io.paxos.examples.backup.BackupCommand;
 import io.paxos.examples.backup.RestoreCommand;
@@ -50,6 +51,7 @@ public final class Main implements Runnable {
             MemberCommand.class,
             HostCommand.class,
             GroupCommand.class,
+            TransactionCommand.class,
             TransferCommand.class,
             UserCommand.class,
             BackupCommand.class,

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Answers the commands {@code HOST} and {@code GROUP} of all connections. Thread-safe; no method blocks. */
+/** Answers the commands {@code HOST}, {@code GROUP} and {@code TRANSACTION}. Thread-safe; no method blocks. */
 record RedisLayout(LayoutService service, MemberAccess access) {
     static Action parseHost(List<String> arguments) {
         return parse(arguments, LayoutService::listHosts, LayoutRequest::parseHost);
@@ -18,6 +18,10 @@ record RedisLayout(LayoutService service, MemberAccess access) {
 
     static Action parseGroup(List<String> arguments) {
         return parse(arguments, LayoutService::listGroups, LayoutRequest::parseGroup);
+    }
+
+    static Action parseTransaction(List<String> arguments) {
+        return parse(arguments, LayoutService::listTransactions, LayoutRequest::parseTransaction);
     }
 
     private static Action parse(

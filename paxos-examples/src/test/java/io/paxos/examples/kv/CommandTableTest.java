@@ -44,7 +44,7 @@ class CommandTableTest {
             COMMAND GETKEYS nosuch a        | -ERR Invalid command specified
             COMMAND GETKEYS GET a b         | -ERR Invalid number of arguments specified for command
             FLUSHALL now        | -ERR syntax error
-            COMMAND COUNT       | :59
+            COMMAND COUNT       | :60
             LASTSAVE            | :0
             LASTSAVE x          | -ERR wrong number of arguments for 'lastsave' command
             BGSAVE              | -LOADING not applied: this node is reading its log, try again

@@ -156,7 +156,7 @@ class MonitoringTest {
             PaxosNode replica = hosts.host(1).group(1).orElseThrow().node();
             replica.reader().hold("audit", Position.FIRST).join();
             await(0, "/metrics", 200, "paxos_log_hold_limit_bytes");
-            scrape = scrape(0);
+            scrape = scrape(0) + TransactionCommandsTest.scrapeAfterTransaction();
         }
         Set<String> ofReplicas = findAll("(paxos_\\w+)\\{[^}]*group=", scrape);
         for (String rule : Files.readString(ALERTS).split("- alert: ", -1)) {
@@ -179,7 +179,7 @@ class MonitoringTest {
     void promtoolAcceptsTheAlertRules() {
         Tools.Run check = Tools.run(program("promtool"), "check", "rules", ALERTS.toString());
 
-        assertTrue(check.isFine() && check.output().contains("25 rules found"), check.output());
+        assertTrue(check.isFine() && check.output().contains("28 rules found"), check.output());
     }
 
     @Test

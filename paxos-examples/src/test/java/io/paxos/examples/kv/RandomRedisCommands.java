@@ -48,8 +48,8 @@ final class RandomRedisCommands {
     private static final List<String> TEXTS = List.of("v", "", "$-1\r\n", "*-1\r\n", "\377\0", "y".repeat(300));
     private static final List<String> GLOB = split("* * ? a b k [ ] ^ - \\ [a-c] [^a] [c-a] 1");
     private static final List<String> NAMES = List.of("me", "you", "", "a b", "x\ny", "\351", "!~");
-    private static final List<String> NOT_QUEUED =
-            split("ONCE CLIENT HELLO READONLY READWRITE BGSAVE MEMBER FAILOVER HOST GROUP FLUSHALL FLUSHDB");
+    private static final List<String> NOT_QUEUED = split(
+            "ONCE CLIENT HELLO READONLY READWRITE BGSAVE MEMBER FAILOVER HOST GROUP TRANSACTION FLUSHALL FLUSHDB");
     private static final String COMPARE_AND_SET = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end"
             + " redis.call('SET', KEYS[1], ARGV[2], 'KEEPTTL') return 1";
 
@@ -237,6 +237,7 @@ final class RandomRedisCommands {
         defineChoice("MEMBER", 1, () -> split(pick("NOSUCH", "LIST x", "ADD")));
         defineChoice("HOST", 1, () -> split(pick("NOSUCH", "LIST x")));
         defineChoice("GROUP", 1, () -> split(pick("NOSUCH", "LIST x")));
+        defineChoice("TRANSACTION", 1, () -> split(pick("NOSUCH", "LIST x")));
         defineChoice("FAILOVER", 1, () -> split(pick("x", "TO", "TO x")));
     }
 

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 final class RedisComparison implements AutoCloseable {
 
     /** The commands whose errors have this server's own wording. */
-    private static final Set<String> OWN_ERRORS = Set.of("AUTH", "MEMBER", "FAILOVER", "HOST", "GROUP");
+    private static final Set<String> OWN_ERRORS = Set.of("AUTH", "MEMBER", "FAILOVER", "HOST", "GROUP", "TRANSACTION");
 
     private static final Set<String> SETTINGS = Set.of("save", "appendonly", "appendfsync", "databases");
 

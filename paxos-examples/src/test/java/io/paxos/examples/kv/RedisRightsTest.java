@@ -45,12 +45,13 @@ class RedisRightsTest {
     /** A valid request of every command, by the right that it needs. */
     private static final Map<ClientRight, String> REQUESTS = Map.of(
             ClientRight.ADMIN,
-            "BGSAVE; FLUSHALL; FLUSHDB; FAILOVER; MEMBER REMOVE n2; HOST DRAIN n2; GROUP RESTORE 1 /backups",
+            "BGSAVE; FLUSHALL; FLUSHDB; FAILOVER; MEMBER REMOVE n2; HOST DRAIN n2; GROUP RESTORE 1 /backups"
+                    + "; TRANSACTION RESOLVE 1 2 FORCE",
             ClientRight.READ,
             """
             GET k; MGET k; STRLEN k; EXISTS k; TYPE k; DBSIZE; KEYS *; SCAN 0; TTL k; PTTL k; MULTI; EXEC; DISCARD
             UNWATCH; PING; ECHO a; SELECT 0; CLIENT ID; CONFIG GET save; COMMAND; INFO; READONLY; READWRITE; LASTSAVE
-            ACL WHOAMI; MEMBER LIST; HOST LIST; GROUP LIST
+            ACL WHOAMI; MEMBER LIST; HOST LIST; GROUP LIST; TRANSACTION LIST
             AUTH a b; HELLO 2 AUTH a b; QUIT; CLUSTER SLOTS; ASKING""",
             ClientRight.WRITE,
             """

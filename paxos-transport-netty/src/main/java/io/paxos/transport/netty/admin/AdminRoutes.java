@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class AdminRoutes implements HttpConnection.Routes {
 
     private static final String PATHS = "the paths are /, /live, /ready, /admitted, /restartable, /info,"
-            + " /members, /hosts, /groups, /metrics and /status";
+            + " /members, /hosts, /groups, /transactions, /metrics and /status";
 
     private final AdminSettings settings;
     private final ChangeRoutes changes;
@@ -90,7 +90,8 @@ final class AdminRoutes implements HttpConnection.Routes {
             case "/metrics" -> render("text/plain; version=0.0.4", () -> PrometheusText.of(current, settings));
             case "/status" -> render("application/json", () -> info(current).json() + "\n");
             case "/info" -> render("text/plain", () -> info(current).text());
-            case "/members", "/hosts", "/groups" -> listings.begin(() -> ChangeRoutes.list(path, current));
+            case "/members", "/hosts", "/groups", "/transactions" ->
+                listings.begin(() -> ChangeRoutes.list(path, current));
             default ->
                 path.equals("/") || (current instanceof AttachedHost && HostSections.isPathOfGroups(path))
                         ? render("text/html", () -> page(path, current))
@@ -107,7 +108,9 @@ final class AdminRoutes implements HttpConnection.Routes {
         PaxosHost<?> host = attachedHost.host();
         List<String> reasons = settings.health(current).reasons();
         return page.html(
-                new HostSections(LayoutReport.of(host), fields, reasons, groups.measure(host), path), Instant.now());
+                new HostSections(LayoutReport.of(host), fields, reasons, groups.measure(host), path),
+                host.metrics().acrossGroups(),
+                Instant.now());
     }
 
     private static HttpReply probe(String name, ServerHealth health, Predicate<ServerHealth> test) {

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  *   <tr><th>Path</th><th>Body</th></tr>
  *   <tr><td>{@code /members}, {@code /hosts}, {@code /groups}</td><td>The arguments of {@code MEMBER}, {@code HOST} or
  *       {@code GROUP}; see {@code docs/examples.md#administration}.</td></tr>
+ *   <tr><td>{@code /transactions}</td><td>The arguments of {@code TRANSACTION}.</td></tr>
  *   <tr><td>{@code /leader}</td><td>The id of the next leader, or nothing. Send it to the current leader.</td></tr>
  *   <tr><td>{@code /snapshot}</td><td>Nothing.</td></tr>
  * </table>

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class ChangeRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
-    private static final Set<String> LISTINGS = Set.of("/members", "/hosts", "/groups");
+    private static final Set<String> LISTINGS = Set.of("/members", "/hosts", "/groups", "/transactions");
     private static final Pattern SPACES = Pattern.compile("\\s+");
 
     private final @Nullable AdminSecret secret;
@@ -87,6 +87,10 @@ final class ChangeRoutes {
                 host.layout().change(LayoutRequest.parseHost(words), client).thenApply(ChangeRoutes::replyOf);
             case "/groups" ->
                 host.layout().change(LayoutRequest.parseGroup(words), client).thenApply(ChangeRoutes::replyOf);
+            case "/transactions" ->
+                host.layout()
+                        .change(LayoutRequest.parseTransaction(words), client)
+                        .thenApply(ChangeRoutes::replyOf);
             case "/snapshot" -> snapshotAll(host.host(), client).now();
             default -> replyOf(MemberReply.HAS_GROUPS).now();
         };
@@ -107,7 +111,7 @@ final class ChangeRoutes {
                 : HttpReply.text("401 Unauthorized", "NOPERM the secret is missing or wrong");
     }
 
-    /** Lists the members, the hosts or the groups. Any client may do that. */
+    /** Lists the members, hosts, groups or transactions. Any client may do that. */
     static CompletableFuture<HttpReply> list(String path, @Nullable AdminSubject subject) {
         CompletableFuture<Optional<MemberListing>> listing;
         if (subject == null) {
@@ -115,9 +119,11 @@ final class ChangeRoutes {
         } else if (subject instanceof AttachedNode node && path.equals("/members")) {
             listing = node.members().list();
         } else if (subject instanceof AttachedHost host && !path.equals("/members")) {
-            listing = path.equals("/hosts")
-                    ? host.layout().listHosts()
-                    : host.layout().listGroups();
+            listing = switch (path) {
+                case "/hosts" -> host.layout().listHosts();
+                case "/groups" -> host.layout().listGroups();
+                default -> host.layout().listTransactions();
+            };
         } else {
             MemberReply refusal = subject instanceof AttachedHost ? MemberReply.HAS_GROUPS : MemberReply.HAS_ONE_LOG;
             return replyOf(refusal).allowingPost().now();

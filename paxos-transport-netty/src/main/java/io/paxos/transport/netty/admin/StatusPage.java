@@ -3,6 +3,7 @@ package io.paxos.transport.netty.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.Metric;
 import io.paxos.transport.netty.admin.ActivityHistory.SeenLeader;
 import io.paxos.transport.netty.admin.report.InfoFields;
 import io.paxos.transport.netty.admin.report.LibraryVersion;
@@ -41,9 +42,14 @@ final class StatusPage {
         return html(escape(info.role()), sections(now), now);
     }
 
-    /** Writes the page of a host. */
-    String html(HostSections host, Instant now) {
+    /**
+     * Writes the page of a host.
+     *
+     * @param acrossGroups the metrics of its transactions and messages
+     */
+    String html(HostSections host, List<Metric> acrossGroups, Instant now) {
         String sections = host.html()
+                + acrossGroupsSection(acrossGroups)
                 + section("wide", "Throughput", ThroughputChart.html(history.points(), "groups of this host"))
                 + section("narrow", "Writes through this host, last minute", writeStatistics())
                 + applicationSection()
@@ -83,6 +89,19 @@ final class StatusPage {
                 + section("half", "Writes through this node, last minute", writeStatistics())
                 + section("half", "Log and storage", storage())
                 + applicationSection();
+    }
+
+    private static String acrossGroupsSection(List<Metric> metrics) {
+        String rows = metrics.stream()
+                .map(metric -> row(
+                        metric.description(),
+                        metric.unit().equals("seconds")
+                                ? formatDuration((long) metric.value())
+                                : HostSections.count((long) metric.value())))
+                .collect(Collectors.joining());
+        return rows.isEmpty()
+                ? ""
+                : section("full", "Transactions and messages, replicas of this host", "<dl>" + rows + "</dl>");
     }
 
     private String applicationSection() {

@@ -89,6 +89,7 @@ final class SampleCluster {
     String page(String path) {
         HostSections sections = sections(path);
         AdminSettings settings = new AdminSettings("", null, List.of(), List.of(), List.of(), Map::of, null);
-        return new StatusPage(sections.info(), new ActivityHistory(), settings).html(sections, Instant.EPOCH);
+        return new StatusPage(sections.info(), new ActivityHistory(), settings)
+                .html(sections, List.of(), Instant.EPOCH);
     }
 }

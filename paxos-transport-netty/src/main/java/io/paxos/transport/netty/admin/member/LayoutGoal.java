@@ -155,12 +155,20 @@ sealed interface LayoutGoal {
         }
     }
 
-    /** Restores one group, or all stopped ones if {@code group} is empty. A serving group needs {@code isForced}. */
+    /** Restores one group, or all stopped ones if {@code group} is empty. A risky restore needs {@code isForced}. */
     record RestoreGroups(OptionalInt group, Path source, boolean isForced) implements LayoutGoal {
         @Override
         public String toString() {
             return "group restore " + (group.isEmpty() ? "all" : group.getAsInt()) + " --from "
                     + FailureText.printable(source.toString()) + (isForced ? " --force" : "");
+        }
+    }
+
+    /** Removes the locks of one coordinator from a group. */
+    record ResolveLocks(int group, int coordinator) implements LayoutGoal {
+        @Override
+        public String toString() {
+            return "transaction resolve " + group + " --coordinator " + coordinator + " --force";
         }
     }
 

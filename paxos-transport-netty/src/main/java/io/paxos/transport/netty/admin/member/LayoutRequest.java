@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * HOST REPLACE id id address [ZONE z]  GROUP SNAPSHOT number [STALE]
  *                                      GROUP SPLIT number [AT slot|CANCEL]
  *                                      GROUP SPLIT TO count
+ * TRANSACTION RESOLVE group coordinator FORCE
  * </pre>
  *
  * <p>{@code WAIT millis} may follow, and {@code CHECK}, which only reports the progress of an earlier request.
@@ -84,12 +85,28 @@ public final class LayoutRequest {
         return withOptions(goal, words);
     }
 
+    /** Like {@link #parseHost}, for {@code TRANSACTION}. */
+    public static LayoutRequest parseTransaction(List<String> arguments) {
+        RequestWords words = new RequestWords(arguments);
+        String name = words.next("a subcommand");
+        if (!name.equalsIgnoreCase("RESOLVE")) {
+            throw new IllegalArgumentException("'" + name + "' is none of LIST, RESOLVE");
+        }
+        var goal =
+                new LayoutGoal.ResolveLocks(parseNumber(words), (int) words.nextNumber("the coordinator", GROUP_MAX));
+        if (!words.accept("FORCE")) {
+            throw new IllegalArgumentException("this aborts the group's parts of all transactions of the coordinator."
+                    + " It can break atomicity, because other groups may apply theirs; add --force to do that");
+        }
+        return withOptions(goal, words);
+    }
+
     /** Returns a path or a zone as one word. Spaces, quotes and other signs are percent-encoded, as in a URL. */
     public static String encode(String text) {
         return URLEncoder.encode(text, UTF_8).replace("+", "%20").replace("%2F", "/");
     }
 
-    private static String decode(String word) {
+    static String decode(String word) {
         try {
             return URLDecoder.decode(word.replace("+", "%2B"), UTF_8);
         } catch (IllegalArgumentException malformed) {
@@ -174,10 +191,11 @@ public final class LayoutRequest {
 
     /**
      * Returns whether a second execution is harmless. A second restore would discard the writes since the first, and a
-     * second split without a boundary would halve the group again.
+     * second split without a boundary would halve the group again. A second resolution would abort newer transactions.
      */
     public boolean isRepeatable() {
         return !(goal instanceof LayoutGoal.RestoreGroups)
+                && !(goal instanceof LayoutGoal.ResolveLocks)
                 && !(goal instanceof LayoutGoal.SplitGroup split
                         && split.boundary().isEmpty());
     }

@@ -71,6 +71,11 @@ public final class LayoutService {
         return list(listings -> GroupLoads.addTo(listings.groups(), host, rates));
     }
 
+    /** Lists the old locks, open transactions and outboxes. */
+    public CompletableFuture<Optional<MemberListing>> listTransactions() {
+        return catchUp().thenCompose(confirmed -> TransactionRequests.list(host, confirmed));
+    }
+
     private CompletableFuture<Optional<MemberListing>> list(Function<LayoutListings, MemberListing> rows) {
         return catchUp().thenApplyAsync(confirmed -> {
             LayoutReport report = LayoutReport.of(host);
@@ -100,6 +105,9 @@ public final class LayoutService {
         }
         if (!request.isCheck()) {
             LOG.info("{}: {} requests {}", host.node(), client, request.goal());
+        }
+        if (request.goal() instanceof LayoutGoal.ResolveLocks resolve) {
+            return TransactionRequests.resolve(host, resolve, request.isCheck()).thenApply(reply -> () -> reply);
         }
         if (request.goal() instanceof LayoutGoal.RestoreGroups restore) {
             return request.isCheck()

@@ -99,17 +99,18 @@ final class RestoreJobs {
                 return MemberReply.invalid(goal.source() + " does not exist on " + host.node() + ", which reads it");
             }
             if (goal.group().isEmpty()) {
-                restored.addAll(host.restoreStoppedGroups(goal.source(), this, HOSTS_TIMEOUT)
+                restored.addAll(host.restoreStoppedGroups(goal.source(), this, HOSTS_TIMEOUT, goal.isForced())
                         .keySet());
                 return done("restored " + (restored.isEmpty() ? "no group" : LayoutProgress.name(restored)));
             }
             if (!goal.isForced()
                     && LayoutProgress.of(host).isServing(goal.group().getAsInt())) {
                 return MemberReply.invalid("group " + goal.group().getAsInt() + " still has a majority. A restore"
-                        + " discards its writes since the backup; add --force to do that");
+                        + " discards its writes since the backup; add --force to do that"
+                        + host.restoreRisk().map(risk -> ". " + risk).orElse(""));
             }
             groupBegins(goal.group().getAsInt());
-            RestoreReport report = host.restoreGroup(group, goal.source(), this, HOSTS_TIMEOUT);
+            RestoreReport report = host.restoreGroup(group, goal.source(), this, HOSTS_TIMEOUT, goal.isForced());
             restored.add(group);
             return done("group " + group + " is restored. Commands after slot " + report.lastSlot() + " are lost");
         }
@@ -136,8 +137,9 @@ final class RestoreJobs {
 
         @Override
         public void warning(String text) {
-            BackupListener.super.warning("group " + group + ": " + text);
-            notes.add("group " + group + ": " + text);
+            String note = (group == 0 ? "" : "group " + group + ": ") + text;
+            BackupListener.super.warning(note);
+            notes.add(note);
         }
 
         MemberReply progress() {

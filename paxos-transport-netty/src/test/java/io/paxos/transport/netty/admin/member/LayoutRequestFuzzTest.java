@@ -21,6 +21,7 @@ class LayoutRequestFuzzTest {
                         "split 7 AT 9000 CHECK",
                         "split TO 64",
                         "split 7 CANCEL",
+                        "resolve 7 3 FORCE",
                         "restore ALL /a%20b/%00",
                         "snapshot 99999999999 STALE",
                         "restore 1 /%")
@@ -33,6 +34,7 @@ class LayoutRequestFuzzTest {
         List<String> words = List.of(new String(bytes, UTF_8).split(" ", -1));
         check(() -> LayoutRequest.parseHost(words));
         check(() -> LayoutRequest.parseGroup(words));
+        check(() -> LayoutRequest.parseTransaction(words));
     }
 
     private static void check(Supplier<LayoutRequest> parser) {

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.exchange.ExchangeCodec;
+import io.paxos.exchange.ExchangeCommand;
+import io.paxos.message.buffer.FieldBuffer;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.model.range.AllowedRange;
+import io.paxos.placement.PlacementSettings;
+import io.paxos.relay.RelayedExchange;
+import io.paxos.session.client.CommandOutcome;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** Implements {@link PaxosHost#resolveTransactions}. */
+record LockResolution(HostRelay relay, int group, int coordinator, Duration timeout) {
+
+    CompletableFuture<Integer> run() {
+        AllowedRange.require("coordinator", coordinator, 1, PlacementSettings.GROUP_NUMBER_MAX);
+        if (coordinator == group) {
+            throw new IllegalArgumentException("group " + group + " ends the locks of its own transactions once the"
+                    + " groups that they wait for answer; start or restore those");
+        }
+        CompletableFuture<Integer> count = new CompletableFuture<>(); // A derived future would wrap failures.
+        var unused = relay.log(group)
+                .call(FoundingId.NONE, NodeId.NONE, ReplicaCall.exchange(group), timeout)
+                .whenComplete((report, thrown) -> {
+                    if (thrown != null) {
+                        count.completeExceptionally(thrown);
+                    } else if (hasWork(report)) {
+                        relay.executeInExchange(() -> unlock(outcome -> complete(count, outcome)));
+                    } else {
+                        count.complete(0); // The command would raise the format of a cluster that needs none.
+                    }
+                });
+        return count;
+    }
+
+    private boolean hasWork(ExchangeReport report) {
+        return report.outbox().isHeld()
+                || report.locks().stream().anyMatch(lock -> lock.owner().coordinator() == coordinator);
+    }
+
+    /** Loading the routes enables the exchange, which a cluster with restored locks may still lack. */
+    private void unlock(Consumer<CommandOutcome> completion) {
+        RelayedExchange exchange = relay.host.core.relay().exchange();
+        byte[] command = ExchangeCodec.encode(new ExchangeCommand.Unlock(coordinator));
+        exchange.transactions()
+                .loadRoutes(
+                        false,
+                        exchange.transactions().nowMillis() + timeout.toMillis(),
+                        routes -> exchange.submit(group, command, timeout.toMillis(), completion),
+                        completion::accept);
+    }
+
+    private void complete(CompletableFuture<Integer> count, CommandOutcome outcome) {
+        relay.runCallback(() -> {
+            if (outcome instanceof CommandOutcome.Applied applied) {
+                count.complete(FieldBuffer.wrap(applied.result()).getInt());
+            } else if (outcome instanceof CommandOutcome.Refused refused) {
+                count.completeExceptionally(new NoLeaderException("no lock was removed: " + refused.detail()));
+            } else {
+                count.completeExceptionally(
+                        new OutcomeMapper(relay.host.placementNode::health).exceptionOf(outcome, true));
+            }
+        });
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import io.paxos.transport.netty.admin.member.LayoutRequest;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+
+/** The {@code transaction} commands. */
+@Command(
+        name = "transaction",
+        scope = ScopeType.INHERIT,
+        sortOptions = false,
+        description = "Lists or resolves the transactions and messages across groups.",
+        footer = {"", LayoutOptions.EXIT_CODES})
+public final class TransactionCommand implements Runnable {
+    @Mixin
+    LayoutOptions options = new LayoutOptions();
+
+    @Override
+    public void run() {
+        throw options.usageError("a command is missing: list or resolve");
+    }
+
+    @Command(
+            name = "list",
+            description = "Prints old locks, open transactions and outboxes. Fails if a group does not answer.")
+    int list() throws IOException {
+        return options.listTransactions() ? 0 : 1;
+    }
+
+    @Command(name = "resolve", description = "Removes a coordinator's locks from a group. This can break atomicity.")
+    int resolve(
+            @Parameters(paramLabel = "GROUP", description = "The group that has the locks.") String group,
+            @Option(
+                            names = "--coordinator",
+                            required = true,
+                            paramLabel = "N",
+                            description = "The group that coordinates the transactions. To release a held outbox,"
+                                    + " name the parent of GROUP.")
+                    String coordinator,
+            @Option(names = "--force", description = "Accept that transactions may be applied in only some groups.")
+                    boolean force)
+            throws IOException, InterruptedException {
+        List<String> words =
+                force ? List.of("resolve", group, coordinator, "force") : List.of("resolve", group, coordinator);
+        return options.change(words, LayoutRequest::parseTransaction, new LayoutOptions.WaitOption());
+    }
+}
