@@ -14,17 +14,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** A backup of a running node. It includes every command that was acknowledged before {@link #begin}. */
 final class NodeBackup {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(1);
 
     private final PaxosNode node;
-    private final CompletableFuture<ReadResult<Boolean>> confirmation;
+    private final CompletableFuture<ReadResult<@Nullable Void>> confirmation;
 
     private NodeBackup(PaxosNode node) {
         this.node = node;
-        this.confirmation = node.confirmCurrent();
+        this.confirmation = node.catchUp();
     }
 
     /** Asks a quorum whether the node is up to date, without waiting. */

@@ -155,7 +155,7 @@ final class NodeLogReader implements LogReader {
     @SuppressWarnings("FutureReturnValueIgnored") // The callback handles every outcome.
     public CompletableFuture<Position> end() {
         CompletableFuture<Position> end = new CompletableFuture<>(); // A derived future would wrap the failure.
-        node.confirmCurrent().whenComplete((state, thrown) -> {
+        node.catchUp().whenComplete((state, thrown) -> {
             if (thrown == null) {
                 end.complete(new Position(state.slot() + 1, 0));
             } else {

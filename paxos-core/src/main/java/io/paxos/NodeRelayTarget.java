@@ -140,7 +140,7 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
             case END -> () -> answer(reader.end(), putPosition, false, reply);
             case EXCHANGE ->
                 () -> answer(
-                        node.confirmCurrent(),
+                        node.catchUp(),
                         (read, out) -> ExchangeReport.write(exchange(), read.slot(), out),
                         false,
                         reply);

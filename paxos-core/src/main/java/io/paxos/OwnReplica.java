@@ -94,7 +94,7 @@ record OwnReplica(HostRuntime<?> host, int group, Path path) {
 
     /** Without a leader, the replica cannot get any further, so it only has to load its own log. */
     private boolean catchesUp(PaxosNode node, Duration timeout) throws InterruptedException {
-        CompletableFuture<?> read = node.confirmCurrent();
+        CompletableFuture<?> read = node.catchUp();
         var unused = host.thread.await(() -> read.isDone() || isLoadedWithoutLeader(node), timeout.toMillis());
         return (read.isDone() && !read.isCompletedExceptionally()) || isLoadedWithoutLeader(node);
     }

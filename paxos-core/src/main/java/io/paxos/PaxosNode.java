@@ -282,14 +282,6 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
         return read(level, reader, configuration.submitTimeout());
     }
 
-    /** Confirms with a quorum that this node is up to date. Unlike a linearizable read, it waits for no lock. */
-    CompletableFuture<ReadResult<Boolean>> confirmCurrent() {
-        return read(ReadLevel.LINEARIZABLE, () -> {
-            runtime.exchange().reads().useNoKeys();
-            return true;
-        });
-    }
-
     /**
      * Reads this node's state machine as soon as its state satisfies the level. Any node can read, and nothing is
      * written to the log. It is always safe to repeat a read.
@@ -309,6 +301,25 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
         LocalRead<R> read = new LocalRead<>(reader, outcomeMapper);
         runtime.read(LocalRead.kindOf(level), level.slot(), level.ageMillisMax(), timeoutMillis, true, read);
         return read.future();
+    }
+
+    /** Calls {@link #catchUp(Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
+    public CompletableFuture<ReadResult<@Nullable Void>> catchUp() {
+        return catchUp(configuration.submitTimeout());
+    }
+
+    /**
+     * Completes when this node has applied every command that had completed before the call. It works and fails like a
+     * linearizable {@link #read}, but it reads no state, and so waits for no lock of a transaction.
+     */
+    public CompletableFuture<ReadResult<@Nullable Void>> catchUp(Duration timeout) {
+        return this.<@Nullable Void>read(
+                ReadLevel.LINEARIZABLE,
+                () -> {
+                    runtime.exchange().reads().useNoKeys();
+                    return null;
+                },
+                timeout);
     }
 
     /** Calls {@link #query(ReadLevel, byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */

@@ -236,6 +236,8 @@ class AcrossGroupsTest {
                     List.of(host.submit(add(ANN, 1)), host.submit(get(ANN)), node.submit(get(ANN)));
             hosts.await("the commands meet the lock", () -> node.status().applied() > slot);
             assertEquals(0, balance(host, AMY));
+            assertTrue(node.catchUp().join().slot() > slot);
+            assertTrue(node.reader().end().join().slot() > slot);
             assertEquals(
                     10, balanceIn(host.query(ReadLevel.LOCAL, get(ANN)).join().value()));
             assertFalse(read.isDone() || total.isDone() || later.stream().anyMatch(CompletableFuture::isDone));

@@ -297,7 +297,7 @@ public final class DiskState {
     private static byte[] sectionsOf(StoreBase base) {
         GroupRange range = GroupRange.ofTables(base.tables());
         byte[] first = range == null ? new byte[0] : range.encodeSection();
-        byte[] second = ExchangeTables.hasSection(base.tables()) ? new ExchangeTables().encodeSection() : new byte[0];
+        byte[] second = ExchangeTables.hasSection(base.tables()) ? new ExchangeTables(0).encodeSection() : new byte[0];
         return ByteBuffer.allocate(first.length + second.length)
                 .put(first)
                 .put(second)

@@ -4,6 +4,7 @@ package io.paxos.apply;
 import io.paxos.exchange.Exchange;
 import io.paxos.exchange.ExchangeCommand;
 import io.paxos.exchange.ExchangeMachine;
+import io.paxos.exchange.ExchangeTables;
 import io.paxos.exchange.SentMessage;
 import io.paxos.exchange.TransactionReply;
 import io.paxos.model.GroupMessage;
@@ -63,11 +64,25 @@ final class ExchangeApplier implements ExchangeMachine {
         agreedTimeMillis = timeMillis;
     }
 
+    /** Sets the session of the next command. */
+    void setSession(SessionId current) {
+        session = current;
+    }
+
+    /** The first use takes the identity from its session, whose id is random, so that every replay finds the same. */
+    private ExchangeTables tablesInUse() {
+        ExchangeTables inUse = tables.exchange;
+        if (inUse == null) {
+            inUse = new ExchangeTables(31 * (session.tag() + session.owner()) + agreedTimeMillis);
+            tables.exchange = inUse;
+        }
+        return inUse;
+    }
+
     /** Applies a command that is next in its session, and returns its result. */
-    byte[] apply(Position position, SessionId sender, ExchangeCommand command) {
-        session = sender;
+    byte[] apply(Position position, ExchangeCommand command) {
         beginCommand(position);
-        byte[] result = tables.exchangeInUse().apply(position, command, this);
+        byte[] result = tablesInUse().apply(position, command, this);
         skipUpTo(command.entries().size());
         return result;
     }
@@ -94,14 +109,14 @@ final class ExchangeApplier implements ExchangeMachine {
         for (GroupMessage message : messages) {
             SentMessage sent = SentMessage.of(position.index(), message, application::keys);
             tape.record(sent);
-            tables.exchangeInUse().send(slot, sent);
+            tablesInUse().send(slot, sent);
         }
     }
 
     /** During a replay, adds the messages that the command at this position once sent. */
     void sendRecorded(Position position) {
         for (SentMessage sent = tape.takeSent(position.index()); sent != null; sent = tape.takeSent(position.index())) {
-            tables.exchangeInUse().send(slot, sent);
+            tablesInUse().send(slot, sent);
         }
     }
 

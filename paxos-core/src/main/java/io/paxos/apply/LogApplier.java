@@ -2,28 +2,20 @@
 package io.paxos.apply;
 
 import io.paxos.event.EventLog;
-import io.paxos.event.EventRecord;
-import io.paxos.exchange.Admission;
 import io.paxos.exchange.Exchange;
-import io.paxos.exchange.ExchangeCodec;
-import io.paxos.exchange.ExchangeCommand;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
-import io.paxos.model.Entry;
-import io.paxos.model.GroupMessage;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipCommands;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
-import io.paxos.model.Position;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
-import io.paxos.model.emitted.EmittedEvents;
 import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
@@ -42,8 +34,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies chosen slots in order. Checks each command against the session table to skip duplicates, calls the state
- * machine, and reports outcomes to the sessions attached to this node.
+ * Applies chosen slots in order, with a {@link CommandApplier}. Captures and replaces the state between them.
  *
  * <p>Every node applies the same log, so a session may attach to any node and results never travel between nodes. The
  * node's own session is always attached, and its results go to the driver. Client results go directly to their
@@ -71,34 +62,19 @@ public final class LogApplier {
     private final AttachedSessions attached;
     private final EventRecording events = new EventRecording();
     private final RangeKeeper ranges;
-    private final ExchangeApplier exchange;
+    private final CommandApplier commands;
     private volatile ReplicatedTables tables = new ReplicatedTables();
     private StateHashChain chain = new StateHashChain(0, true);
 
     /** Null unless the state lives in a store. */
     private @Nullable ResultBatches stored;
 
-    /** Whether the commands of the current slot hold stored results in place of their payloads. */
-    private boolean isReplaying;
-
-    /** The index of the current command in its batch. Its position also counts the entries of earlier commands. */
-    private int commandIndex;
-
-    private boolean hasPostponed;
-
-    private volatile @Nullable Membership foundingMembership;
     private long applied;
-    private long appliedCommands;
-
-    /** Counts the replayed commands too. */
-    private long executedCommands;
-
     private long agreedTimeMillis;
 
     /** Set while the state changes. It stays set after an exception, so that nothing more is applied. */
     private boolean broken;
 
-    private boolean superseded;
     private List<StateDigest> digests = new ArrayList<>();
 
     private LogIndexBuilder logIndex = new LogIndexBuilder(LogIndex.startingAfter(0, 0));
@@ -116,18 +92,18 @@ public final class LogApplier {
     public LogApplier(Application application, SessionId ownSession, long ownBoot, long digestEverySlots) {
         this.application = application;
         this.ranges = new RangeKeeper(application);
-        this.exchange = new ExchangeApplier(application, new CarriedEntries());
         this.ownSession = ownSession;
         this.ownBoot = ownBoot;
         this.release = application.release();
         this.digestEverySlots = digestEverySlots;
         this.ownAttachment = new AttachedSession(ownSession, ownBoot, null);
         this.attached = new AttachedSessions(ownAttachment);
+        this.commands = new CommandApplier(application, ownAttachment, attached, events, ranges);
     }
 
     /** Sets the cluster's initial membership. Any thread may call this, before the first slot. */
     public void setFoundingMembership(Membership membership) {
-        foundingMembership = membership;
+        commands.foundingMembership = membership;
     }
 
     /**
@@ -151,14 +127,14 @@ public final class LogApplier {
         broken = false;
         if (tables.exchange != null) {
             attached.resumePostponed(tables);
-            exchange.exchange().publish(tables.exchange, applied, agreedTimeMillis);
+            exchange().publish(tables.exchange, applied, agreedTimeMillis);
         }
         AppliedReport report = new AppliedReport(
                 applied,
                 bytes,
                 ownAttachment.takeResults(),
                 ownAttachment.takeGap(),
-                superseded,
+                commands.superseded,
                 tables.processes.processOf(ownSession, ownBoot),
                 agreedTimeMillis,
                 tables.sessions.nothingExpiresBeforeMillis(),
@@ -208,7 +184,7 @@ public final class LogApplier {
             if (newRange != null) {
                 stored.addRange(slot, newRange);
             }
-            stored.endSlot(proposal, batch, exchange.tape.take(), chain);
+            stored.endSlot(proposal, batch, commands.exchange.tape.take(), chain);
         }
         if (newRange != null) {
             endSlotWith(newRange);
@@ -226,16 +202,6 @@ public final class LogApplier {
         ranges.publish(range);
     }
 
-    private void changeRange(long slot, GroupRange next) {
-        if (!isReplaying) {
-            ranges.forgetOthers(slot, tables.range, next);
-        }
-        if (tables.exchange != null) {
-            tables.exchange.onRangeChanged(slot, tables.range, next);
-        }
-        tables.range = next;
-    }
-
     /** At the store's slot, reports its latest hashes again, because their comparison may not have ended. */
     private void continueHashesOfStore() {
         if (stored != null && applied == stored.storeSlot()) {
@@ -248,12 +214,6 @@ public final class LogApplier {
     private void applyBatch(Proposal proposal, Batch batch, byte @Nullable [] tape) {
         long slot = proposal.slot();
         boolean holdsResults = tape != null;
-        isReplaying = holdsResults;
-        if (tape == null) {
-            exchange.tape.beginLive(stored != null);
-        } else {
-            exchange.tape.beginReplay(tape);
-        }
         if (batch.group() != 0 || batch.featureLevel() > MembershipHistory.FEATURE_LEVEL) {
             throw new IllegalStateException("slot " + slot + ": group " + batch.group() + " at feature level "
                     + batch.featureLevel() + " is unknown to this version");
@@ -262,33 +222,21 @@ public final class LogApplier {
         // proposes time 500 in slot 11 and crashes. C finds both votes and must propose them unchanged. Every replica
         // takes the same maximum, so the cluster's clock (agreed time) never decreases.
         agreedTimeMillis = Math.max(agreedTimeMillis, batch.agreedTimeMillis());
-        tables.sessions.timeIs(agreedTimeMillis);
-        exchange.beginSlot(tables, slot, agreedTimeMillis);
-        GroupRange range = tables.range;
-        if (range != null && range.isNewborn()) {
-            changeRange(slot, GroupRange.settled(range.version(), range.owned()));
-        }
-        List<Command> commands = batch.commands();
-        boolean nodeReturned = false;
-        long executedBefore = executedCommands;
-        int index = 0;
-        for (commandIndex = 0; commandIndex < commands.size(); commandIndex++) {
-            Command command = commands.get(commandIndex);
-            index += 1 + applyCommand(new Position(slot, index), command);
-            nodeReturned |= isOpeningAfterRestart(command);
-        }
+        long executedBefore = commands.executedCommands;
+        commands.use(tables, chain, logIndex, stored);
+        commands.applyAll(slot, agreedTimeMillis, batch.commands(), tape);
         logIndex.addBytes(events.endSlot());
         logIndex.endSlot(
                 proposal,
                 agreedTimeMillis,
-                executedCommands > executedBefore && batch.agreedTimeMillis() < agreedTimeMillis);
+                commands.executedCommands > executedBefore && batch.agreedTimeMillis() < agreedTimeMillis);
         if (holdsResults) {
             chain.omitResults(); // another release may have computed them
         }
         chain.endSlot(slot, proposal.value().checksum());
         applied = slot;
         boolean intervalEnds = slot % digestEverySlots == 0;
-        if (intervalEnds || nodeReturned) {
+        if (intervalEnds || hasOpeningAfterRestart(batch.commands())) {
             StateDigest hashes =
                     chain.digest(slot, release, holdsResults ? OptionalLong.empty() : application.digest());
             StateDigest digest = events.hasSeenEvents() ? hashes.withEvents() : hashes;
@@ -302,247 +250,14 @@ public final class LogApplier {
         }
     }
 
-    /**
-     * Whether a restarted node opens its session with this command. Clients never match, because their boot number is
-     * always 1.
-     */
-    private static boolean isOpeningAfterRestart(Command command) {
-        return command.kind() == Command.Kind.SESSION_OPEN && command.boot() > 1;
-    }
-
-    /** Returns the number of {@linkplain ExchangeCommand#entries entries} that the command carries. */
-    private int applyCommand(Position position, Command command) {
-        switch (command.kind()) {
-            case NO_OP, TICK -> {}
-            case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS -> applySessionCommand(position, command, null);
-            case RANGE_STEP -> {
-                if (command.session().isNone()) {
-                    GroupRange restored = RangeKeeper.afterRestore(tables.range, GroupRange.decode(command.payload()));
-                    if (tables.exchange != null) { // A backup from the pause of a split must still release the child.
-                        tables.exchange.onRangeChanged(position.slot(), tables.range, restored);
-                    }
-                    tables.range = restored;
-                } else {
-                    applySessionCommand(position, command, null);
-                }
-            }
-            case MEMBERSHIP, MEMBERSHIP_COMPLETE, FEATURE_LEVEL ->
-                tables.changeMembers(position.slot(), command, foundingMembership);
-            case TRANSACTION, EXCHANGE -> {
-                ExchangeCommand carrier = ExchangeCodec.decode(command);
-                applySessionCommand(position, command, carrier);
-                return carrier.entries().size();
+    /** Whether a restarted node opens its session. Clients never match, because their boot number is always 1. */
+    private static boolean hasOpeningAfterRestart(List<Command> batch) {
+        for (int i = 0; i < batch.size(); i++) {
+            if (batch.get(i).kind() == Command.Kind.SESSION_OPEN && batch.get(i).boot() > 1) {
+                return true;
             }
         }
-        return 0;
-    }
-
-    /** @param carrier the decoded payload, if the command belongs to the exchange */
-    private void applySessionCommand(Position position, Command command, @Nullable ExchangeCommand carrier) {
-        SessionTable.Verdict verdict = tables.sessions.judge(command, agreedTimeMillis);
-        chain.addVerdict(verdict);
-        if (verdict != SessionTable.Verdict.APPLY && command.kind() == Command.Kind.COMMAND) {
-            logIndex.onSkipped(position, agreedTimeMillis);
-        } else if (verdict != SessionTable.Verdict.APPLY && carrier != null) {
-            exchange.skip(position, carrier);
-        }
-        if (command.kind() == Command.Kind.SESSION_OPEN && command.session().owner() != 0) {
-            tables.processes.onOpening(command);
-        }
-        AttachedSession local = attached.find(command.session());
-        if (verdict == SessionTable.Verdict.APPLY) {
-            AttachedSession owner = local != null && local.boot() == command.boot() ? local : null;
-            SessionResult result = carrier == null
-                    ? execute(position, command, owner)
-                    : tables.sessions.applied(position, exchange.apply(position, command.session(), carrier));
-            if (owner != null && result != null) {
-                attached.result(owner, result);
-            }
-            // A later boot means that another process runs on a copy of this directory and has replaced this one.
-            superseded |= local == ownAttachment && command.boot() > ownBoot;
-        } else if (local != null && local.boot() == command.boot()) {
-            SessionResult refused = resultOfSkipped(verdict, position, command);
-            if (refused != null) {
-                attached.result(local, refused);
-            } else if (verdict == SessionTable.Verdict.GAP || verdict == SessionTable.Verdict.NOT_OPEN) {
-                attached.onGap(local, tables.sessions.nextSequence(command.session(), command.boot()));
-            }
-        }
-    }
-
-    /** Executes a command that is the next in its session. Returns null if it must wait for a lock. */
-    private @Nullable SessionResult execute(Position position, Command command, @Nullable AttachedSession owner) {
-        if (command.kind() == Command.Kind.SESSION_CLOSE) {
-            if (command.session().owner() != 0) {
-                throw new IllegalStateException("position " + position + ": this version cannot apply " + command);
-            }
-            return tables.sessions.closed(position, agreedTimeMillis);
-        }
-        if (command.kind() == Command.Kind.NODE_ADDRESS) {
-            tables.changeAddress(command);
-        } else if (command.kind() == Command.Kind.RANGE_STEP) {
-            GroupRange step = GroupRange.decode(command.payload());
-            if (RangeKeeper.isNewer(step, tables.range)
-                    && (tables.exchange == null || tables.exchange.admitsStep(step, agreedTimeMillis))) {
-                changeRange(position.slot(), step);
-            }
-        }
-        return command.kind() == Command.Kind.COMMAND
-                ? executeOrdinary(position, command, owner)
-                : applied(position, NO_RESULT);
-    }
-
-    private @Nullable SessionResult executeOrdinary(
-            Position position, Command command, @Nullable AttachedSession owner) {
-        GroupRange range = tables.range;
-        if (range != null && (isReplaying ? StoredSlot.isRefused(command) : !ranges.serves(range, command.payload()))) {
-            return refuse(position, range);
-        }
-        Admission admission = tables.exchange == null ? null : tables.exchange.admit(command.payload(), exchange);
-        if (admission != null) {
-            return holdBack(position, admission, owner);
-        }
-        executedCommands++;
-        if (isReplaying) {
-            exchange.sendRecorded(position);
-            byte[] result = StoredSlot.resultOf(command);
-            return result == null
-                    ? tables.sessions.appliedWithoutResult(position, StoredSlot.causeOf(command))
-                    : applied(position, result);
-        }
-        try {
-            byte[] result = callStateMachine(position, command.session(), command.payload());
-            if (stored != null) {
-                stored.addResult(commandIndex, result);
-            }
-            return applied(position, result);
-        } catch (EventOverflowException ended) {
-            return endWithoutResult(position, ended.overflow().encode());
-        }
-    }
-
-    private SessionResult applied(Position position, byte[] result) {
-        chain.addResult(result);
-        return tables.sessions.applied(position, result);
-    }
-
-    private @Nullable SessionResult holdBack(Position position, Admission admission, @Nullable AttachedSession owner) {
-        chain.addVerdict(SessionTable.Verdict.GAP);
-        logIndex.onSkipped(position, agreedTimeMillis);
-        if (admission instanceof Admission.Declined declined) {
-            return tables.sessions.declined(position, declined.cause());
-        }
-        tables.sessions.postpone();
-        hasPostponed = true;
-        if (owner != null) {
-            attached.onPostponed(owner, ((Admission.Waits) admission).owner());
-        }
-        return null;
-    }
-
-    private SessionResult refuse(Position position, GroupRange range) {
-        chain.addVerdict(SessionTable.Verdict.FENCED);
-        logIndex.onSkipped(position, agreedTimeMillis);
-        if (stored != null && !isReplaying) {
-            stored.addRefusal(commandIndex);
-        }
-        return tables.sessions.refused(position, range.encode());
-    }
-
-    private SessionResult endWithoutResult(Position position, byte[] cause) {
-        chain.addResult(cause);
-        if (stored != null) {
-            stored.addCause(commandIndex, cause);
-        }
-        return tables.sessions.appliedWithoutResult(position, cause);
-    }
-
-    /**
-     * Returns the result for a skipped client command, or null if the command needs no answer or must be resent.
-     * {@code NOT_OPEN} is reported as expired: a client sends commands only after its session was opened, so the
-     * session must have ended since.
-     */
-    private @Nullable SessionResult resultOfSkipped(SessionTable.Verdict verdict, Position position, Command command) {
-        if (command.session().owner() != 0) {
-            return null;
-        }
-        if (verdict == SessionTable.Verdict.FENCED) {
-            return tables.sessions.fence();
-        }
-        Status status =
-                switch (verdict) {
-                    case NOT_OPEN, CLOSED, TOO_LATE -> Status.EXPIRED;
-                    case TOO_MANY -> Status.REFUSED_TOO_MANY_SESSIONS;
-                    case COLLISION -> Status.COLLISION;
-                    case OUT_OF_RANGE -> Status.REFUSED_OUT_OF_RANGE;
-                    case DUPLICATE -> command.kind() == Command.Kind.SESSION_OPEN ? Status.APPLIED : null;
-                    case APPLY, GAP, FENCED -> null;
-                };
-        return status == null ? null : new SessionResult(command.sequence(), status, position, NO_RESULT);
-    }
-
-    private byte[] callStateMachine(Position position, SessionId session, byte[] command) {
-        EmittedEvents emitted = new EmittedEvents();
-        byte[] result;
-        try {
-            result = application.apply(new Entry(position, agreedTimeMillis, session, command, emitted));
-        } catch (EventOverflowException ended) {
-            endCommand(position, emitted);
-            throw ended;
-        } catch (Throwable thrown) {
-            throw new ApplyFailedException(position, thrown);
-        }
-        if (result == null) {
-            throw new IllegalStateException("position " + position + ": the state machine returned null");
-        }
-        endCommand(position, emitted);
-        return result;
-    }
-
-    private void endCommand(Position position, EmittedEvents emitted) {
-        appliedCommands++;
-        emitted.seal();
-        if (!emitted.isEmpty()) {
-            recordEvents(new EventRecord(position, emitted));
-        }
-        List<GroupMessage> messages = emitted.messages();
-        if (!messages.isEmpty()) {
-            chain.addEvents(messages.stream().map(GroupMessage::command).toList());
-            exchange.send(position, messages);
-        }
-    }
-
-    private final class CarriedEntries implements ExchangeApplier.Entries {
-        @Override
-        public byte[] apply(Position position, SessionId session, byte[] command) {
-            byte[] result = callStateMachine(position, session, command);
-            chain.addResult(result);
-            return result;
-        }
-
-        /** The hash leaves out the replies, because a repeated one can hold the results of an earlier release. */
-        @Override
-        public void onChecked(boolean isAccepted) {
-            chain.addResult(new byte[] {(byte) (isAccepted ? 1 : 0)});
-        }
-
-        @Override
-        public void onExecuted() {
-            executedCommands++;
-        }
-
-        @Override
-        public void onSkipped(Position position) {
-            logIndex.onSkipped(position, agreedTimeMillis);
-        }
-    }
-
-    private void recordEvents(EventRecord record) {
-        chain.addEvents(record.events());
-        events.add(record);
-        if (stored != null) {
-            stored.addEvents(record);
-        }
+        return false;
     }
 
     // ---- sessions -------------------------------------------------------------------------------------------
@@ -720,7 +435,7 @@ public final class LogApplier {
         digests.clear(); // they describe the replaced state
         GroupRange ofStore = stored == null ? null : stored.rangeAfter(slot);
         ranges.publish(ofStore == null ? tables.range : ofStore);
-        exchange.exchange().publish(tables.exchange, slot, agreedTimeMillis);
+        exchange().publish(tables.exchange, slot, agreedTimeMillis);
         attached.forgetPostponed();
         continueHashesOfStore();
         broken = false;
@@ -817,13 +532,13 @@ public final class LogApplier {
 
     /** Returns the group's messages and transactions. Any thread may call this. */
     public Exchange exchange() {
-        return exchange.exchange();
+        return commands.exchange.exchange();
     }
 
     /** Returns whether a command has waited for a lock since the last call. */
     public boolean takeHasPostponed() {
-        boolean had = hasPostponed;
-        hasPostponed = false;
+        boolean had = commands.hasPostponed;
+        commands.hasPostponed = false;
         return had;
     }
 
@@ -849,7 +564,7 @@ public final class LogApplier {
 
     /** Returns the number of commands that the state machine has applied in this process. */
     public long appliedCommands() {
-        return appliedCommands;
+        return commands.appliedCommands;
     }
 
     /** Returns the census of the current session table. Any thread may call this. */

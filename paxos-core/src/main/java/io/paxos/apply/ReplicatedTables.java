@@ -54,11 +54,6 @@ final class ReplicatedTables {
         this.processes = processes;
     }
 
-    ExchangeTables exchangeInUse() {
-        exchange = exchange == null ? new ExchangeTables() : exchange;
-        return exchange;
-    }
-
     static ReplicatedTables decode(byte[] encoded) throws IOException {
         return decode(encoded, true);
     }

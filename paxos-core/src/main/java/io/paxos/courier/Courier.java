@@ -6,11 +6,13 @@ import io.paxos.exchange.Exchange;
 import io.paxos.exchange.ExchangeCodec;
 import io.paxos.exchange.ExchangeCommand;
 import io.paxos.exchange.ExchangeCommand.Pause;
+import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.exchange.ExchangeTables;
 import io.paxos.exchange.Outbox;
 import io.paxos.exchange.SlotLocks;
 import io.paxos.model.Position;
 import io.paxos.session.client.CommandOutcome;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -134,6 +136,10 @@ final class Courier {
             completion.accept(outcome);
             wake();
         });
+    }
+
+    Sender sender() {
+        return new Sender(group, Objects.requireNonNull(exchange.tables()).identity());
     }
 
     void wake() {

@@ -81,7 +81,7 @@ final class MessageLane {
         List<Envelope> messages =
                 isOversized && first.type() == Envelope.Type.COMMAND ? List.of(first.rejected()) : next;
         isBusy = true;
-        courier.submit(target, new Delivery(courier.group, route, messages), outcome -> {
+        courier.submit(target, new Delivery(courier.sender(), route, messages), outcome -> {
             isBusy = false;
             Position last = outcome instanceof CommandOutcome.Applied applied && applied.result().length > 0
                     ? ExchangeCodec.decodePosition(applied.result())

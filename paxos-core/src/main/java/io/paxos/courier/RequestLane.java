@@ -8,6 +8,7 @@ import io.paxos.exchange.ExchangeCommand.Answer;
 import io.paxos.exchange.ExchangeCommand.Replies;
 import io.paxos.exchange.ExchangeCommand.Request;
 import io.paxos.exchange.ExchangeCommand.Requests;
+import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.TransactionReply;
 import io.paxos.exchange.TransactionReply.Status;
@@ -39,7 +40,8 @@ final class RequestLane {
         while (!backoff.waits()) {
             int bytesMax = backoff.bytesMax();
             boolean isProbing = bytesMax == 0 && inFlight.containsValue(Step.COMMIT);
-            Requests due = isProbing ? null : coordinator.dueRequests(courier.group, participant, inFlight, bytesMax);
+            Requests due =
+                    isProbing ? null : coordinator.dueRequests(courier.sender(), participant, inFlight, bytesMax);
             if (due == null) {
                 return;
             }
@@ -137,7 +139,7 @@ final class RequestLane {
             }
         }
         if (!commits.isEmpty()) {
-            send(new Requests(ExchangeCommand.OWN_GROUP, Position.FIRST, commits), coordinator);
+            send(new Requests(Sender.OWN, Position.FIRST, commits), coordinator);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.paxos.exchange.ExchangeCommand.Answer;
 import io.paxos.exchange.ExchangeCommand.Part;
 import io.paxos.exchange.ExchangeCommand.Request;
 import io.paxos.exchange.ExchangeCommand.Requests;
+import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.TransactionReply.Status;
 import io.paxos.message.buffer.FieldBuffer;
@@ -150,12 +151,12 @@ public final class Coordinator {
     /**
      * Returns the due requests for a group in the order of their ids, or null if there are none.
      *
-     * @param coordinator the number of this group
+     * @param coordinator this group
      * @param inFlight the step of each request to leave out
      * @param bytesMax only a single request can exceed this size
      */
     public synchronized @Nullable Requests dueRequests(
-            int coordinator, int group, Map<Position, Step> inFlight, int bytesMax) {
+            Sender coordinator, int group, Map<Position, Step> inFlight, int bytesMax) {
         TreeMap<Position, OpenPart> parts = unfinished.get(group);
         if (parts == null) {
             return null;
@@ -173,7 +174,7 @@ public final class Coordinator {
                 due.add(request);
             }
         }
-        int sender = group == ExchangeCommand.OWN_GROUP ? group : coordinator;
+        Sender sender = group == ExchangeCommand.OWN_GROUP ? Sender.OWN : coordinator;
         return due.isEmpty() ? null : new Requests(sender, parts.firstKey(), due);
     }
 

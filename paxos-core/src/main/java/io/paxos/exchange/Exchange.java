@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the {@link ExchangeTables} of one start of a replica to its courier, its clients and its operators. Thread-safe,
- * except where a method states otherwise.
+ * Shows the {@link ExchangeTables} of one start of a replica to its courier, its clients and its operators.
+ * Thread-safe, except where a method states otherwise.
  */
 public final class Exchange {
     private final boolean isTransactional;

@@ -12,6 +12,7 @@ import io.paxos.exchange.ExchangeCommand.Replies;
 import io.paxos.exchange.ExchangeCommand.Request;
 import io.paxos.exchange.ExchangeCommand.Requests;
 import io.paxos.exchange.ExchangeCommand.Route;
+import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.exchange.ExchangeCommand.Seniority;
 import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.ExchangeCommand.Submission;
@@ -23,6 +24,8 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,13 +58,13 @@ public final class ExchangeCodec {
         if (command instanceof Submission submission) {
             writeSubmission(submission, out.putByte(SUBMISSION));
         } else if (command instanceof Requests all) {
-            out.putByte(REQUESTS).putInt(all.coordinator()).putPosition(all.oldestOpen());
+            writeSender(all.coordinator(), out.putByte(REQUESTS)).putPosition(all.oldestOpen());
             out.putList(all.requests(), request -> writeRequest(request, out));
         } else if (command instanceof Replies replies) {
             out.putByte(REPLIES).putInt(replies.participant()).putList(replies.answers(), answer -> answer.reply()
                     .writeTo(out.putPosition(answer.transaction()).putConstant(answer.step())));
         } else if (command instanceof Delivery delivery) {
-            writeRoute(delivery.route(), out.putByte(DELIVERY).putInt(delivery.sender()));
+            writeRoute(delivery.route(), writeSender(delivery.sender(), out.putByte(DELIVERY)));
             out.putList(delivery.messages(), message -> message.writeTo(out));
         } else if (command instanceof Receipt receipt) {
             writeRoute(receipt.route(), out.putByte(RECEIPT));
@@ -90,9 +93,9 @@ public final class ExchangeCodec {
         int type = in.getByte();
         return switch (type) {
             case SUBMISSION -> readSubmission(in);
-            case REQUESTS -> new Requests(in.getInt(), in.getPosition(), in.getList(() -> readRequest(in)));
+            case REQUESTS -> new Requests(readSender(in), in.getPosition(), in.getList(() -> readRequest(in)));
             case REPLIES -> new Replies(in.getInt(), in.getList(() -> readAnswer(in)));
-            case DELIVERY -> new Delivery(in.getInt(), readRoute(in), in.getList(() -> Envelope.readFrom(in)));
+            case DELIVERY -> new Delivery(readSender(in), readRoute(in), in.getList(() -> Envelope.readFrom(in)));
             case RECEIPT -> new Receipt(readRoute(in), in.getPosition());
             case LOOKUP -> new Lookup(in.getInt(), in.getConstant(Existence.values()), in.getPosition());
             case PAUSE -> new Pause();
@@ -134,6 +137,24 @@ public final class ExchangeCodec {
 
     private static @Nullable Seniority readSeniority(FieldBuffer in) {
         return in.getOptional(() -> new Seniority(in.getLong(), in.getInt()));
+    }
+
+    private static FieldBuffer writeSender(Sender sender, FieldBuffer out) {
+        return out.putInt(sender.group()).putLong(sender.identity());
+    }
+
+    private static Sender readSender(FieldBuffer in) {
+        return new Sender(in.getInt(), in.getLong());
+    }
+
+    static void writePositions(SortedMap<Sender, Position> positions, FieldBuffer out) {
+        out.putList(List.copyOf(positions.entrySet()), each -> writeSender(each.getKey(), out)
+                .putPosition(each.getValue()));
+    }
+
+    static void readPositions(FieldBuffer in, SortedMap<Sender, Position> positions) {
+        in.getList(() -> Map.entry(readSender(in), in.getPosition()))
+                .forEach(each -> positions.put(each.getKey(), each.getValue()));
     }
 
     private static void writeRoute(Route route, FieldBuffer out) {

@@ -31,6 +31,25 @@ public sealed interface ExchangeCommand {
         return List.of();
     }
 
+    /**
+     * The group that sends messages or coordinates transactions.
+     *
+     * @param identity see {@link ExchangeTables#identity}
+     */
+    record Sender(int group, long identity) implements Comparable<Sender> {
+        /** The coordinator in the requests for its own part. */
+        public static final Sender OWN = new Sender(OWN_GROUP, 0);
+
+        public Sender {
+            AllowedRange.require("sender", group, OWN_GROUP, Integer.MAX_VALUE);
+        }
+
+        @Override
+        public int compareTo(Sender other) {
+            return group != other.group ? Integer.compare(group, other.group) : Long.compare(identity, other.identity);
+        }
+    }
+
     /** The commands of a transaction for one group. */
     record Part(int group, List<byte[]> commands) {
         public Part {
@@ -104,11 +123,7 @@ public sealed interface ExchangeCommand {
      *
      * @param oldestOpen the coordinator has finished all earlier transactions with this group
      */
-    record Requests(int coordinator, Position oldestOpen, List<Request> requests) implements ExchangeCommand {
-        public Requests {
-            AllowedRange.require("coordinator", coordinator, OWN_GROUP, Integer.MAX_VALUE);
-        }
-
+    record Requests(Sender coordinator, Position oldestOpen, List<Request> requests) implements ExchangeCommand {
         @Override
         public List<byte[]> entries() {
             List<byte[]> committed = new ArrayList<>();
@@ -149,11 +164,7 @@ public sealed interface ExchangeCommand {
      * The oldest unconfirmed messages of a route, without a gap. The result is the number of the last one that has
      * taken effect or was refused, or empty.
      */
-    record Delivery(int sender, Route route, List<Envelope> messages) implements ExchangeCommand {
-        public Delivery {
-            AllowedRange.require("sender", sender, 1, Integer.MAX_VALUE);
-        }
-
+    record Delivery(Sender sender, Route route, List<Envelope> messages) implements ExchangeCommand {
         @Override
         public List<byte[]> entries() {
             return messages.stream().map(Envelope::command).toList();

@@ -9,6 +9,7 @@ import io.paxos.exchange.ExchangeCommand.Receipt;
 import io.paxos.exchange.ExchangeCommand.Replies;
 import io.paxos.exchange.ExchangeCommand.Request;
 import io.paxos.exchange.ExchangeCommand.Requests;
+import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.ExchangeCommand.Submission;
 import io.paxos.exchange.ExchangeCommand.Unlock;
@@ -38,18 +39,20 @@ public final class ExchangeTables {
 
     private static final byte[] NO_RESULT = new byte[0];
 
+    private final long identity;
     final Outbox outbox;
     final SlotLocks locks;
     final Coordinator coordinator;
     private final Inbox inbox;
     private final Participant participant;
 
-    /** Creates the tables of a group that has exchanged nothing. */
-    public ExchangeTables() {
-        this(new Outbox(), new Inbox());
+    /** Creates the tables of a group that has exchanged nothing. See {@link #identity}. */
+    public ExchangeTables(long identity) {
+        this(identity, new Outbox(), new Inbox());
     }
 
-    private ExchangeTables(Outbox outbox, Inbox inbox) {
+    private ExchangeTables(long identity, Outbox outbox, Inbox inbox) {
+        this.identity = identity;
         this.outbox = outbox;
         this.inbox = inbox;
         this.locks = new SlotLocks();
@@ -58,11 +61,20 @@ public final class ExchangeTables {
     }
 
     private ExchangeTables(FieldBuffer in) {
+        this.identity = in.getLong();
         this.outbox = Outbox.readFrom(in);
         this.inbox = Inbox.readFrom(in);
         this.locks = SlotLocks.readFrom(in);
         this.participant = Participant.readFrom(in, locks);
         this.coordinator = Coordinator.readFrom(in);
+    }
+
+    /**
+     * Returns a random number that a restore keeps. It distinguishes this group from a later one with the same number,
+     * in a restored cluster. That group's slots begin at 1, so its messages would look like repeated ones.
+     */
+    public long identity() {
+        return identity;
     }
 
     public Outbox outbox() {
@@ -139,7 +151,7 @@ public final class ExchangeTables {
 
     /** Returns the tables with which a child begins. All transactions stay with the parent. */
     public ExchangeTables forChild() {
-        return new ExchangeTables(outbox.forChild(), inbox.forChild());
+        return new ExchangeTables(identity, outbox.forChild(), inbox.forChild());
     }
 
     // ---- commands of the exchange ----
@@ -203,19 +215,19 @@ public final class ExchangeTables {
     }
 
     private List<TransactionReply> answer(Requests all, ExchangeMachine machine) {
-        boolean isOwn = all.coordinator() == ExchangeCommand.OWN_GROUP;
+        boolean isOwn = all.coordinator().group() == ExchangeCommand.OWN_GROUP;
         if (!isOwn) {
-            participant.closeBelow(new TransactionId(all.coordinator(), all.oldestOpen()), machine.agreedTimeMillis());
+            participant.closeBelow(all.coordinator(), all.oldestOpen(), machine.agreedTimeMillis());
         }
         List<TransactionReply> replies = new ArrayList<>();
         long replyBytes = 0;
         int entry = 0;
         for (Request request : all.requests()) {
-            var id = new TransactionId(all.coordinator(), request.transaction());
+            var id = new TransactionId(all.coordinator().group(), request.transaction());
             if (isOwn) {
                 commitOwnPart(id, request, entry, machine);
             } else {
-                TransactionReply reply = answer(id, request, entry, machine);
+                TransactionReply reply = answer(all.coordinator(), request, entry, machine);
                 boolean fits = replyBytes < REPLY_BYTES_MAX || reply.results().isEmpty();
                 replies.add(fits ? reply : TransactionReply.of(Status.PENDING));
                 replyBytes += reply.bytes();
@@ -225,9 +237,12 @@ public final class ExchangeTables {
         return replies;
     }
 
-    private TransactionReply answer(TransactionId id, Request request, int entry, ExchangeMachine machine) {
-        if (request.step() == Step.PREPARE && outbox.isFull() && !locks.isHeldBy(id)) {
-            participant.abort(id, null, machine.agreedTimeMillis());
+    private TransactionReply answer(Sender from, Request request, int entry, ExchangeMachine machine) {
+        var id = new TransactionId(from.group(), request.transaction());
+        if (!participant.passes(from, id.position()) && request.step() == Step.PREPARE) {
+            return participant.repeatVote(id);
+        }
+        if (request.step() == Step.PREPARE && outbox.isFull()) {
             return TransactionReply.of(Status.OVERLOADED, Decline.OUTBOX_FULL.describe());
         }
         return switch (request.step()) {
@@ -310,7 +325,7 @@ public final class ExchangeTables {
                     || machine.apply(entry, message.command(), -1).isUndone();
         }
         if (isRefused) {
-            int sender = delivery.route().isSender() ? 0 : delivery.sender();
+            int sender = delivery.route().isSender() ? 0 : delivery.sender().group();
             outbox.refuse(machine.slot(), message, Envelope.Target.ofGroup(sender));
         }
         return true;
@@ -320,7 +335,7 @@ public final class ExchangeTables {
 
     /** Returns the section that precedes the other tables of a snapshot or a store, after the range. */
     public byte[] encodeSection() {
-        FieldBuffer out = FieldBuffer.empty().putInt(SECTION_MARKER).putInt(0);
+        FieldBuffer out = FieldBuffer.empty().putInt(SECTION_MARKER).putInt(0).putLong(identity);
         outbox.writeTo(out);
         inbox.writeTo(out);
         locks.writeTo(out);

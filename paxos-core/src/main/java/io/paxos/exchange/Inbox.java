@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.exchange;
 
+import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Position;
-import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -15,19 +14,19 @@ import java.util.TreeMap;
  * must not inherit those of messages to the parent's number, because an older message to its own number may be due.
  */
 final class Inbox {
-    private final TreeMap<Integer, Position> lastToKeys = new TreeMap<>();
-    private final TreeMap<Integer, Position> lastToGroup = new TreeMap<>();
+    private final TreeMap<Sender, Position> lastToKeys = new TreeMap<>();
+    private final TreeMap<Sender, Position> lastToGroup = new TreeMap<>();
 
-    boolean isRepeated(int sender, Envelope message) {
+    boolean isRepeated(Sender sender, Envelope message) {
         Position last = tableOf(message).get(sender);
         return last != null && message.number().compareTo(last) <= 0;
     }
 
-    void record(int sender, Envelope message) {
+    void record(Sender sender, Envelope message) {
         tableOf(message).put(sender, message.number());
     }
 
-    private TreeMap<Integer, Position> tableOf(Envelope message) {
+    private TreeMap<Sender, Position> tableOf(Envelope message) {
         return message.to().isHashSlot() ? lastToKeys : lastToGroup;
     }
 
@@ -38,18 +37,14 @@ final class Inbox {
     }
 
     void writeTo(FieldBuffer out) {
-        for (TreeMap<Integer, Position> table : List.of(lastToKeys, lastToGroup)) {
-            out.putList(List.copyOf(table.entrySet()), last -> out.putInt(last.getKey())
-                    .putPosition(last.getValue()));
-        }
+        ExchangeCodec.writePositions(lastToKeys, out);
+        ExchangeCodec.writePositions(lastToGroup, out);
     }
 
     static Inbox readFrom(FieldBuffer in) {
         Inbox inbox = new Inbox();
-        for (TreeMap<Integer, Position> table : List.of(inbox.lastToKeys, inbox.lastToGroup)) {
-            in.getList(() -> Map.entry(in.getInt(), in.getPosition()))
-                    .forEach(last -> table.put(last.getKey(), last.getValue()));
-        }
+        ExchangeCodec.readPositions(in, inbox.lastToKeys);
+        ExchangeCodec.readPositions(in, inbox.lastToGroup);
         return inbox;
     }
 }

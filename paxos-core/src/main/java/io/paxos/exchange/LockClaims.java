@@ -36,7 +36,7 @@ final class LockClaims {
 
     private final List<Waiting> entries = new ArrayList<>();
 
-    /** Returns whether no older transaction has claimed one of the hash slots. Without a claim, all others are older. */
+    /** Returns false if an older transaction has claimed a hash slot. Without seniority, all others are older. */
     boolean admits(List<Integer> hashSlots, @Nullable Seniority claim, long nowMillis) {
         entries.removeIf(each -> each.untilMillis <= nowMillis);
         return entries.stream()

@@ -5,6 +5,7 @@ import io.paxos.exchange.ExchangeCommand.Delivery;
 import io.paxos.exchange.ExchangeCommand.Existence;
 import io.paxos.exchange.ExchangeCommand.Lookup;
 import io.paxos.exchange.ExchangeCommand.Route;
+import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import java.util.List;
@@ -23,7 +24,8 @@ public final class LoneDelivery {
      *
      * @param isValid whether the state machine's validation accepts a command
      */
-    public static byte @Nullable [] next(Outbox outbox, int commandBytesMax, Predicate<byte[]> isValid) {
+    public static byte @Nullable [] next(ExchangeTables tables, int commandBytesMax, Predicate<byte[]> isValid) {
+        Outbox outbox = tables.outbox;
         for (Map.Entry<Envelope.Target, Position> last : outbox.lastByTarget().entrySet()) {
             int group = last.getKey().group();
             if (group > ROUTE.group()) {
@@ -39,7 +41,8 @@ public final class LoneDelivery {
                         ? each.rejected()
                         : each)
                 .toList();
-        byte[] payload = ExchangeCodec.encode(new Delivery(ROUTE.group(), ROUTE, messages));
+        byte[] payload =
+                ExchangeCodec.encode(new Delivery(new Sender(ROUTE.group(), tables.identity()), ROUTE, messages));
         return messages.isEmpty() || payload.length > commandBytesMax ? null : payload;
     }
 }

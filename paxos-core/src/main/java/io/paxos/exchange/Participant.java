@@ -2,6 +2,7 @@
 package io.paxos.exchange;
 
 import io.paxos.exchange.ExchangeCommand.Request;
+import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.exchange.ExchangeCommand.Seniority;
 import io.paxos.exchange.TransactionReply.Status;
 import io.paxos.message.buffer.FieldBuffer;
@@ -40,7 +41,7 @@ final class Participant {
     private final LockClaims claims = new LockClaims();
 
     /** By coordinator, the lowest id that may still be prepared. */
-    private final TreeMap<Integer, Position> firstPreparable = new TreeMap<>();
+    private final TreeMap<Sender, Position> firstPreparable = new TreeMap<>();
 
     /** The replies to commits, because a repeated {@code COMMIT} needs the results again. */
     private final ReplyTable kept = new ReplyTable();
@@ -50,20 +51,20 @@ final class Participant {
     }
 
     /** Forgets the transactions that the coordinator has finished. Only a restore leaves locks among them. */
-    void closeBelow(TransactionId oldestOpen, long nowMillis) {
-        TransactionId first = TransactionId.firstOf(oldestOpen.coordinator());
-        kept.removeAll(first, oldestOpen);
-        locks.unlockAll(first, oldestOpen, nowMillis);
-        raiseFirstPreparable(oldestOpen.coordinator(), oldestOpen.position());
+    void closeBelow(Sender coordinator, Position oldestOpen, long nowMillis) {
+        TransactionId first = TransactionId.firstOf(coordinator.group());
+        var end = new TransactionId(coordinator.group(), oldestOpen);
+        kept.removeAll(first, end);
+        locks.unlockAll(first, end, nowMillis);
+        raiseFirstPreparable(coordinator, oldestOpen);
     }
 
-    /** Returns false if the transaction was named before, or follows a later one. */
-    private boolean passes(TransactionId id) {
-        Position position = id.position();
-        return raiseFirstPreparable(id.coordinator(), new Position(position.slot(), position.index() + 1));
+    /** Records a request. Returns false if an earlier request has named this transaction or a later one. */
+    boolean passes(Sender coordinator, Position transaction) {
+        return raiseFirstPreparable(coordinator, new Position(transaction.slot(), transaction.index() + 1));
     }
 
-    private boolean raiseFirstPreparable(int coordinator, Position position) {
+    private boolean raiseFirstPreparable(Sender coordinator, Position position) {
         Position known = firstPreparable.get(coordinator);
         if (known != null && known.compareTo(position) >= 0) {
             return false;
@@ -72,11 +73,13 @@ final class Participant {
         return true;
     }
 
-    /** Returns the vote on a request of another group. */
+    /** Returns the vote on a request that does not {@linkplain #passes pass}. */
+    TransactionReply repeatVote(TransactionId id) {
+        return locks.isHeldBy(id) ? PREPARED : CONFLICT;
+    }
+
+    /** Returns the first vote on a request of another group. */
     TransactionReply vote(TransactionId id, Request request, ExchangeMachine machine) {
-        if (!passes(id)) {
-            return locks.isHeldBy(id) ? PREPARED : CONFLICT;
-        }
         return request.rejection() == null
                 ? prepare(id, request.commands(), request.seniority(), machine)
                 : TransactionReply.of(Status.INVALID, request.rejection());
@@ -179,7 +182,6 @@ final class Participant {
 
     /** @param seniority null unless the transaction keeps its claim for its next attempt */
     void abort(TransactionId id, @Nullable Seniority seniority, long nowMillis) {
-        var unused = passes(id);
         SlotLocks.Lock released = locks.unlock(id, nowMillis);
         if (released != null && seniority != null) {
             claims.add(seniority, released.hashSlots(), nowMillis);
@@ -187,16 +189,14 @@ final class Participant {
     }
 
     void writeTo(FieldBuffer out) {
-        out.putList(List.copyOf(firstPreparable.entrySet()), each -> out.putInt(each.getKey())
-                .putPosition(each.getValue()));
+        ExchangeCodec.writePositions(firstPreparable, out);
         kept.writeTo(out);
         claims.writeTo(out);
     }
 
     static Participant readFrom(FieldBuffer in, SlotLocks locks) {
         Participant participant = new Participant(locks);
-        in.getList(() -> TransactionId.readFrom(in))
-                .forEach(first -> participant.firstPreparable.put(first.coordinator(), first.position()));
+        ExchangeCodec.readPositions(in, participant.firstPreparable);
         participant.kept.readFrom(in);
         participant.claims.readFrom(in);
         return participant;

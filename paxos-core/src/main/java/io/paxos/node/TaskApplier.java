@@ -11,8 +11,8 @@ import io.paxos.apply.PreparedRestore;
 import io.paxos.apply.ReadBatchResult;
 import io.paxos.apply.StoreFailedException;
 import io.paxos.driver.Driver;
+import io.paxos.exchange.ExchangeTables;
 import io.paxos.exchange.LoneDelivery;
-import io.paxos.exchange.Outbox;
 import io.paxos.model.Founding;
 import io.paxos.model.Proposal;
 import java.io.IOException;
@@ -165,19 +165,18 @@ public final class TaskApplier {
                 inbox.putWithoutWakeup(driver -> driver.onApplied(report));
             }
             if (loneCommandBytesMax > 0 && logApplier.exchange().hasWork()) {
-                deliverAlone(
-                        Objects.requireNonNull(logApplier.exchange().tables()).outbox());
+                deliverAlone(Objects.requireNonNull(logApplier.exchange().tables()));
             }
         }
     }
 
-    /** Lets the node deliver its own messages, because no host does. Any thread may call this, before the first slot. */
+    /** Lets the node deliver its own messages, because no host does. Call it before the first slot. */
     void deliverAloneUpTo(int commandBytesMax) {
         loneCommandBytesMax = commandBytesMax;
     }
 
-    private void deliverAlone(Outbox outbox) {
-        byte[] payload = LoneDelivery.next(outbox, loneCommandBytesMax, this::isValid);
+    private void deliverAlone(ExchangeTables tables) {
+        byte[] payload = LoneDelivery.next(tables, loneCommandBytesMax, this::isValid);
         if (payload != null) {
             inbox.put(driver -> driver.submitDelivery(payload));
         }

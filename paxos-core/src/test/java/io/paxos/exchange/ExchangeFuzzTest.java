@@ -18,6 +18,7 @@ import io.paxos.exchange.ExchangeCommand.Replies;
 import io.paxos.exchange.ExchangeCommand.Request;
 import io.paxos.exchange.ExchangeCommand.Requests;
 import io.paxos.exchange.ExchangeCommand.Route;
+import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.exchange.ExchangeCommand.Seniority;
 import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.ExchangeCommand.Submission;
@@ -47,9 +48,11 @@ final class ExchangeFuzzTest {
         Stream<ExchangeCommand> all = Stream.of(
                 submission,
                 new Requests(
-                        1, ID, List.of(new Request(ID, Step.PREPARE, commands("2 b"), "invalid", new Seniority(1, 2)))),
+                        new Sender(1, 0),
+                        ID,
+                        List.of(new Request(ID, Step.PREPARE, commands("2 b"), "invalid", new Seniority(1, 2)))),
                 new Replies(2, List.of(new Answer(ID, Step.COMMIT, TransactionReply.decode(reply)))),
-                new Delivery(1, ROUTE, group.tables.outbox().next(ROUTE, 100)),
+                new Delivery(new Sender(1, 0), ROUTE, group.tables.outbox().next(ROUTE, 100)),
                 new Receipt(ROUTE, ID),
                 new Lookup(2, Existence.EXISTS, ID),
                 new Pause(),

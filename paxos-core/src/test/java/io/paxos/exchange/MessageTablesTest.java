@@ -11,7 +11,11 @@ import io.paxos.exchange.ExchangeCommand.Existence;
 import io.paxos.exchange.ExchangeCommand.Lookup;
 import io.paxos.exchange.ExchangeCommand.Part;
 import io.paxos.exchange.ExchangeCommand.Receipt;
+import io.paxos.exchange.ExchangeCommand.Request;
+import io.paxos.exchange.ExchangeCommand.Requests;
 import io.paxos.exchange.ExchangeCommand.Route;
+import io.paxos.exchange.ExchangeCommand.Sender;
+import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.ExchangeCommand.Submission;
 import io.paxos.model.Decline;
 import io.paxos.model.GroupMessage;
@@ -49,7 +53,7 @@ class MessageTablesTest {
         assertEquals(List.of(), next(one, TO_SELF));
 
         one.log(new Lookup(2, Existence.DELETED, last()));
-        one.log(new Delivery(1, TO_SELF, next(one, TO_SELF)));
+        one.log(new Delivery(new Sender(1, 0), TO_SELF, next(one, TO_SELF)));
         assertEquals(List.of("1 back"), one.applied);
         assertFalse(one.tables.outbox().hasDueMessages());
     }
@@ -58,12 +62,12 @@ class MessageTablesTest {
     void aRepeatedRefusalReturnsOnceAndOneWithoutARefundIsCounted() {
         one.send(GroupMessage.toKey(bytes("k"), bytes("2 bad")).ifRefused(bytes("1 bad")));
         one.send(GroupMessage.toKey(bytes("k"), bytes("2 bad")));
-        var delivery = new Delivery(1, TO_TWO, next(one, TO_TWO));
+        var delivery = new Delivery(new Sender(1, 0), TO_TWO, next(one, TO_TWO));
         two.log(delivery);
         two.log(delivery);
         two.log(new Lookup(1, Existence.EXISTS, Position.FIRST));
         var back = new Route(1, HashSlotRange.EMPTY, false);
-        one.log(new Delivery(2, back, next(two, back)));
+        one.log(new Delivery(new Sender(2, 0), back, next(two, back)));
 
         assertEquals(List.of(), two.applied);
         assertEquals(List.of("1 bad"), one.applied);
@@ -84,7 +88,7 @@ class MessageTablesTest {
         assertEquals(
                 TransactionReply.Status.OVERLOADED,
                 TransactionReply.decode(two.log(alone)).status());
-        two.log(new Delivery(1, TO_TWO, next(one, TO_TWO)));
+        two.log(new Delivery(new Sender(1, 0), TO_TWO, next(one, TO_TWO)));
         assertEquals(List.of("2 b"), two.applied);
     }
 
@@ -93,13 +97,13 @@ class MessageTablesTest {
         one.send(GroupMessage.toGroup(3, bytes("3 early")));
         one.send(GroupMessage.toGroup(2, bytes("2 late")));
         one.log(new Lookup(2, Existence.EXISTS, last()));
-        two.log(new Delivery(1, TO_TWO, next(one, TO_TWO)));
+        two.log(new Delivery(new Sender(1, 0), TO_TWO, next(one, TO_TWO)));
         ScriptedGroup child = new ScriptedGroup();
         child.tables = two.tables.forChild();
 
         one.log(new Lookup(3, Existence.EXISTS, last()));
         var toChild = new Route(3, HashSlotRange.EMPTY, false);
-        child.log(new Delivery(1, toChild, next(one, toChild)));
+        child.log(new Delivery(new Sender(1, 0), toChild, next(one, toChild)));
         assertEquals(List.of("3 early"), child.applied);
     }
 
@@ -109,8 +113,10 @@ class MessageTablesTest {
         two.range = GroupRange.settled(1, HashSlotRange.ALL);
         var narrow = new Route(2, new HashSlotRange(1, HashSlots.COUNT - 1), false);
 
-        assertEquals(0, two.log(new Delivery(1, narrow, next(one, narrow))).length);
-        assertEquals(last(), ExchangeCodec.decodePosition(two.log(new Delivery(1, TO_TWO, next(one, TO_TWO)))));
+        assertEquals(0, two.log(new Delivery(new Sender(1, 0), narrow, next(one, narrow))).length);
+        assertEquals(
+                last(),
+                ExchangeCodec.decodePosition(two.log(new Delivery(new Sender(1, 0), TO_TWO, next(one, TO_TWO)))));
     }
 
     @Test
@@ -130,7 +136,24 @@ class MessageTablesTest {
         assertEquals(List.of(), next(one, toChild));
 
         one.log(new Receipt(toTenant, first));
-        child.log(new Delivery(1, toChild, next(one, toChild)));
+        child.log(new Delivery(new Sender(1, 0), toChild, next(one, toChild)));
         assertEquals(1, next(child, toTenant).size());
+    }
+
+    @Test
+    void aNewGroupWithTheNumberOfARestoredClustersOldGroupIsAnotherSender() {
+        one.send(GroupMessage.toKey(bytes("k"), bytes("2 a")));
+        List<Envelope> firstOfEachGroup = next(one, TO_TWO);
+        var prepare = new Request(last(), Step.PREPARE, ScriptedGroup.commands("3 bad"), null, null);
+
+        for (Sender sender : List.of(new Sender(1, 7), new Sender(1, 8))) {
+            two.log(new Delivery(sender, TO_TWO, firstOfEachGroup));
+            byte[] votes = two.log(new Requests(sender, last(), List.of(prepare)));
+            assertEquals(
+                    TransactionReply.Status.REFUSED,
+                    ExchangeCodec.decodeReplies(votes).get(0).status());
+        }
+
+        assertEquals(List.of("2 a", "2 a"), two.applied);
     }
 }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class ScriptedGroup implements ExchangeMachine {
     final List<String> applied = new ArrayList<>();
-    ExchangeTables tables = new ExchangeTables();
+    ExchangeTables tables = new ExchangeTables(0);
     GroupRange range;
     long slot = 1;
     long timeMillis;

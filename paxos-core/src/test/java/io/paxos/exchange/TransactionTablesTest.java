@@ -19,6 +19,7 @@ import io.paxos.exchange.ExchangeCommand.Replies;
 import io.paxos.exchange.ExchangeCommand.Request;
 import io.paxos.exchange.ExchangeCommand.Requests;
 import io.paxos.exchange.ExchangeCommand.Route;
+import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.exchange.ExchangeCommand.Seniority;
 import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.ExchangeCommand.Submission;
@@ -47,7 +48,7 @@ class TransactionTablesTest {
     }
 
     private Requests due(int group) {
-        return one.tables.coordinator().dueRequests(1, group, Map.of(), 1 << 20);
+        return one.tables.coordinator().dueRequests(new Sender(1, 0), group, Map.of(), 1 << 20);
     }
 
     private TransactionReply ask(Requests requests) {
@@ -108,7 +109,7 @@ class TransactionTablesTest {
         Requests prepare = due(2);
         Request ownCommit = one.tables.coordinator().ownCommitAfterOneVote(FIRST);
         report(Step.PREPARE, TransactionReply.of(Status.UNREACHABLE));
-        one.log(new Requests(ExchangeCommand.OWN_GROUP, FIRST, List.of(ownCommit)));
+        one.log(new Requests(Sender.OWN, FIRST, List.of(ownCommit)));
         report(Step.ABORT, ask(due(2)));
 
         assertEquals(Status.CONFLICT, ask(prepare).status());
@@ -224,7 +225,7 @@ class TransactionTablesTest {
     void aRestoredCoordinatorEndsTheLocksThatItHasForgotten() {
         submit("1 a", "2 b");
         ask(due(2));
-        one.tables = new ExchangeTables();
+        one.tables = new ExchangeTables(0);
         one.slot = 1_000;
         submit("1 c", "2 d");
 
@@ -239,9 +240,10 @@ class TransactionTablesTest {
         one.tables.admit(bytes("1 c"), one);
         submit(new Seniority(7, 100), "1 d");
         var message = new Envelope(FIRST, Envelope.Type.COMMAND, new Envelope.Target(7), bytes("7 n"), null);
-        one.log(new Delivery(2, new Route(1, HashSlotRange.ALL, false), List.of(message)));
+        one.log(new Delivery(new Sender(2, 0), new Route(1, HashSlotRange.ALL, false), List.of(message)));
         for (Step step : List.of(Step.PREPARE, Step.COMMIT)) {
-            one.log(new Requests(2, FIRST, List.of(new Request(FIRST, step, commands("8 p"), null, null))));
+            one.log(new Requests(
+                    new Sender(2, 0), FIRST, List.of(new Request(FIRST, step, commands("8 p"), null, null))));
         }
 
         assertArrayEquals(GoldenFile.read("exchange", "tables-v1.hex"), one.tables.encodeSection());

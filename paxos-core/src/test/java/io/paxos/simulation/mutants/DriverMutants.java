@@ -156,10 +156,9 @@ final class DriverMutants {
                                 "the race needs two threads, and the simulator has one"),
                 Mutant.of("results-of-another-boot", "C5", "callers receive the results of an earlier boot's commands")
                         .in(
-                                "apply/LogApplier",
-                                "if (local != null && local.boot() == command.boot()) {\n               "
-                                        + " attached.result(local, result);",
-                                "if (local != null) {\n                attached.result(local, result);"),
+                                "apply/CommandApplier",
+                                "local != null && local.boot() == command.boot() ? local : null",
+                                "local"),
                 Mutant.of("unknown-called-refused", "C4", "a sent command is reported as refused at its deadline")
                         .in(
                                 "driver/OwnCommands",

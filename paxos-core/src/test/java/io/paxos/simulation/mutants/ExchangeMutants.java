@@ -49,11 +49,14 @@ final class ExchangeMutants {
                                 "io.paxos.exchange.TransactionTablesTest#aTimeoutAfterTheDecisionToCommitIsVoid",
                                 "it needs a second courier whose timeout arrives within one round trip"),
                 Mutant.of("late-prepare-locks", "M11", "a late copy of a request locks the keys again")
-                        .in(PARTICIPANT, "if (!passes(id)) {", "if (!passes(id) && locks.isHeldBy(id)) {"),
+                        .in(
+                                PARTICIPANT,
+                                "return raiseFirstPreparable(coordinator, new",
+                                "return true | raiseFirstPreparable(coordinator, new"),
                 Mutant.of("snapshot-without-locks", "M11", "a replica that has installed a snapshot knows no lock")
                         .in("exchange/SlotLocks", ".forEach(locks::lock);", ".size();"),
                 Mutant.of("store-without-tape", "M11", "a store's replay loses the messages of ordinary commands")
-                        .in("apply/LogApplier", "exchange.sendRecorded(position);", ""),
+                        .in("apply/CommandApplier", "exchange.sendRecorded(position);", ""),
                 Mutant.of("split-ignores-locks", "M11", "a child begins without the locks of its keys")
                         .in(TABLES, "locks.oldestIn(step.ofChild().owned());", "null;"),
                 Mutant.of(
@@ -89,6 +92,11 @@ final class ExchangeMutants {
                         .caughtBy(
                                 MESSAGE_TEST + "aDeliveryForOtherHashSlotsIsNotTaken",
                                 "it needs a courier that knows of a split's end before the parent does"),
+                Mutant.of("sender-without-identity", "M12", "a new group's messages look like those of an old one")
+                        .in("exchange/ExchangeCommand", "Long.compare(identity, other.identity)", "0")
+                        .caughtBy(
+                                MESSAGE_TEST + "aNewGroupWithTheNumberOfARestoredClustersOldGroupIsAnotherSender",
+                                "a run with transactions has no restores"),
                 Mutant.of("returned-and-delivered", "M12", "a message returns, and also reaches the new group")
                         .in(OUTBOX, " || !knownGroups.contains(group)) {", " || true) {")
                         .caughtBy(

@@ -15,7 +15,7 @@ final class LogReaderMutants {
         return List.of(
                 Mutant.of("gap-not-recorded", "C7", "readers see the commands that were skipped after a gap")
                         .in(
-                                APPLIER,
+                                "apply/CommandApplier",
                                 "if (verdict != SessionTable.Verdict.APPLY && command.kind()",
                                 "if (verdict != SessionTable.Verdict.APPLY && verdict != SessionTable.Verdict.GAP"
                                         + " && command.kind()")

@@ -242,7 +242,7 @@ final class MembershipMutants {
                 Mutant.of("members-not-restored", "R8", "a restored node loses the member table")
                         .in(
                                 "apply/ReplicatedTables",
-                                "tables.members = MemberTableCodec.read(after(tables.range, encoded));",
+                                "tables.members = withMembers ? MemberTableCodec.read(rest) : null;",
                                 "")
                         .inRunsWithChanges(),
                 Mutant.of("history-not-stored", "M1", "the journal does not store the membership history")

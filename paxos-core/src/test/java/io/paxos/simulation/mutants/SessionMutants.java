@@ -54,7 +54,10 @@ final class SessionMutants {
                                 TABLE_TEST + "resultsAreKeptUntilAcknowledged",
                                 "the retry still reports correctly that the command took effect"),
                 Mutant.of("thrown-is-skipped", "C1", "a command is skipped if the state machine throws")
-                        .in(APPLY, "throw new ApplyFailedException(position, thrown);", "return NO_RESULT;")
+                        .in(
+                                "apply/CommandApplier",
+                                "throw new ApplyFailedException(position, thrown);",
+                                "return NO_RESULT;")
                         .caughtBy(
                                 "io.paxos.apply.LogApplierTest#"
                                         + "stateMachineExceptionStopsApplyingAndKeepsTheAppliedSlot",
@@ -87,7 +90,10 @@ final class SessionMutants {
                                 "io.paxos.driver.StateMachineUpgradeTest#aMemberOfFrameVersionOneGetsNoHashes",
                                 "simulated members read all versions"),
                 Mutant.of("returning-member-not-compared", "C2", "a restart causes no comparison")
-                        .in("apply/LogApplier", "intervalEnds || nodeReturned", "intervalEnds")
+                        .in(
+                                "apply/LogApplier",
+                                "intervalEnds || hasOpeningAfterRestart(batch.commands())",
+                                "intervalEnds")
                         .caughtBy(
                                 "io.paxos.driver.StateMachineUpgradeTest#"
                                         + "aReturningMemberIsComparedBeforeTheIntervalEnds",

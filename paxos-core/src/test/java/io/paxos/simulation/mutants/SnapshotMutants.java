@@ -181,7 +181,7 @@ final class SnapshotMutants {
                 Mutant.of("restore-forgets-time", "R6", "agreed time restarts at 0 after the restore of a backup")
                         .in("backup/RestoreWriter", "state.agreedTimeMillis(),", "0,"),
                 Mutant.of("restore-moves-commands", "S23", "restored commands take effect at other positions")
-                        .in(APPLY, "old.slot(), false);", "old.slot() + 1, false);"),
+                        .in(APPLY, "old.slot(), null);", "old.slot() + 1, null);"),
                 Mutant.of("promise-hides-the-prefix", "S22", "a promise reports the slots in a snapshot as empty")
                         .in("protocol/Acceptor", "learner.floor(),\n                prefix,", "0,\n                0,"),
                 Mutant.of(

@@ -27,7 +27,7 @@ final class StoreMutants {
                         .in("apply/StoreMetadata", "Math.max(head.slot(), base.slot())", "base.slot()")
                         .inRunsWithStores(),
                 Mutant.of("replay-drops-results", "R10", "a retry after a restart finds no result")
-                        .in(APPLIER, "isReplaying ? StoredSlot.resultOf(command)", "isReplaying ? null")
+                        .in("apply/CommandApplier", "result = StoredSlot.resultOf(command);", "result = null;")
                         .caughtBy(
                                 REPLAY + "replayRestoresTheResultsWithoutTheStateMachine",
                                 "a missing result is a legal answer"),

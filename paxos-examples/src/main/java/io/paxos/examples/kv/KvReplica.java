@@ -4,10 +4,8 @@ package io.paxos.examples.kv;
 import io.paxos.GroupLayout;
 import io.paxos.HostedGroup;
 import io.paxos.PaxosNode;
-import io.paxos.ReadLevel;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** One start of a group's replica, with the parts that serve its Redis clients. Thread-safe. */
@@ -37,20 +35,8 @@ final class KvReplica implements AutoCloseable {
         storeGate = new StoreGate(bound, this::countBytes);
         log = new NodeLog(machine, storeGate, reads);
         once = new OnceSessions(
-                node.clients(),
-                () -> node.read(ReadLevel.LINEARIZABLE, this::readNothing),
-                command -> storeGate.refusal(command, storeGate.usedBytes()),
-                sessions);
+                node.clients(), node::catchUp, command -> storeGate.refusal(command, storeGate.usedBytes()), sessions);
         log.startServingGroup(group, once);
-    }
-
-    /** Lets a read only catch up. If it named no key, it would wait until the group has no lock. */
-    private boolean readNothing() {
-        HashSlotRange served = group.servedHashSlots();
-        if (group.hasLocks() && served.count() > 0) {
-            group.requireKeys(List.of(KeySlots.anyKeyIn(served)));
-        }
-        return true;
     }
 
     /**

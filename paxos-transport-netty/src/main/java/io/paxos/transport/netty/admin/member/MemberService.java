@@ -6,7 +6,6 @@ import io.paxos.MembershipOutcome;
 import io.paxos.MembershipStatus;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
-import io.paxos.ReadLevel;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.Collections;
@@ -114,7 +113,7 @@ public final class MemberService {
      * false if that cannot be confirmed in time, for example without a quorum.
      */
     private CompletableFuture<Boolean> catchUp() {
-        return node.read(ReadLevel.LINEARIZABLE, () -> true, CONFIRMATION_TIMEOUT)
+        return node.catchUp(CONFIRMATION_TIMEOUT)
                 .thenCompose(read -> awaitStatus(status -> status.applied() >= read.slot(), STATUS_POLLS_MAX))
                 .exceptionally(failure -> false);
     }

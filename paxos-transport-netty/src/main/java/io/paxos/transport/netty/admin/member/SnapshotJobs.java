@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Takes snapshots that include every acknowledged command of their group, for backups. Thread-safe. */
@@ -52,9 +51,7 @@ final class SnapshotJobs {
         if (goal.allowsStale()) {
             return snapshot(node);
         }
-        return node.reader()
-                .end() // A linearizable read would wait for the locks of transactions.
-                .orTimeout(CONFIRMATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        return node.catchUp(CONFIRMATION_TIMEOUT)
                 .handle((read, failure) -> failure == null)
                 .thenCompose(confirmed ->
                         confirmed ? snapshot(node) : CompletableFuture.completedFuture(stale("no quorum answers")));
