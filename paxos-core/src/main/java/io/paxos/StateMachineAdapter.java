@@ -91,12 +91,12 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
 
     @Override
     public boolean isTransactional() {
-        return machine instanceof TransactionalStateMachine;
+        return machine instanceof TransactionalStateMachine transactional && transactional.isTransactional();
     }
 
     @Override
     public Optional<String> check(List<byte[]> commands) {
-        return machine instanceof TransactionalStateMachine transactional
+        return machine instanceof TransactionalStateMachine transactional && transactional.isTransactional()
                 ? Objects.requireNonNull(transactional.check(commands), "check() returned null")
                 : Optional.empty();
     }

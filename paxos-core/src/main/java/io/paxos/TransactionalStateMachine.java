@@ -28,4 +28,12 @@ public interface TransactionalStateMachine extends StateMachine {
      * @return empty to accept; otherwise the reason for the caller, of which 200 characters are kept
      */
     Optional<String> check(List<byte[]> commands);
+
+    /**
+     * Returns true by default. With false, the machine behaves as if it lacked this interface. That serves a class whose
+     * instances opt in, such as {@code ValueMachine}. The result must never change.
+     */
+    default boolean isTransactional() {
+        return true;
+    }
 }
