@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.typed;
 
+import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
+import io.paxos.model.GroupMessage;
 import java.util.Objects;
+import java.util.function.Function;
 
 /**
  * The codecs of one application. Its servers, clients and tests share this value.
@@ -40,5 +43,30 @@ public record Codecs<C, R, Q, A>(Codec<C> commands, Codec<R> results, Codec<Q> q
     /** Returns a typed view of a node or a client. The view has no state, and needs no closing. */
     public TypedLog<C, R, Q, A> on(ReplicatedLog log) {
         return new TypedLog<>(this, Objects.requireNonNull(log, "log"));
+    }
+
+    /**
+     * Returns a typed view of a host or a client of hosts. The view has no state, and needs no closing.
+     *
+     * @param keyOf returns the key that selects a command's group. If the machine has keys, it must be one of those
+     */
+    public TypedGroups<C, R, Q, A> on(ReplicatedGroups groups, Function<? super C, String> keyOf) {
+        return new TypedGroups<>(
+                this, Objects.requireNonNull(groups, "groups"), Objects.requireNonNull(keyOf, "keyOf"));
+    }
+
+    /**
+     * Returns a message for the group that owns the command's keys. Pass it to {@link io.paxos.model.Entry#send}.
+     *
+     * @param ifRefused the command that {@linkplain GroupMessage#ifRefused returns} after a refusal
+     */
+    public GroupMessage message(C command, C ifRefused) {
+        return GroupMessage.of(commands.encode(command)).ifRefused(commands.encode(ifRefused));
+    }
+
+    /** Like {@link #message}, for the group that owns the key. The state machine needs no keys. */
+    public GroupMessage messageTo(String key, C command, C ifRefused) {
+        return GroupMessage.toKey(Codec.STRING.encode(key), commands.encode(command))
+                .ifRefused(commands.encode(ifRefused));
     }
 }

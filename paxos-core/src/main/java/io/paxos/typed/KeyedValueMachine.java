@@ -10,8 +10,11 @@ import io.paxos.model.emitted.EmittedEvents;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -35,7 +38,8 @@ import java.util.function.Function;
  * @param <Q> queries
  * @param <A> answers to queries
  */
-public final class KeyedValueMachine<S, C, R, Q, A> extends KeyedTypedStateMachine<C, R, Q, A> {
+public final class KeyedValueMachine<S, C, R, Q, A> extends KeyedTypedStateMachine<C, R, Q, A>
+        implements TransactionalTypedStateMachine<C> {
 
     private final ValueMachine.Definition<S, C, R, Q, A> definition;
     private final BiFunction<? super S, ? super Q, ? extends A> queries;
@@ -102,6 +106,28 @@ public final class KeyedValueMachine<S, C, R, Q, A> extends KeyedTypedStateMachi
             EmittedEvents.LimitException.markCauseUndone(thrown, this);
             throw thrown;
         }
+    }
+
+    /** Returns whether {@link ValueMachine#withTransactions} was called. */
+    @Override
+    public boolean isTransactional() {
+        return definition.refusals() != null;
+    }
+
+    @Override
+    public Optional<String> checkTogether(List<C> commands) {
+        Map<String, byte[]> tried = new HashMap<>();
+        return tryInOrder(
+                commands,
+                (command, entry) -> {
+                    String key = keyOfCommand.apply(command);
+                    byte[] changed = tried.get(key);
+                    S value = changed == null ? state(key) : definition.states().decode(changed);
+                    Transition<S, R> transition = definition.step().apply(value, command, entry);
+                    tried.put(key, definition.states().encode(transition.state()));
+                    return definition.refusalIn(transition);
+                },
+                tried::clear);
     }
 
     @Override

@@ -3,7 +3,14 @@ package io.paxos.typed;
 
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
+import io.paxos.model.emitted.EmittedEvents;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * A {@link StateMachine} with the application's types. The rules of that interface hold here too. Implement
@@ -12,6 +19,9 @@ import java.util.Objects;
  *
  * <p><b>State on disk.</b> A subclass can implement {@link io.paxos.DiskStateMachine} instead of snapshots. It throws a
  * storage error from {@link #execute} as an unchecked exception, which stops only this node.
+ *
+ * <p><b>Across groups.</b> {@link Codecs#message} creates messages. To take part in transactions, implement
+ * {@link TransactionalTypedStateMachine}.
  *
  * <p><b>Commands that cannot be decoded.</b> The node that receives a command decodes it, and refuses it on failure. So
  * every command in the log was decoded by some node. If this node cannot decode one, that node ran another release, and
@@ -73,6 +83,76 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
                 "release " + release() + " of the state machine cannot decode a command that another release has"
                         + " accepted; start this node with a release that knows the command: " + cause.getMessage(),
                 cause);
+    }
+
+    /**
+     * Implements {@link TransactionalTypedStateMachine#checkTogether} by trying the commands in order. Their events and
+     * messages are discarded, and too many of them refuse the command.
+     *
+     * <p>The real entries are unknown, so positions and sessions are placeholders. The commands are tried twice: at
+     * agreed time 0, and after 100 years. A refusal at either time counts. So a command may store its time or position,
+     * but it is refused if its success depends on a deadline. No other condition may depend on its entry.
+     *
+     * @param attempt applies a command, and returns its result only if that is a refusal
+     * @param undo restores the state from before the first command
+     */
+    protected final Optional<String> tryInOrder(
+            List<C> commands, BiFunction<C, Entry, Optional<R>> attempt, Runnable undo) {
+        for (TrialEntries trial : TrialEntries.values()) {
+            Optional<String> refusal = Optional.empty();
+            for (int i = 0; i < commands.size() && refusal.isEmpty(); i++) {
+                refusal = tryOne(commands.get(i), trial, i, attempt);
+            }
+            undo.run();
+            if (refusal.isPresent()) {
+                return refusal;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> tryOne(
+            C command, TrialEntries trial, int index, BiFunction<C, Entry, Optional<R>> attempt) {
+        byte[] encoded;
+        C copy; // The attempt may change its command.
+        try {
+            encoded = codecs.commands().encode(command);
+            copy = codecs.commands().decode(encoded);
+        } catch (IllegalArgumentException unencodable) {
+            return Optional.of("a command cannot be encoded again for its trial");
+        }
+        try {
+            return attempt.apply(copy, trial.entryOf(index, encoded)).map(result -> reasonFor(command, result));
+        } catch (RuntimeException thrown) {
+            EmittedEvents.LimitException limit = EmittedEvents.LimitException.causing(thrown);
+            if (limit == null) {
+                throw thrown;
+            }
+            return Optional.of(String.valueOf(limit.getMessage()));
+        }
+    }
+
+    /**
+     * Explains a refusal in {@link #tryInOrder} to the transaction's caller. Must be deterministic. The default returns
+     * the encoded result if that is a line of text, and otherwise a general reason.
+     */
+    protected String reasonFor(C command, R result) {
+        String text = new String(codecs.results().encode(result), StandardCharsets.UTF_8);
+        boolean isText = !text.isEmpty() && text.chars().noneMatch(each -> each < ' ' || each == 0xfffd);
+        return isText ? text : "the state machine refuses a command";
+    }
+
+    final Optional<String> decodeAndCheck(List<byte[]> commands, Function<List<C>, Optional<String>> check) {
+        List<C> decoded = new ArrayList<>(commands.size());
+        for (byte[] command : commands) {
+            try {
+                decoded.add(codecs.commands().decode(command));
+            } catch (IllegalArgumentException undecodable) {
+                skipUndecodable(TrialEntries.EARLIEST.entryOf(decoded.size(), command.clone()), undecodable);
+                return Optional.of("a command cannot be decoded");
+            }
+        }
+        return check.apply(decoded);
     }
 
     @Override

@@ -9,11 +9,16 @@ import io.paxos.model.emitted.EmittedEvents;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine whose state is one immutable value. It needs no snapshot code.
@@ -33,7 +38,8 @@ import java.util.function.ToIntFunction;
  * @param <Q> queries
  * @param <A> answers to queries
  */
-public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q, A> {
+public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q, A>
+        implements TransactionalTypedStateMachine<C> {
 
     /** A snapshot is this byte, the length of the encoded state as a big-endian {@code int}, and that state. */
     private static final byte SNAPSHOT_VERSION = 1;
@@ -52,7 +58,18 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
         Transition<S, R> apply(S state, C command, Entry entry);
     }
 
-    record Definition<S, C, R, Q, A>(Codecs<C, R, Q, A> codecs, S initial, Codec<S> states, Step<S, C, R> step) {}
+    /** @param refusals null unless the machine takes part in transactions */
+    record Definition<S, C, R, Q, A>(
+            Codecs<C, R, Q, A> codecs,
+            S initial,
+            Codec<S> states,
+            Step<S, C, R> step,
+            @Nullable Predicate<? super R> refusals) {
+
+        Optional<R> refusalIn(Transition<S, R> transition) {
+            return Optional.of(transition.result()).filter(result -> refusals != null && refusals.test(result));
+        }
+    }
 
     record Releases<C>(int own, ToIntFunction<? super C> ofCommand) {}
 
@@ -95,7 +112,8 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
                         codecs,
                         Objects.requireNonNull(initial, "initial"),
                         Objects.requireNonNull(states, "states"),
-                        Objects.requireNonNull(step, "step")),
+                        Objects.requireNonNull(step, "step"),
+                        null),
                 (state, query) -> {
                     throw new UnsupportedOperationException("this machine answers no queries; call withQueries");
                 },
@@ -132,6 +150,21 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     }
 
     /**
+     * Returns a machine that takes part in transactions, and can refuse messages. Its check
+     * {@linkplain #tryInOrder tries the commands in order}, and keeps none of their effects.
+     *
+     * @param isRefusal returns whether a result refuses the transaction or the message. It must be deterministic
+     */
+    public ValueMachine<S, C, R, Q, A> withTransactions(Predicate<? super R> isRefusal) {
+        Objects.requireNonNull(isRefusal, "isRefusal");
+        return new ValueMachine<>(
+                new Definition<>(definition.codecs, definition.initial, definition.states, definition.step, isRefusal),
+                queries,
+                commandCheck,
+                releases);
+    }
+
+    /**
      * Returns a machine that has one such value for each key, and whose group can be split. Call this method last.
      *
      * @param ofCommand returns the key whose value a command gets. An exception keeps the command out of the log. Any
@@ -163,6 +196,25 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     @Override
     protected void check(C command) {
         commandCheck.accept(command);
+    }
+
+    /** Returns whether {@link #withTransactions} was called. */
+    @Override
+    public boolean isTransactional() {
+        return definition.refusals != null;
+    }
+
+    @Override
+    public Optional<String> checkTogether(List<C> commands) {
+        AtomicReference<S> tried = new AtomicReference<>(state);
+        return tryInOrder(
+                commands,
+                (command, entry) -> {
+                    Transition<S, R> transition = definition.step.apply(tried.get(), command, entry);
+                    tried.set(transition.state());
+                    return definition.refusalIn(transition);
+                },
+                () -> tried.set(state));
     }
 
     @Override
