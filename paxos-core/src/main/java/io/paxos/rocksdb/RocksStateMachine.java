@@ -14,7 +14,9 @@ import io.paxos.typed.TypedStateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Errors of the storage</b> in a command stop this node, even if the command catches them. A query fails alone,
  * unless it finds damage.
+ *
+ * <p><b>Transactions.</b> To take part, declare {@link io.paxos.typed.TransactionalTypedStateMachine}.
  *
  * <p><b>Other processes</b> cannot write to the open store. Each start and each copy compares the rows with the digest.
  * A difference stops the node, and marks the store as unusable.
@@ -86,8 +90,8 @@ public abstract class RocksStateMachine<C, R, Q, A> extends TypedStateMachine<C,
     protected abstract R transact(C command, Entry entry);
 
     /**
-     * Ends the running command with this result, and undoes all its writes and events. Never returns, so write
-     * {@code return refuse(result)}.
+     * Ends the running command with this result, and undoes all its writes, events and messages. Never returns, so
+     * write {@code return refuse(result)}.
      */
     @SuppressWarnings("DoNotCallSuggester") // A caller cannot forget to throw.
     protected final R refuse(R result) {
@@ -117,12 +121,30 @@ public abstract class RocksStateMachine<C, R, Q, A> extends TypedStateMachine<C,
         return true;
     }
 
+    /**
+     * Checks the commands of a transaction, or a message. The default {@linkplain #tryInOrder tries them} with
+     * {@link #transact}, and undoes them. It accepts unless one calls {@link #refuse}. Only a subclass that declares
+     * {@link io.paxos.typed.TransactionalTypedStateMachine} gets this call.
+     */
+    public Optional<String> checkTogether(List<C> commands) {
+        return tryInOrder(
+                commands,
+                (command, entry) -> Optional.of(runCommand(command, entry)).filter(result -> running.isRefused()),
+                () -> endCommand(true));
+    }
+
     @Override
     protected final R execute(C command, Entry entry) {
+        R result = runCommand(command, entry);
+        endCommand(running.isRefused());
+        return result;
+    }
+
+    /** Leaves the writes undoable, together with all others since {@link #endCommand}. */
+    private R runCommand(C command, Entry entry) {
         beginCommand(command);
-        R result;
         try {
-            result = running.run(entry.events(), () -> transact(command, entry));
+            return running.run(entry, () -> transact(command, entry));
         } catch (RuntimeException | Error failed) {
             EmittedEvents.LimitException oversized = EmittedEvents.LimitException.causing(failed);
             if (oversized == null) {
@@ -133,8 +155,6 @@ public abstract class RocksStateMachine<C, R, Q, A> extends TypedStateMachine<C,
             }
             throw failed;
         }
-        endCommand(running.isRefused());
-        return result;
     }
 
     /** Lets a keyed machine limit the rows that the command may write. */

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -46,6 +47,8 @@ import org.slf4j.LoggerFactory;
  * log while a member has an older release. The migration stays if the command is refused. If a script meets an error of
  * the data, the migration is undone, and the command gets that error. Foreign keys stay enabled, so a script cannot
  * drop a table to which another table refers with an {@code ON DELETE} action.
+ *
+ * <p><b>Transactions.</b> To take part, declare {@link io.paxos.typed.TransactionalTypedStateMachine}.
  *
  * <p><b>Other processes</b> may read the database. The open transaction holds the write lock, except for a moment at
  * each commit. A write in that moment stops the node, and marks the store as unusable. So does a row that differs from
@@ -129,12 +132,12 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
      */
     protected abstract R transact(C command, Entry entry);
 
-    /** Returns the result of a command that an error of the data has ended. Its writes and events are undone. */
+    /** Returns the result of a command that an error of the data has ended. All its effects are undone. */
     protected abstract R onDataError(C command, SqliteDataException error);
 
     /**
-     * Ends the running command with this result, and undoes all its writes and events. Never returns, so write
-     * {@code return refuse(result)}.
+     * Ends the running command with this result, and undoes all its writes, events and messages. Never returns, so
+     * write {@code return refuse(result)}.
      */
     @SuppressWarnings("DoNotCallSuggester") // A caller cannot forget to throw.
     protected final R refuse(R result) {
@@ -201,6 +204,27 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
                 statement, text -> SqlText.single(text).requireCommand());
     }
 
+    /**
+     * Checks the commands of a transaction, or a message. The default {@linkplain #tryInOrder tries them} with
+     * {@link #transact}, and rolls them back. It accepts unless one calls {@link #refuse} or ends with an error of the
+     * data. A migration that they need runs first, and stays. Only a subclass that declares
+     * {@link io.paxos.typed.TransactionalTypedStateMachine} gets this call.
+     */
+    public Optional<String> checkTogether(List<C> commands) {
+        for (C command : commands) {
+            if (migrateFor(command) != null) {
+                return Optional.of("the migration to release " + releaseFor(command) + " meets an error of the data");
+            }
+        }
+        database().control("SAVEPOINT paxos_trial");
+        Optional<String> refusal = tryInOrder(
+                commands,
+                (command, entry) -> Optional.of(execute(command, entry)).filter(result -> running.isRefused()),
+                () -> database().control("ROLLBACK TO paxos_trial"));
+        database().control("RELEASE paxos_trial");
+        return refusal;
+    }
+
     @Override
     protected final R execute(C command, Entry entry) {
         SqliteDatabase open = database();
@@ -208,7 +232,7 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
             SqliteDataException migrationError = migrateFor(command);
             open.control("SAVEPOINT paxos_command");
             R result = running.run(
-                    entry.events(),
+                    entry,
                     () -> migrationError == null
                             ? transactOrRefuse(command, entry)
                             : refuseFor(command, migrationError));

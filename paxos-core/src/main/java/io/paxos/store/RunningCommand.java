@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.store;
 
-import java.util.List;
+import io.paxos.model.Entry;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +28,9 @@ public final class RunningCommand<R> {
     /**
      * Returns the code's result, or that of its refusal. A refusal counts even if the code has caught it.
      *
-     * @param events the events of the command, which a refusal withdraws
+     * @param entry holds the events and messages of the command, which a refusal withdraws
      */
-    public R run(List<byte[]> events, Supplier<R> code) {
+    public R run(Entry entry, Supplier<R> code) {
         refusal = null;
         thread = Thread.currentThread();
         try {
@@ -40,8 +40,8 @@ public final class RunningCommand<R> {
             return Objects.requireNonNull(refusal);
         } finally {
             thread = null;
-            if (isRefused() && !events.isEmpty()) {
-                events.clear();
+            if (isRefused() && !(entry.events().isEmpty() && entry.messages().isEmpty())) {
+                entry.events().clear();
             }
         }
     }

@@ -118,7 +118,7 @@ final class LayerTable {
         MAY_USE.put(HOST, Set.copyOf(MAY_USE.keySet()));
         MAY_USE.put("wallclock", Set.of());
         simulated.add("wallclock");
-        MAY_USE.put("store", Set.of("storage"));
+        MAY_USE.put("store", Set.of("model", "storage"));
         MAY_USE.put("typed", Set.of(HOST, "model", "store", "transaction"));
         simulated.add("typed");
         MAY_USE.put("consumer", Set.of(HOST, "model", "callback"));
