@@ -17,6 +17,8 @@ import org.sqlite.core.Codes;
 
 /** Divides the rows of the application's tables by the hash slot of one column each. */
 final class KeyColumns {
+    static final KeyColumns NONE = new KeyColumns(Map.of());
+
     private static final String HASH_SLOT = "paxos_hash_slot";
     private static final String REFERRING_TABLES = """
             SELECT child.name AS name FROM main.sqlite_schema AS child, pragma_foreign_key_list(child.name) AS link
@@ -27,6 +29,18 @@ final class KeyColumns {
 
     KeyColumns(Map<String, String> columns) {
         declared.putAll(Map.copyOf(columns));
+    }
+
+    /** Returns the quoted key column, or null if the table has none. A wrong declaration only cancels a split. */
+    @Nullable
+    String columnOf(String table, SqlConnection connection) throws SQLException {
+        String column = declared.getOrDefault(table, "");
+        return !column.isEmpty() && exists(table, column, connection) ? quote(column) : null;
+    }
+
+    private static boolean exists(String table, String column, SqlConnection connection) throws SQLException {
+        String query = "SELECT 1 FROM pragma_table_xinfo(?) WHERE name = ? COLLATE NOCASE";
+        return connection.run(query, table, column) != null;
     }
 
     /** Throws if a split would separate rows that a foreign key connects, or if a declaration is wrong. */
@@ -112,8 +126,7 @@ final class KeyColumns {
             if (column == null) {
                 throw new SQLException("the table " + table + " has no key column; declare one, or an empty name");
             }
-            String exists = "SELECT 1 FROM pragma_table_xinfo(?) WHERE name = ? COLLATE NOCASE";
-            if (!column.isEmpty() && connection.run(exists, table, column) == null) {
+            if (!column.isEmpty() && !exists(table, column, connection)) {
                 throw new SQLException("the table " + table + " lacks its key column " + column);
             }
             columns.put(table, column);

@@ -4,12 +4,17 @@ package io.paxos.sqlite;
 import io.paxos.KeyedDiskStateMachine;
 import io.paxos.KeyedStateMachine;
 import io.paxos.model.HashSlotRange;
+import io.paxos.model.HashSlots;
+import io.paxos.model.emitted.EmittedEvents;
+import io.paxos.model.emitted.EventOverflow;
 import io.paxos.typed.Codecs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A {@link SqliteStateMachine} whose group can be split. Declare the <em>key column</em> of each table, and implement
@@ -18,6 +23,9 @@ import java.util.Map;
  * <p>A row belongs to the hash slot of the bytes in its key column: UTF-8 for a text, and the decimal digits for an
  * integer. Both groups keep a row whose key is {@code NULL}. A command may use only those rows, and the rows of its own
  * hash slot. That includes foreign keys, triggers and unique constraints.
+ *
+ * <p>A command that writes a row of another hash slot is undone and refused as invalid, also in a cluster with one log.
+ * A command without keys may write only the hash slots that hold rows. If it adds rows, that check reads all keys.
  *
  * <p><b>The whole group waits</b> while a split copies the database, and again while it deletes the other group's rows.
  * Both take longer as the database grows, so split early. The deletion fires the application's triggers. If the
@@ -61,6 +69,34 @@ public abstract class KeyedSqliteStateMachine<C, R, Q, A> extends SqliteStateMac
     @Override
     public final List<byte[]> queryKeys(byte[] query) {
         return keysOfQuery(codecs.queries().decode(query));
+    }
+
+    @Override
+    final KeyColumns keyColumns() {
+        return keyColumns;
+    }
+
+    @Override
+    final Runnable beginCommand(C command) {
+        Set<Integer> writable = hashSlotsOf(command);
+        long lastChange = database().lastChange();
+        return () -> {
+            String misplaced = database().findMisplacedRow(lastChange, writable);
+            if (misplaced != null) {
+                throw new EmittedEvents.LimitException(
+                        misplaced + ", which no key of the command has; return its key from keysOf, and give related"
+                                + " keys a common tag, as in {ann}:cart",
+                        EventOverflow.MISPLACED_ROW);
+            }
+        };
+    }
+
+    private Set<Integer> hashSlotsOf(C command) {
+        try {
+            return keysOf(command).stream().map(HashSlots::of).collect(Collectors.toSet());
+        } catch (RuntimeException | AssertionError malformed) {
+            return Set.of(); // The group counts it as a command without keys too.
+        }
     }
 
     @Override

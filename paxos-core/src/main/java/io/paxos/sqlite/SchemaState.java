@@ -19,6 +19,7 @@ final class SchemaState {
 
     private final SqlConnection writer;
     private final Schema schema;
+    private final KeyColumns keys;
     private TableHashes tables;
     private volatile int version;
     private long scriptsHash;
@@ -26,9 +27,10 @@ final class SchemaState {
     private boolean isSaved;
 
     /** Loads the state. A database without one gets the first script, and keeps any tables that it has. */
-    SchemaState(SqlConnection writer, Schema schema) throws SQLException, IOException {
+    SchemaState(SqlConnection writer, Schema schema, KeyColumns keys) throws SQLException, IOException {
         this.writer = writer;
         this.schema = schema;
+        this.keys = keys;
         writer.run("CREATE TABLE IF NOT EXISTS paxos_state(id INTEGER PRIMARY KEY, version INTEGER NOT NULL,"
                 + " scripts INTEGER NOT NULL, digest INTEGER NOT NULL) STRICT");
         List<SqliteRow> stored = writer.rows(SELECT);
@@ -40,7 +42,7 @@ final class SchemaState {
         }
         version = isSaved ? (int) stored.get(0).number("version") : 1;
         scriptsHash = schema.hash(version);
-        tables = new TableHashes(writer);
+        tables = new TableHashes(writer, keys);
         rowsHash = isSaved ? stored.get(0).number("digest") : tables.scan();
         tables.createTriggers();
         save();
@@ -61,7 +63,7 @@ final class SchemaState {
     /** Returns whether the rows match the stored digest. */
     static boolean isIntact(SqlConnection connection) throws SQLException {
         List<SqliteRow> stored = connection.rows(SELECT);
-        return stored.size() == 1 && stored.get(0).number("digest") == new TableHashes(connection).scan();
+        return stored.size() == 1 && stored.get(0).number("digest") == new TableHashes(connection, KeyColumns.NONE).scan();
     }
 
     private static void run(SqlConnection writer, List<SqlText> statements) throws SQLException {
@@ -92,6 +94,10 @@ final class SchemaState {
                 .toList();
     }
 
+    TableHashes tables() {
+        return tables;
+    }
+
     int version() {
         return version;
     }
@@ -118,7 +124,7 @@ final class SchemaState {
         if (!statements.isEmpty()) {
             tables.dropTriggers(); // They would prevent the removal of a column.
             run(writer, statements);
-            TableHashes migrated = new TableHashes(writer);
+            TableHashes migrated = new TableHashes(writer, keys);
             migrated.createTriggers();
             rowsHash = migrated.scan();
             tables = migrated;

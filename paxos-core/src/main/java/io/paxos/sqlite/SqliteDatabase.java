@@ -45,7 +45,7 @@ final class SqliteDatabase {
 
     private volatile @Nullable Throwable failure;
 
-    static SqliteDatabase open(Path directory, Schema schema, boolean verifiesRows) throws SQLException, IOException {
+    static SqliteDatabase open(Path directory, Schema schema, KeyColumns keys, boolean verifiesRows) throws SQLException, IOException {
         UnusableMark.requireNone(directory);
         SqlConnection writer = new SqlConnection(directory);
         SqlConnection reader = null;
@@ -59,7 +59,7 @@ final class SqliteDatabase {
             writer.run("PRAGMA recursive_triggers = ON"); // Otherwise the digest misses the rows that REPLACE deletes.
             reader = new SqlConnection(directory);
             reader.run("PRAGMA query_only = ON");
-            return new SqliteDatabase(directory, writer, reader, schema, verifiesRows);
+            return new SqliteDatabase(directory, writer, reader, schema, keys, verifiesRows);
         } catch (SQLException | IOException | RuntimeException | Error failed) {
             if (reader != null) {
                 SqlConnection.closeAfter(failed, reader);
@@ -70,7 +70,7 @@ final class SqliteDatabase {
     }
 
     private SqliteDatabase(
-            Path directory, SqlConnection writer, SqlConnection reader, Schema schema, boolean verifiesRows)
+            Path directory, SqlConnection writer, SqlConnection reader, Schema schema, KeyColumns keys, boolean verifiesRows)
             throws SQLException, IOException {
         this.directory = directory;
         this.writer = writer;
@@ -78,7 +78,7 @@ final class SqliteDatabase {
         writer.begin();
         dataVersion = dataVersionOf(writer);
         writer.run("CREATE TABLE IF NOT EXISTS paxos(key INTEGER PRIMARY KEY, value BLOB NOT NULL)");
-        state = new SchemaState(writer, schema);
+        state = new SchemaState(writer, schema, keys);
         if (verifiesRows && !SchemaState.isIntact(writer)) {
             throw UnusableMark.write(directory, UnusableMark.WRONG_ROWS);
         }
@@ -133,6 +133,18 @@ final class SqliteDatabase {
             throw failed;
         }
         control("RELEASE paxos_migration");
+    }
+
+    /** See {@link TableHashes#lastChange}. */
+    long lastChange() {
+        return forLibrary(() -> state.tables().lastChange());
+    }
+
+    /** See {@link TableHashes#findMisplacedRow}. */
+    @Nullable
+    String findMisplacedRow(long lastChange, Set<Integer> writable) {
+        return forLibrary(() -> state.tables().findMisplacedRow(lastChange, writable))
+                .orElse(null);
     }
 
     long digest() {

@@ -231,6 +231,7 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
         try {
             SqliteDataException migrationError = migrateFor(command);
             open.control("SAVEPOINT paxos_command");
+            Runnable checkRows = beginCommand(command);
             R result = running.run(
                     entry,
                     () -> migrationError == null
@@ -238,6 +239,8 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
                             : refuseFor(command, migrationError));
             if (running.isRefused()) {
                 open.control("ROLLBACK TO paxos_command");
+            } else {
+                checkRows.run();
             }
             open.control("RELEASE paxos_command");
             return result;
@@ -245,13 +248,22 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
             EmittedEvents.LimitException oversized = EmittedEvents.LimitException.causing(failed);
             if (oversized == null) {
                 open.fail(failed);
-            } else { // onDataError has emitted the event, so the command has no result.
+            } else { // A row is misplaced, or onDataError has emitted the event. So the command has no result.
                 open.control("ROLLBACK TO paxos_command");
                 open.control("RELEASE paxos_command");
                 oversized.markUndoneBy(this);
             }
             throw failed;
         }
+    }
+
+    /** Returns the action that throws if the command has written a row that it must not write. */
+    Runnable beginCommand(C command) {
+        return () -> {};
+    }
+
+    KeyColumns keyColumns() {
+        return KeyColumns.NONE;
     }
 
     private R transactOrRefuse(C command, Entry entry) {
@@ -316,7 +328,7 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
             throw new IllegalStateException("the database is already open; create one state machine for each replica");
         }
         try {
-            database = SqliteDatabase.open(directory, schema, verifiesAtStart());
+            database = SqliteDatabase.open(directory, schema, keyColumns(), verifiesAtStart());
         } catch (SQLException failed) {
             throw new IOException(failed.getMessage(), failed);
         }

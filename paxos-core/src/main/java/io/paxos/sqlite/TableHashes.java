@@ -4,11 +4,18 @@ package io.paxos.sqlite;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import io.paxos.model.HashSlots;
 import io.paxos.store.RowHash;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sums the hashes of the rows in the application's tables, for one version of the schema.
@@ -16,6 +23,8 @@ import java.util.stream.IntStream;
  * <p>Temporary triggers copy each old and new row into a temporary table. So the sum follows cascades and the
  * application's triggers, and a rollback also discards the copies. The triggers exist only in one connection, and miss
  * the writes of other processes. A {@link #scan} therefore reveals those.
+ *
+ * <p>Each copy also holds the bytes of its key column, so the copies show which hash slots a command has written.
  */
 final class TableHashes {
 
@@ -23,20 +32,27 @@ final class TableHashes {
     static final String TABLES = "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'table'"
             + " AND name NOT GLOB 'sqlite_*' AND name NOT IN ('paxos', 'paxos_state') ORDER BY name";
 
-    /** @param columns quoted names, without the generated columns */
-    private record HashedTable(String name, List<String> columns) {}
+    /**
+     * @param columns quoted names, without the generated columns
+     * @param keyColumn a quoted name; null if the rows belong to no hash slot
+     */
+    private record HashedTable(String name, List<String> columns, @Nullable String keyColumn) {
+        String keyIn(String source) {
+            return keyColumn == null ? "NULL" : "CAST(" + source + keyColumn + " AS BLOB)";
+        }
+    }
 
     private final SqlConnection connection;
     private final List<HashedTable> tables = new ArrayList<>();
 
-    TableHashes(SqlConnection connection) throws SQLException {
+    TableHashes(SqlConnection connection, KeyColumns keys) throws SQLException {
         this.connection = connection;
         for (SqliteRow table : connection.rows(TABLES)) {
             String name = table.text("name");
             List<String> columns = connection.rows("SELECT name FROM pragma_table_info(?) ORDER BY cid", name).stream()
                     .map(column -> quote(column.text("name")))
                     .toList();
-            tables.add(new HashedTable(name, columns));
+            tables.add(new HashedTable(name, columns, keys.columnOf(name, connection)));
         }
     }
 
@@ -69,11 +85,12 @@ final class TableHashes {
     private String copy(int table, int sign, String source) {
         List<String> columns = tables.get(table).columns;
         return "INSERT INTO paxos_change(" + changeColumns(columns.size()) + ") VALUES(" + sign + ", " + table + ", "
+                + tables.get(table).keyIn(source) + ", "
                 + columns.stream().map(column -> source + column).collect(joining(", ")) + ");";
     }
 
     private static String changeColumns(int width) {
-        return "sign, origin"
+        return "sign, origin, row_key"
                 + IntStream.range(0, width).mapToObj(i -> ", c" + i).collect(joining());
     }
 
@@ -92,12 +109,53 @@ final class TableHashes {
         long[] change = {0};
         long rows = connection.visit("SELECT * FROM temp.paxos_change", row -> {
             HashedTable table = tables.get(Math.toIntExact(row.typed(1, Long.class)));
-            change[0] += row.typed(0, Long.class) * hash(table, row, 2);
+            change[0] += row.typed(0, Long.class) * hash(table, row, 3);
         });
         if (rows > 0) {
             connection.run("DELETE FROM temp.paxos_change");
         }
         return change[0];
+    }
+
+    /** Returns the number of the latest copy. It is valid until the next {@link #takeChange}. */
+    long lastChange() throws SQLException {
+        return (Long) Objects.requireNonNull(connection.run("SELECT ifnull(max(rowid), 0) FROM temp.paxos_change"));
+    }
+
+    /**
+     * Describes a row that was written after the {@link #lastChange}, outside the writable hash slots.
+     *
+     * @param writable if empty, the hash slots that held rows, because only those certainly belong to the group
+     */
+    Optional<String> findMisplacedRow(long lastChange, Set<Integer> writable) throws SQLException {
+        TreeMap<Integer, Long> addedRows = new TreeMap<>();
+        connection.visit(
+                "SELECT row_key, sign FROM temp.paxos_change WHERE rowid > ? AND row_key IS NOT NULL",
+                row -> addedRows.merge(hashSlotIn(row), row.typed(1, Long.class), Long::sum),
+                lastChange);
+        addedRows.keySet().removeAll(writable);
+        if (writable.isEmpty()) {
+            removeOccupied(addedRows);
+        }
+        return addedRows.keySet().stream().findFirst().map(hashSlot -> "a row has the hash slot " + hashSlot);
+    }
+
+    /** Keeps only the hash slots whose rows were all added. */
+    private void removeOccupied(Map<Integer, Long> addedRows) throws SQLException {
+        addedRows.values().removeIf(count -> count <= 0);
+        for (HashedTable table : tables) {
+            if (table.keyColumn != null && !addedRows.isEmpty()) {
+                connection.visit(
+                        "SELECT " + table.keyIn("") + " FROM main." + quote(table.name) + " WHERE " + table.keyColumn
+                                + " IS NOT NULL",
+                        row -> addedRows.computeIfPresent(
+                                hashSlotIn(row), (hashSlot, count) -> count == 0 ? null : count - 1));
+            }
+        }
+    }
+
+    private static int hashSlotIn(SqliteRow row) {
+        return HashSlots.of(row.value(0) instanceof byte[] key ? key : new byte[0]);
     }
 
     /** Hashes a whole {@code REAL} like an {@code INTEGER}, because SQLite converts between them when it stores one. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.InvalidCommandException;
 import io.paxos.PaxosHost;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
@@ -98,6 +99,64 @@ class KeyedSqliteStateMachineTest {
                 .assertSplits();
     }
 
+    /** A command is a key, which may be empty, a bar and a statement. */
+    private static final class Notes extends KeyedSqliteStateMachine<String, Long, String, Long> {
+        Notes() {
+            super(Codecs.of(Codec.STRING, Codec.LONG), Map.of("note", "owner", "tag", "owner"), """
+                    CREATE TABLE note(id INTEGER PRIMARY KEY, owner TEXT);
+                    CREATE TABLE tag(name TEXT PRIMARY KEY, owner TEXT AS (lower(name)))""");
+        }
+
+        @Override
+        protected Long transact(String command, Entry entry) {
+            return update(command.substring(command.indexOf('|') + 1));
+        }
+
+        @Override
+        protected Long onDataError(String command, SqliteDataException error) {
+            return -1L;
+        }
+
+        @Override
+        protected List<byte[]> keysOf(String command) {
+            String key = command.substring(0, command.indexOf('|'));
+            return key.isEmpty() ? List.of() : List.of(Codec.STRING.encode(key));
+        }
+
+        @Override
+        protected List<byte[]> keysOfQuery(String query) {
+            return List.of();
+        }
+    }
+
+    @Test
+    void aCommandThatWritesARowOfAnotherHashSlotIsUndoneAndRefused() {
+        try (var hosts = TestHostCluster.of(1, 1, group -> new Notes())) {
+            var log = Codecs.of(Codec.STRING, Codec.LONG).on(hosts.host(1).log(1));
+            Duration timeout = Duration.ofSeconds(30);
+            assertEquals(3, log.submitAndWait("ann|INSERT INTO note VALUES(1, 'ann'), (2, '{ann}x'), (3, NULL)", timeout));
+            assertEquals(1, log.submitAndWait("|INSERT INTO tag VALUES('ANN')", timeout));
+
+            for (String misplaced : List.of(
+                    "ann|INSERT INTO note VALUES(4, 'ann'), (5, 'bob')",
+                    "ann|INSERT INTO note VALUES(4, '')",
+                    "ann|INSERT INTO tag VALUES('BOB')",
+                    "ann|UPDATE note SET owner = 'bob' WHERE id = 1",
+                    "bob|DELETE FROM note",
+                    "bob|REPLACE INTO note VALUES(1, 'bob')",
+                    "|INSERT INTO note VALUES(4, 'bob'), (5, 'bob')",
+                    "|UPDATE note SET owner = 'bob'")) {
+                String message = assertThrows(
+                                InvalidCommandException.class, () -> log.submitAndWait(misplaced, timeout), misplaced)
+                        .getMessage();
+                assertTrue(message.contains("outside the hash slot of its keys"), message);
+            }
+
+            assertEquals(3, log.submitAndWait("|DELETE FROM note WHERE owner IS NOT 'bob'", timeout));
+            assertEquals(0, log.submitAndWait("|DELETE FROM note", timeout));
+        }
+    }
+
     @Test
     void foreignKeysAreEnforcedRightAfterRetain() throws IOException {
         Hotel hotel = new Hotel(KEYS);
@@ -180,17 +239,16 @@ class KeyedSqliteStateMachineTest {
             throws IOException {
         Map<String, String> keyColumns = new HashMap<>(KEYS);
         keyColumns.compute(table, (name, old) -> column);
-        Hotel hotel = new Hotel(keyColumns);
+        Hotel hotel = new Hotel(keyColumns, SCHEMA + "; INSERT INTO guest VALUES('1'); INSERT INTO guest VALUES('ann');"
+                + " INSERT INTO visit VALUES('ann', 1, 1)");
         hotel.open(directory);
         try {
-            hotel.visit("ann");
-            hotel.commit(Map.of());
-
             IOException refusal = assertThrows(IOException.class, () -> hotel.fork(fork));
 
             assertTrue(refusal.getMessage().startsWith(reason), refusal::toString);
-            assertEquals(2, hotel.visit("ann"));
+            assertEquals(1, hotel.visit("1")); // Its row is in place with each of the key columns.
             hotel.commit(Map.of());
+            assertEquals(2, hotel.answer("?"));
         } finally {
             hotel.close();
         }
