@@ -5,13 +5,16 @@ import io.paxos.DiskStateMachine;
 import io.paxos.KeyedStateMachine;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
+import io.paxos.TransactionalStateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import io.paxos.typed.Codec;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +105,12 @@ final class AdaptedDiskMachine implements StateMachine {
     void retain(HashSlotRange range) {
         beginWrite();
         ((KeyedStateMachine) machine).retain(range);
+    }
+
+    /** Counts as a write, so that the next commit reveals anything that the check has left. */
+    Optional<String> check(List<byte[]> commands) {
+        beginWrite();
+        return ((TransactionalStateMachine) machine).check(commands);
     }
 
     private void beginWrite() {

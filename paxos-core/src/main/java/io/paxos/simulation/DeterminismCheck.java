@@ -31,6 +31,9 @@ final class DeterminismCheck {
     void run() {
         compareResults();
         checkResultsStayUnchanged();
+        if (subject.stores().hasSeenTransactionalMachine()) {
+            new VerdictCheck(subject, script).requireNoEffect();
+        }
         compareQueriesAndSnapshots();
     }
 
@@ -85,7 +88,7 @@ final class DeterminismCheck {
     }
 
     private void requireEqual(MachineOutputs first, MachineOutputs second) {
-        requireNone(first.differenceInBehavior(second), CAUSES + "apply and query");
+        requireNone(first.differenceInBehavior(second), CAUSES + (subject.stores().hasSeenTransactionalMachine() ? "apply, check and query" : "apply and query"));
         if (subject.equalSnapshots()) {
             requireNone(
                     first.difference(second, Source.SNAPSHOT),

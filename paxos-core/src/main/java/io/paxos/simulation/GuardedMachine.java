@@ -4,11 +4,12 @@ package io.paxos.simulation;
 import io.paxos.KeyedStateMachine;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
+import io.paxos.TransactionalStateMachine;
 import io.paxos.model.Entry;
+import io.paxos.model.GroupMessage;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.model.emitted.EmittedEvents;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -36,6 +37,7 @@ final class GuardedMachine {
     private final Runnable beforeApply;
     private int lastCommandNumber;
     private List<byte[]> lastEvents = List.of();
+    private List<GroupMessage> lastMessages = List.of();
 
     GuardedMachine(StateMachine machine, Supplier<byte[]> stateBytes, Runnable beforeApply) {
         this.beforeApply = beforeApply;
@@ -76,7 +78,26 @@ final class GuardedMachine {
                 SESSION,
                 command.bytes().clone());
         lastEvents = entry.events();
-        return MachineCallException.guard("apply", () -> "for " + command, () -> machine.apply(entry));
+        byte[] result = MachineCallException.guard("apply", () -> "for " + command, () -> machine.apply(entry));
+        lastMessages = entry.messages();
+        return result;
+    }
+
+    boolean isTransactional() {
+        return AdaptedDiskMachine.unwrap(machine) instanceof TransactionalStateMachine transactional
+                && transactional.isTransactional();
+    }
+
+    /** Returns the verdict of {@code check} as text. The machine must be transactional. */
+    String check(List<ScriptedCommand> commands) {
+        List<byte[]> copies = commands.stream().map(each -> each.bytes().clone()).toList();
+        Optional<String> refusal = MachineCallException.guard(
+                "check",
+                () -> "for " + commands,
+                () -> machine instanceof AdaptedDiskMachine adapter
+                        ? adapter.check(copies)
+                        : ((TransactionalStateMachine) machine).check(copies));
+        return refusal.map(reason -> "refuses with '" + reason + "'").orElse("accepts");
     }
 
     /** The machine must have keys. */
@@ -91,11 +112,23 @@ final class GuardedMachine {
         });
     }
 
-    /** Returns the events of the last command, each after its length. */
+    /** Returns the events of the last command, each after its length, and then its messages. */
     byte[] lastEvents() {
-        ByteBuffer all = ByteBuffer.allocate(EmittedEvents.bytesOf(lastEvents));
-        lastEvents.forEach(event -> all.putInt(event.length).put(event));
-        return all.array();
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        lastEvents.forEach(event -> write(event, all));
+        for (GroupMessage message : lastMessages) {
+            write(message.command(), all);
+            all.writeBytes((" to group " + message.group().orElse(0) + " or key ").getBytes(StandardCharsets.US_ASCII));
+            message.key().ifPresent(key -> write(key, all));
+            all.writeBytes(" if refused ".getBytes(StandardCharsets.US_ASCII));
+            message.commandIfRefused().ifPresent(refund -> write(refund, all));
+        }
+        return all.toByteArray();
+    }
+
+    private static void write(byte[] bytes, ByteArrayOutputStream out) {
+        out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
+        out.writeBytes(bytes);
     }
 
     byte[] query(ScriptedCommand read) {

@@ -24,7 +24,8 @@ final class MachineOutputs implements Serializable {
     /** The method that produced an output. */
     enum Source {
         APPLY("the result of the last one"),
-        EVENTS("the list of events of the last one"),
+        EVENTS("the list of events and messages of the last one"),
+        CHECK("the verdict of check on the last one"),
         DIGEST("the digest after the last one"),
         QUERY("the answer of query to the last one"),
         SNAPSHOT("the snapshot after the last one");
@@ -49,13 +50,17 @@ final class MachineOutputs implements Serializable {
         return recorded;
     }
 
-    /** Applies the valid commands, and also records queries and snapshots. */
+    /** Applies the valid commands, and also records verdicts of checks, queries and snapshots. */
     static MachineOutputs ofAllMethods(GuardedMachine machine, List<ScriptedCommand> commands) {
         MachineOutputs recorded = new MachineOutputs();
         boolean takesSnapshots = machine.takesSnapshots();
         for (ScriptedCommand command : commands) {
             if (command.isValid()) {
                 recorded.apply(machine, command);
+                if (machine.isTransactional()) {
+                    byte[] verdict = machine.check(List.of(command)).getBytes(StandardCharsets.UTF_8);
+                    recorded.add(Source.CHECK, command, verdict);
+                }
             }
             if (command.isRead()) {
                 recorded.add(Source.QUERY, command, machine.queryOrPlaceholder(command));
@@ -115,7 +120,7 @@ final class MachineOutputs implements Serializable {
     /** Like {@link #difference}, for everything except snapshots. */
     @Nullable
     String differenceInBehavior(MachineOutputs other) {
-        return difference(other, Source.APPLY, Source.EVENTS, Source.DIGEST, Source.QUERY);
+        return difference(other, Source.APPLY, Source.EVENTS, Source.DIGEST, Source.CHECK, Source.QUERY);
     }
 
     /**

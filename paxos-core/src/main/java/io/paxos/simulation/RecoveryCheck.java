@@ -28,6 +28,25 @@ final class RecoveryCheck {
     private final ExpectedOutputs expected;
     private boolean hasSkippedKills;
 
+    /** Runs all checks of {@link StateMachineCheck#assertRecovers}. */
+    static void run(CheckSubject<?> subject, CommandScript<?> script) {
+        MetadataCheck metadata = new MetadataCheck(subject);
+        metadata.run();
+        ExpectedOutputs expected = new ExpectedOutputs(subject, script);
+        RecoveryCheck recovery = new RecoveryCheck(subject, expected);
+        recovery.reopen();
+        metadata.reopen();
+        recovery.killAndClose();
+        new CheckpointCheck(subject, expected).run();
+        if (!expected.hasDigest()) {
+            subject.warn(
+                    "the store has no digest, so the check can miss a state that is committed without its"
+                            + " metadata",
+                    "implement StateMachine.digest, extend SqliteStateMachine or RocksStateMachine, or call"
+                            + " withDigest");
+        }
+    }
+
     RecoveryCheck(CheckSubject<?> subject, ExpectedOutputs expected) {
         this.subject = subject;
         this.expected = expected;

@@ -192,14 +192,17 @@ public final class StateMachineCheck<M extends StateMachine> {
         if (subject.stores().hasSeenKeyedMachine()) {
             checkSplits(subject);
         }
+        if (subject.stores().hasSeenTransactionalMachine()) {
+            run(subject, "comparing checks", script -> new VerdictCheck(subject, script).requireIndependence());
+        }
         checkClusters(subject);
     }
 
     /**
-     * Gives several instances the same 500 commands, and compares their results, digests, queries and snapshots. The
-     * instances run at different times, and in at least three new JVMs. This finds a dependence on clocks, randomness,
-     * static state or the iteration order of hash tables. The check takes at least one second. Instances of a {@link
-     * DiskStateMachine} also commit after different commands.
+     * Gives several instances the same 500 commands, and compares their results, events, messages, digests, queries and
+     * snapshots. The instances run at different times, and in at least three new JVMs. This finds a dependence on
+     * clocks, randomness, static state or the iteration order of hash tables. The check takes at least one second.
+     * Instances of a {@link DiskStateMachine} also commit after different commands.
      *
      * <p>The new JVMs differ in locale, charset, time zone, line separator, processor count and date. They also receive
      * variants of the commands with other letters, if {@link StateMachine#validate} accepts those.
@@ -282,6 +285,22 @@ public final class StateMachineCheck<M extends StateMachine> {
     }
 
     /**
+     * Checks the {@code check} of a {@link io.paxos.TransactionalStateMachine}. {@link #assertGood} skips this for other
+     * machines. It must be {@linkplain #assertDeterministic deterministic}, and must change nothing. If the machine has
+     * keys, no verdict may depend on a command of another hash slot, or on the agreed time that such a command brings.
+     *
+     * @throws AssertionError that names the commands, or if the machine is not transactional
+     */
+    public void assertTransactional() {
+        CheckSubject<M> subject = newSubject();
+        checkDeterminism(subject);
+        if (!subject.stores().hasSeenTransactionalMachine()) {
+            throw subject.failure("the state machine has no check", "implement TransactionalStateMachine");
+        }
+        run(subject, "comparing checks", script -> new VerdictCheck(subject, script).requireIndependence());
+    }
+
+    /**
      * Simulates one cluster per seed, with crashes, partitions, lost messages, torn writes and drifting clocks. The
      * replicas must agree. The answers to commands and queries must be linearizable according to the workload's model.
      * A {@link DiskStateMachine} restarts from its checkpoints. Its real files meet no simulated faults.
@@ -334,21 +353,7 @@ public final class StateMachineCheck<M extends StateMachine> {
     private void checkRecovery(CheckSubject<M> subject) {
         run(subject, "reopening copies of the store", script -> {
             if (subject.isOnDisk()) {
-                MetadataCheck metadata = new MetadataCheck(subject);
-                metadata.run();
-                ExpectedOutputs expected = new ExpectedOutputs(subject, script);
-                RecoveryCheck recovery = new RecoveryCheck(subject, expected);
-                recovery.reopen();
-                metadata.reopen();
-                recovery.killAndClose();
-                new CheckpointCheck(subject, expected).run();
-                if (!expected.hasDigest()) {
-                    subject.warn(
-                            "the store has no digest, so the check can miss a state that is committed without its"
-                                    + " metadata",
-                            "implement StateMachine.digest, extend SqliteStateMachine or RocksStateMachine, or call"
-                                    + " withDigest");
-                }
+                RecoveryCheck.run(subject, script);
             }
         });
     }

@@ -4,6 +4,7 @@ package io.paxos.simulation;
 import io.paxos.DiskStateMachine;
 import io.paxos.KeyedStateMachine;
 import io.paxos.StateMachine;
+import io.paxos.TransactionalStateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ final class TemporaryStores implements AutoCloseable {
     private int directories;
     private boolean hasSeenDiskMachine;
     private boolean hasSeenKeyedMachine;
+    private boolean hasSeenTransactionalMachine;
 
     /**
      * @param seed decides the batches
@@ -46,6 +48,7 @@ final class TemporaryStores implements AutoCloseable {
     /** Presents a machine on disk as an ordinary one, with random batches. Returns any other machine as it is. */
     StateMachine adapt(StateMachine machine) {
         hasSeenKeyedMachine |= machine instanceof KeyedStateMachine;
+        hasSeenTransactionalMachine |= machine instanceof TransactionalStateMachine each && each.isTransactional();
         if (!(machine instanceof DiskStateMachine onDisk)) {
             return machine;
         }
@@ -60,6 +63,10 @@ final class TemporaryStores implements AutoCloseable {
 
     boolean hasSeenKeyedMachine() {
         return hasSeenKeyedMachine;
+    }
+
+    boolean hasSeenTransactionalMachine() {
+        return hasSeenTransactionalMachine;
     }
 
     Path newDirectory() {
