@@ -5,10 +5,13 @@ import io.paxos.model.Entry;
 import io.paxos.sqlite.SqliteDataException;
 import io.paxos.sqlite.SqliteRow;
 import io.paxos.sqlite.SqliteStateMachine;
+import io.paxos.typed.TransactionalTypedStateMachine;
 import java.util.List;
+import java.util.Optional;
 
 /** The accounts of one tenant. */
-final class Wallets extends SqliteStateMachine<Movement, Boolean, String, Long> {
+final class Wallets extends SqliteStateMachine<Movement, Boolean, String, Long>
+        implements TransactionalTypedStateMachine<Movement> {
 
     /** One command charges at most this many accounts, so that its events stay within their limit. */
     private static final int FEES_PER_COMMAND_MAX = 1_000;
@@ -47,6 +50,13 @@ final class Wallets extends SqliteStateMachine<Movement, Boolean, String, Long> 
         entry.emit(Movement.CODEC.encode(movement));
         update("INSERT OR IGNORE INTO account(name, cents) VALUES(?, 0)", movement.account());
         update("UPDATE account SET cents = cents + ? WHERE name = ?", movement.cents(), movement.account());
+    }
+
+    /** The inherited check tries the commands. It would accept a fee, which is no movement of the given amount. */
+    @Override
+    public Optional<String> checkTogether(List<Movement> commands) {
+        boolean hasFee = commands.stream().anyMatch(command -> command.account().equals(Movement.ALL_ACCOUNTS));
+        return hasFee ? Optional.of("a transfer needs single accounts") : super.checkTogether(commands);
     }
 
     @Override

@@ -4,6 +4,7 @@
  *
  * <p>{@code Wallets} holds the rules, and emits each movement of money as an event. {@code Statements} is a projection
  * of these events. {@code WalletService} connects both to a host, a leader task and the tenants' logins.
+ * {@code Transfers} moves money between two groups in one transaction.
  *
  * <p>{@code docs/tutorial.md} shows parts of these classes, and a test keeps its lines equal to those here.
  */

@@ -10,6 +10,8 @@ import io.paxos.InvalidCommandException;
 import io.paxos.ReadLevel;
 import io.paxos.ReplicatedLog;
 import io.paxos.testing.TestHostCluster;
+import io.paxos.transaction.TransactionOutcome.Reason;
+import io.paxos.transaction.TransactionOutcome.Refused;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
@@ -73,6 +75,32 @@ class WalletServiceTest {
             assertEquals(List.of(500L, -1L, -99L, -1L), statements.of(1, "alice"));
             assertEquals(List.of(7L, -1L), statements.of(2, "alice").subList(0, 2));
             assertTrue(statements.lines().contains("alice -99"));
+        }
+    }
+
+    @Test
+    void aTransferBetweenTwoGroupsIsBookedInBothOrInNeither() throws Exception {
+        try (var cluster = TestHostCluster.of(1, 2, group -> new Wallets());
+                var statements = new Statements(directory.resolve("statements.db"));
+                var consumer = WalletService.project(cluster.host(1), statements)) {
+            var host = cluster.host(1);
+            var alice = new Transfers.Wallet(1, "alice");
+            var bob = new Transfers.Wallet(2, "bob");
+            assertTrue(book(host.log(1), "alice", 500));
+
+            assertEquals(List.of(true, true), Transfers.transfer(host, alice, bob, 200).resultsOrThrow());
+            assertEquals(
+                    new Refused(Reason.CHECK, "the state machine refuses a command"),
+                    Transfers.transfer(host, bob, alice, 201).outcome());
+            assertEquals(
+                    new Refused(Reason.CHECK, "a transfer needs single accounts"),
+                    Transfers.transfer(host, new Transfers.Wallet(1, Movement.ALL_ACCOUNTS), bob, 5).outcome());
+
+            assertEquals(300, balance(host.log(1), "alice"));
+            assertEquals(200, balance(host.log(2), "bob"));
+            consumer.caughtUp().get();
+            assertEquals(List.of(500L, -200L), statements.of(1, "alice"));
+            assertEquals(List.of(200L), statements.of(2, "bob"));
         }
     }
 
