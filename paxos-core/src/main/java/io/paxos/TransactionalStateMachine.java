@@ -30,8 +30,8 @@ public interface TransactionalStateMachine extends StateMachine {
     Optional<String> check(List<byte[]> commands);
 
     /**
-     * Returns true by default. With false, the machine behaves as if it lacked this interface. That serves a class whose
-     * instances opt in, such as {@code ValueMachine}. The result must never change.
+     * Returns true by default. With false, the machine behaves as if it lacked this interface. That serves a class
+     * whose instances opt in, such as {@code ValueMachine}. The result must never change.
      */
     default boolean isTransactional() {
         return true;

@@ -96,7 +96,9 @@ enum StoredAccounts {
         private final Runnable beforeTrial;
 
         InSqlite(Runnable beforeTrial) {
-            super(CODECS, Map.of("account", "name", "newcomer", "name"),
+            super(
+                    CODECS,
+                    Map.of("account", "name", "newcomer", "name"),
                     "CREATE TABLE account(name TEXT PRIMARY KEY CHECK(name <> 'closed'), cents CHECK(cents >= 0))",
                     "CREATE TABLE newcomer(name TEXT PRIMARY KEY)");
             this.beforeTrial = beforeTrial;

@@ -43,9 +43,13 @@ class StoresAcrossGroupsTest {
 
     private static void awaitBalances(TestHostCluster<?> hosts, long ann, long bob) {
         hosts.await("the outboxes are empty", () -> Stream.of(1, 2)
-                .noneMatch(group -> hosts.leader(group).node().runtime().exchange().hasWork()));
+                .noneMatch(
+                        group -> hosts.leader(group).node().runtime().exchange().hasWork()));
         hosts.await("the balances are " + ann + " and " + bob, () -> transfer(hosts.host(1), ANN, BOB, 0)
-                .commit(TIMEOUT).join().resultsOrThrow().equals(List.of(ann, bob)));
+                .commit(TIMEOUT)
+                .join()
+                .resultsOrThrow()
+                .equals(List.of(ann, bob)));
         hosts.awaitEqualState();
     }
 
@@ -63,14 +67,24 @@ class StoresAcrossGroupsTest {
             PaxosHost<?> host = hosts.host(1);
             bank(host).submit(ANN + " 10").join();
 
-            assertEquals(List.of(7L, 3L), transfer(host, ANN, BOB, 3).commit(TIMEOUT).join().resultsOrThrow());
+            assertEquals(
+                    List.of(7L, 3L),
+                    transfer(host, ANN, BOB, 3).commit(TIMEOUT).join().resultsOrThrow());
             assertEquals(
                     new Refused(Reason.CHECK, "the state machine refuses a command"),
-                    transfer(host, ANN, BOB, 4).add(ANN + " 4 " + BOB + " 1").commit(TIMEOUT).join().outcome());
+                    transfer(host, ANN, BOB, 4)
+                            .add(ANN + " 4 " + BOB + " 1")
+                            .commit(TIMEOUT)
+                            .join()
+                            .outcome());
             assertEquals(-1, bank(host).submit(ANN + " 8 " + BOB + " 1").join());
             assertEquals(
                     List.of(6L, 1L, 4L),
-                    transfer(host, ANN, "newbie", 1).add(ANN + " 1 " + BOB + " 2").commit(TIMEOUT).join().resultsOrThrow());
+                    transfer(host, ANN, "newbie", 1)
+                            .add(ANN + " 1 " + BOB + " 2")
+                            .commit(TIMEOUT)
+                            .join()
+                            .resultsOrThrow());
             bank(host).submit(ANN + " 2 closed 2").join();
 
             awaitBalances(hosts, 4, 5);
@@ -104,7 +118,11 @@ class StoresAcrossGroupsTest {
                 mayVote.completeOnTimeout(true, 30, TimeUnit.SECONDS).join();
             }
         });
-        try (var hosts = TestHostCluster.builder(machines).hosts(5).groups(2).timeout(Duration.ofSeconds(100)).start()) {
+        try (var hosts = TestHostCluster.builder(machines)
+                .hosts(5)
+                .groups(2)
+                .timeout(Duration.ofSeconds(100))
+                .start()) {
             hosts.move(1, 1, 2, 3);
             hosts.move(2, 3, 4, 5);
             PaxosHost<?> host = hosts.host(1);
@@ -122,9 +140,11 @@ class StoresAcrossGroupsTest {
                 bank(host).submit(amy + " 1 " + BOB + " 5").join();
             }
             if (fillsOutbox) {
-            assertThrows(OverloadedException.class, () -> bank(host).forKey(amy).submitAndWait(amy + " 1", TIMEOUT));
+                assertThrows(
+                        OverloadedException.class, () -> bank(host).forKey(amy).submitAndWait(amy + " 1", TIMEOUT));
             }
-            Predicate<ExchangeStatus> hasBoth = status -> status.locks().size() == 1 && status.messages().count() == messages;
+            Predicate<ExchangeStatus> hasBoth =
+                    status -> status.locks().size() == 1 && status.messages().count() == messages;
             hosts.await("n2 has the lock and the messages", () -> shows(hosts.host(2), 1, hasBoth));
 
             hosts.kill(hosts.host(2));
@@ -133,7 +153,8 @@ class StoresAcrossGroupsTest {
             hosts.await("n2 has both again", () -> shows(hosts.host(2), 1, hasBoth));
             hosts.heal();
             firstOutcome.join(); // The coordinator may have aborted meanwhile.
-            hosts.await("the payment commits", () -> payment.commit(TIMEOUT).join().isCommitted());
+            hosts.await(
+                    "the payment commits", () -> payment.commit(TIMEOUT).join().isCommitted());
             awaitBalances(hosts, 70, 30 + messages);
             hosts.hosts().forEach(hosts::kill);
             hosts.startAll();
@@ -146,7 +167,10 @@ class StoresAcrossGroupsTest {
     @EnumSource
     @Tag("thorough")
     void theTrialOfAStoreIsAValidCheck(StoredAccounts store) {
-        StateMachineCheck.of(() -> store.create(() -> {}), Codec.STRING, random -> "a" + random.nextInt(4) + " " + random.nextInt(-5, 5))
+        StateMachineCheck.of(
+                        () -> store.create(() -> {}),
+                        Codec.STRING,
+                        random -> "a" + random.nextInt(4) + " " + random.nextInt(-5, 5))
                 .withoutOtherJvms()
                 .strict()
                 .assertTransactional();

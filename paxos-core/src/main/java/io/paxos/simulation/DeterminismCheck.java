@@ -88,7 +88,12 @@ final class DeterminismCheck {
     }
 
     private void requireEqual(MachineOutputs first, MachineOutputs second) {
-        requireNone(first.differenceInBehavior(second), CAUSES + (subject.stores().hasSeenTransactionalMachine() ? "apply, check and query" : "apply and query"));
+        requireNone(
+                first.differenceInBehavior(second),
+                CAUSES
+                        + (subject.stores().hasSeenTransactionalMachine()
+                                ? "apply, check and query"
+                                : "apply and query"));
         if (subject.equalSnapshots()) {
             requireNone(
                     first.difference(second, Source.SNAPSHOT),

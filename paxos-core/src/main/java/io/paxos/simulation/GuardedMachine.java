@@ -90,7 +90,8 @@ final class GuardedMachine {
 
     /** Returns the verdict of {@code check} as text. The machine must be transactional. */
     String check(List<ScriptedCommand> commands) {
-        List<byte[]> copies = commands.stream().map(each -> each.bytes().clone()).toList();
+        List<byte[]> copies =
+                commands.stream().map(each -> each.bytes().clone()).toList();
         Optional<String> refusal = MachineCallException.guard(
                 "check",
                 () -> "for " + commands,

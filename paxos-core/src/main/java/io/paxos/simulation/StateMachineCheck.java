@@ -285,8 +285,8 @@ public final class StateMachineCheck<M extends StateMachine> {
     }
 
     /**
-     * Checks the {@code check} of a {@link io.paxos.TransactionalStateMachine}. {@link #assertGood} skips this for other
-     * machines. It must be {@linkplain #assertDeterministic deterministic}, and must change nothing. If the machine has
+     * Checks the {@code check} of a {@link io.paxos.TransactionalStateMachine}. {@link #assertGood} skips this for
+     * other machines. The method must be {@linkplain #assertDeterministic deterministic}, and must change nothing. With
      * keys, no verdict may depend on a command of another hash slot, or on the agreed time that such a command brings.
      *
      * @throws AssertionError that names the commands, or if the machine is not transactional

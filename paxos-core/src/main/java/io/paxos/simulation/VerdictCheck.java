@@ -50,7 +50,8 @@ final class VerdictCheck {
             byte[][] before = stateOf(machine, withSnapshot);
             probesAfter(commands, i).forEach(machine::check);
             if (!Arrays.deepEquals(before, stateOf(machine, withSnapshot))) {
-                throw changesState("the digest or the snapshot differs after the checks that follow " + commands.get(i));
+                throw changesState(
+                        "the digest or the snapshot differs after the checks that follow " + commands.get(i));
             }
         }
         String difference = script.outputs().differenceInBehavior(outputs);
@@ -82,8 +83,13 @@ final class VerdictCheck {
         List<ScriptedCommand> all = new ArrayList<>();
         List<Integer> partOfEach = new ArrayList<>();
         for (ScriptedCommand command : script.validCommands()) {
-            int[] hashSlots = MachineCallException.guard("keys", () -> "for " + command, () -> keyed.keys(command.bytes().clone()).stream()
-                    .mapToInt(HashSlots::of).distinct().toArray());
+            int[] hashSlots = MachineCallException.guard(
+                    "keys",
+                    () -> "for " + command,
+                    () -> keyed.keys(command.bytes().clone()).stream()
+                            .mapToInt(HashSlots::of)
+                            .distinct()
+                            .toArray());
             if (hashSlots.length == 1) {
                 partByHashSlot.putIfAbsent(hashSlots[0], partByHashSlot.size() % PARTS_MAX);
                 all.add(command);

@@ -63,7 +63,8 @@ final class SchemaState {
     /** Returns whether the rows match the stored digest. */
     static boolean isIntact(SqlConnection connection) throws SQLException {
         List<SqliteRow> stored = connection.rows(SELECT);
-        return stored.size() == 1 && stored.get(0).number("digest") == new TableHashes(connection, KeyColumns.NONE).scan();
+        return stored.size() == 1
+                && stored.get(0).number("digest") == new TableHashes(connection, KeyColumns.NONE).scan();
     }
 
     private static void run(SqlConnection writer, List<SqlText> statements) throws SQLException {

@@ -45,7 +45,8 @@ final class SqliteDatabase {
 
     private volatile @Nullable Throwable failure;
 
-    static SqliteDatabase open(Path directory, Schema schema, KeyColumns keys, boolean verifiesRows) throws SQLException, IOException {
+    static SqliteDatabase open(Path directory, Schema schema, KeyColumns keys, boolean verifiesRows)
+            throws SQLException, IOException {
         UnusableMark.requireNone(directory);
         SqlConnection writer = new SqlConnection(directory);
         SqlConnection reader = null;
@@ -70,7 +71,12 @@ final class SqliteDatabase {
     }
 
     private SqliteDatabase(
-            Path directory, SqlConnection writer, SqlConnection reader, Schema schema, KeyColumns keys, boolean verifiesRows)
+            Path directory,
+            SqlConnection writer,
+            SqlConnection reader,
+            Schema schema,
+            KeyColumns keys,
+            boolean verifiesRows)
             throws SQLException, IOException {
         this.directory = directory;
         this.writer = writer;

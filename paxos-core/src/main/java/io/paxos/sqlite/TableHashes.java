@@ -36,7 +36,8 @@ final class TableHashes {
      * @param columns quoted names, without the generated columns
      * @param keyColumn a quoted name; null if the rows belong to no hash slot
      */
-    private record HashedTable(String name, List<String> columns, @Nullable String keyColumn) {
+    private record HashedTable(
+            String name, List<String> columns, @Nullable String keyColumn) {
         String keyIn(String source) {
             return keyColumn == null ? "NULL" : "CAST(" + source + keyColumn + " AS BLOB)";
         }

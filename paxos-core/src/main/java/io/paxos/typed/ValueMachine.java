@@ -210,7 +210,8 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
         return tryInOrder(
                 commands,
                 (command, entry) -> {
-                    Transition<S, R> transition = definition.step.apply(tried.get(), command, entry);
+                    S before = Objects.requireNonNull(tried.get());
+                    Transition<S, R> transition = definition.step.apply(before, command, entry);
                     tried.set(transition.state());
                     return definition.refusalIn(transition);
                 },

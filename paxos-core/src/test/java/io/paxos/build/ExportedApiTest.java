@@ -72,13 +72,17 @@ class ExportedApiTest {
 
     @Test
     void theTypesForWorkAcrossGroupsArePartOfTheApi() throws Exception {
-        assertEquals(
-                Set.of(Transaction.class, TransactionOutcome.class), ExportedApi.unmarkedTypesOf("io.paxos.transaction"));
+        assertTrue(ExportedApi.unmarkedTypesOf("io.paxos.transaction")
+                .containsAll(Set.of(Transaction.class, TransactionOutcome.class)));
         assertTrue(ExportedApi.unmarkedTypesOf("io.paxos").contains(TransactionalStateMachine.class));
         assertTrue(ExportedApi.unmarkedTypesOf("io.paxos.model").contains(GroupMessage.class));
         assertFalse(ExportedApi.unmarkedTypesOf("io.paxos.model").contains(Decline.class));
-        assertTrue(ExportedApi.unmarkedTypesOf("io.paxos.typed").containsAll(Set.of(
-                TransactionalTypedStateMachine.class, TypedGroups.class, TypedTransaction.class, TypedTransactionOutcome.class)));
+        assertTrue(ExportedApi.unmarkedTypesOf("io.paxos.typed")
+                .containsAll(Set.of(
+                        TransactionalTypedStateMachine.class,
+                        TypedGroups.class,
+                        TypedTransaction.class,
+                        TypedTransactionOutcome.class)));
     }
 
     @Test

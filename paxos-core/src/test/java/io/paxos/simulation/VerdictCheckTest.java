@@ -67,7 +67,8 @@ class VerdictCheckTest {
     }
 
     private static void assertFinds(String finding, Supplier<StateMachine> machines) {
-        String message = assertThrows(AssertionError.class, checkOf(machines)::assertTransactional).getMessage();
+        String message = assertThrows(AssertionError.class, checkOf(machines)::assertTransactional)
+                .getMessage();
         assertTrue(message.contains(finding), message);
     }
 
@@ -78,8 +79,13 @@ class VerdictCheckTest {
 
     @Test
     void aValueMachineThatHasNotOptedInHasNoCheck() {
-        assertFinds("has no check", () -> ValueMachine.of(
-                Codecs.of(Codec.STRING, Codec.LONG), 0L, Codec.LONG, (count, name) -> new Transition<>(count, count)));
+        assertFinds(
+                "has no check",
+                () -> ValueMachine.of(
+                        Codecs.of(Codec.STRING, Codec.LONG),
+                        0L,
+                        Codec.LONG,
+                        (count, name) -> new Transition<>(count, count)));
     }
 
     @Test

@@ -134,7 +134,8 @@ class KeyedSqliteStateMachineTest {
         try (var hosts = TestHostCluster.of(1, 1, group -> new Notes())) {
             var log = Codecs.of(Codec.STRING, Codec.LONG).on(hosts.host(1).log(1));
             Duration timeout = Duration.ofSeconds(30);
-            assertEquals(3, log.submitAndWait("ann|INSERT INTO note VALUES(1, 'ann'), (2, '{ann}x'), (3, NULL)", timeout));
+            assertEquals(
+                    3, log.submitAndWait("ann|INSERT INTO note VALUES(1, 'ann'), (2, '{ann}x'), (3, NULL)", timeout));
             assertEquals(1, log.submitAndWait("|INSERT INTO tag VALUES('ANN')", timeout));
 
             for (String misplaced : List.of(
@@ -239,8 +240,10 @@ class KeyedSqliteStateMachineTest {
             throws IOException {
         Map<String, String> keyColumns = new HashMap<>(KEYS);
         keyColumns.compute(table, (name, old) -> column);
-        Hotel hotel = new Hotel(keyColumns, SCHEMA + "; INSERT INTO guest VALUES('1'); INSERT INTO guest VALUES('ann');"
-                + " INSERT INTO visit VALUES('ann', 1, 1)");
+        Hotel hotel = new Hotel(
+                keyColumns,
+                SCHEMA + "; INSERT INTO guest VALUES('1'); INSERT INTO guest VALUES('ann');"
+                        + " INSERT INTO visit VALUES('ann', 1, 1)");
         hotel.open(directory);
         try {
             IOException refusal = assertThrows(IOException.class, () -> hotel.fork(fork));

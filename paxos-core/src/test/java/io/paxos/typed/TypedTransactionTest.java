@@ -56,7 +56,9 @@ class TypedTransactionTest {
     }
 
     private static Optional<String> verdictOf(Step<Long, String, String> step) {
-        return ValueMachine.of(CODECS, 0L, Codec.LONG, step).withTransactions("late"::equals).checkTogether(List.of("a"));
+        return ValueMachine.of(CODECS, 0L, Codec.LONG, step)
+                .withTransactions("late"::equals)
+                .checkTogether(List.of("a"));
     }
 
     @Test
@@ -65,25 +67,46 @@ class TypedTransactionTest {
             var bank = CODECS.on(hosts.host(1), TypedTransactionTest::accountOf);
             assertEquals("10", bank.submit(ANN + " 10").join());
 
-            var paid = bank.transaction().add(ANN + " -3").add(BOB + " 3").commit().join();
-            var overdrawn = bank.transaction().add(BOB + " 8").add(ANN + " -4").add(ANN + " -4").commit().join();
-            var sent = bank.transaction().add(1, ANN + " -2 closed").add(ANN + " -1 " + BOB).commit().join();
+            var paid =
+                    bank.transaction().add(ANN + " -3").add(BOB + " 3").commit().join();
+            var overdrawn = bank.transaction()
+                    .add(BOB + " 8")
+                    .add(ANN + " -4")
+                    .add(ANN + " -4")
+                    .commit()
+                    .join();
+            var sent = bank.transaction()
+                    .add(1, ANN + " -2 closed")
+                    .add(ANN + " -1 " + BOB)
+                    .commit()
+                    .join();
 
             assertEquals(List.of("7", "3"), paid.resultsOrThrow());
             assertEquals(new Refused(Reason.CHECK, "no: " + ANN), overdrawn.outcome());
             assertThrows(IllegalStateException.class, overdrawn::resultsOrThrow);
             assertEquals(List.of("5", "4"), sent.resultsOrThrow());
             hosts.await("one message arrives, and one returns", () -> bank.transaction()
-                    .add(ANN + " 0").add(BOB + " 0").commit().join().resultsOrThrow().equals(List.of("6", "4")));
+                    .add(ANN + " 0")
+                    .add(BOB + " 0")
+                    .commit()
+                    .join()
+                    .resultsOrThrow()
+                    .equals(List.of("6", "4")));
         }
     }
 
     @Test
     void aValueMachineTakesPartOnlyAfterItOptsIn() {
         try (var hosts = TestHostCluster.of(1, 1, group -> account())) {
-            var outcome = CODECS.on(hosts.host(1), command -> "a").transaction().add("a 1").commit().join();
+            var outcome = CODECS.on(hosts.host(1), command -> "a")
+                    .transaction()
+                    .add("a 1")
+                    .commit()
+                    .join();
 
-            assertEquals(Reason.INVALID, assertInstanceOf(Refused.class, outcome.outcome()).reason());
+            assertEquals(
+                    Reason.INVALID,
+                    assertInstanceOf(Refused.class, outcome.outcome()).reason());
         }
     }
 
@@ -94,15 +117,28 @@ class TypedTransactionTest {
         assertEquals(Optional.empty(), machine.checkTogether(List.of("a 5", "a -3")));
         assertEquals(Optional.of("no: a"), machine.checkTogether(List.of("a 5", "a -3", "a -3")));
         assertEquals(0, machine.state());
-        StateMachineCheck.of(TypedTransactionTest::bank, Codec.STRING, random -> "a" + random.nextInt(9) + " " + random.nextInt(-5, 5) + " b")
-                .withoutOtherJvms().strict().assertTransactional();
+        StateMachineCheck.of(
+                        TypedTransactionTest::bank,
+                        Codec.STRING,
+                        random -> "a" + random.nextInt(9) + " " + random.nextInt(-5, 5) + " b")
+                .withoutOtherJvms()
+                .strict()
+                .assertTransactional();
     }
 
     @Test
     void aCommandMayStoreItsTimeButIsRefusedIfItsSuccessDependsOnIt() {
-        assertEquals(Optional.empty(), verdictOf((state, command, entry) -> new Transition<>(entry.agreedTimeMillis(), "ok")));
-        assertEquals(Optional.of("late"), verdictOf((state, command, entry) -> new Transition<>(state, entry.agreedTimeMillis() < 60_000 ? "ok" : "late")));
-        assertEquals(Optional.of("late"), verdictOf((state, command, entry) -> new Transition<>(state, entry.agreedTimeMillis() > 60_000 ? "ok" : "late")));
+        assertEquals(
+                Optional.empty(),
+                verdictOf((state, command, entry) -> new Transition<>(entry.agreedTimeMillis(), "ok")));
+        assertEquals(
+                Optional.of("late"),
+                verdictOf((state, command, entry) ->
+                        new Transition<>(state, entry.agreedTimeMillis() < 60_000 ? "ok" : "late")));
+        assertEquals(
+                Optional.of("late"),
+                verdictOf((state, command, entry) ->
+                        new Transition<>(state, entry.agreedTimeMillis() > 60_000 ? "ok" : "late")));
     }
 
     @Test

@@ -88,13 +88,16 @@ class WalletServiceTest {
             var bob = new Transfers.Wallet(2, "bob");
             assertTrue(book(host.log(1), "alice", 500));
 
-            assertEquals(List.of(true, true), Transfers.transfer(host, alice, bob, 200).resultsOrThrow());
+            assertEquals(
+                    List.of(true, true),
+                    Transfers.transfer(host, alice, bob, 200).resultsOrThrow());
             assertEquals(
                     new Refused(Reason.CHECK, "the state machine refuses a command"),
                     Transfers.transfer(host, bob, alice, 201).outcome());
             assertEquals(
                     new Refused(Reason.CHECK, "a transfer needs single accounts"),
-                    Transfers.transfer(host, new Transfers.Wallet(1, Movement.ALL_ACCOUNTS), bob, 5).outcome());
+                    Transfers.transfer(host, new Transfers.Wallet(1, Movement.ALL_ACCOUNTS), bob, 5)
+                            .outcome());
 
             assertEquals(300, balance(host.log(1), "alice"));
             assertEquals(200, balance(host.log(2), "bob"));
