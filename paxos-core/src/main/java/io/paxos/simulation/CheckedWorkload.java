@@ -156,8 +156,14 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
         public byte[] apply(Entry entry) {
             subject.progress().reportIfDue();
             byte[] command = entry.command().clone();
-            return guard(
+            byte[] result = guard(
                     "apply", () -> describe(ByteSummary.of(command), entry.position()), () -> machine.apply(entry));
+            if (!entry.messages().isEmpty()) { // The run delivers none. Other parts of the check compare them.
+                List<byte[]> events = List.copyOf(entry.events());
+                entry.events().clear();
+                events.forEach(entry::emit);
+            }
+            return result;
         }
 
         private String describe(ByteSummary command, Position position) {

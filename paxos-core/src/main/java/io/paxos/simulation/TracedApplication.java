@@ -128,6 +128,10 @@ final class TracedApplication implements Application {
         }
         Entry unwrapped = unwrap(entry);
         byte[] result = machine.apply(unwrapped);
+        if (!unwrapped.messages().isEmpty()) {
+            throw new UnsupportedOperationException(
+                    "a Simulation delivers no messages of its workload; use TestHostCluster");
+        }
         unwrapped.events().forEach(entry::emit);
         cluster.logObserver().eventsOf(operation).forEach(entry::emit);
         cluster.logObserver().onEntry(entry);
