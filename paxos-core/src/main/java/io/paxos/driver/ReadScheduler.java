@@ -206,7 +206,7 @@ final class ReadScheduler {
 
     /** A read that has met a lock keeps its read point, and runs again after the next slot. */
     private void parkHeldBack(List<Waiting> group, ReadBatchResult report) {
-        Map<ReadTask, ReadGuard.Wait> waits = new IdentityHashMap<>();
+        IdentityHashMap<ReadTask, ReadGuard.Wait> waits = new IdentityHashMap<>();
         report.heldBack().forEach(held -> waits.put(held.read(), held.lock()));
         for (Waiting each : group) {
             if (waits.containsKey(each.read)) {

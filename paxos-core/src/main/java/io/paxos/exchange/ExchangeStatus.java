@@ -22,7 +22,11 @@ public record ExchangeStatus(
      */
     public record Coordinated(Position id, Step step, long sinceMillis, List<Integer> awaitedGroups) {}
 
-    /** @param abortedCount counts each attempt, also those that conflicted and were repeated */
+    /**
+     * The transactions that this group coordinates.
+     *
+     * @param abortedCount counts each attempt, also those that conflicted and were repeated
+     */
     public record Transactions(List<Coordinated> open, long committedCount, long abortedCount) {}
 
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.exchange;
 
+import java.util.Map;
 import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Position;
@@ -26,7 +27,7 @@ final class Inbox {
         tableOf(message).put(sender, message.number());
     }
 
-    private TreeMap<Sender, Position> tableOf(Envelope message) {
+    private Map<Sender, Position> tableOf(Envelope message) {
         return message.to().isHashSlot() ? lastToKeys : lastToGroup;
     }
 

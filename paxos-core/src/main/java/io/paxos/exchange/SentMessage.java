@@ -18,7 +18,7 @@ import java.util.function.Function;
  * @param envelope has no number yet
  */
 public record SentMessage(int index, Envelope envelope) {
-    /** @param keys returns the keys of a command */
+    /** Resolves the targets of a message, with the function that returns the keys of a command. */
     public static SentMessage of(int index, GroupMessage message, Function<byte[], List<byte[]>> keys) {
         Envelope.Refund refund = message.commandIfRefused()
                 .map(back -> new Envelope.Refund(ownerOf(keys.apply(back)).orElse(Target.SENDER), back))
