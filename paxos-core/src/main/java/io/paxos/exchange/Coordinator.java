@@ -82,7 +82,7 @@ public final class Coordinator {
         boolean aborts = answer.step() == Step.PREPARE && transaction.step() == Step.ABORT;
         if (aborts) {
             forgetPart(ExchangeCommand.OWN_GROUP, transaction.id);
-            addOutcome(transaction.id, answer.reply());
+            addOutcome(transaction, answer.reply());
         }
         if (transaction.isFinished(part.index)) {
             forgetPart(group, transaction.id);
@@ -91,7 +91,7 @@ public final class Coordinator {
             open.remove(transaction.id);
             openBytes -= transaction.bytes();
             if (transaction.step() == Step.COMMIT) {
-                addOutcome(transaction.id, transaction.committedOutcome());
+                addOutcome(transaction, transaction.committedOutcome());
             }
         }
         return aborts ? transaction.requestOf(0, Step.ABORT) : null;
@@ -104,9 +104,11 @@ public final class Coordinator {
         });
     }
 
-    private void addOutcome(Position id, TransactionReply outcome) {
+    private void addOutcome(OpenTransaction transaction, TransactionReply reply) {
+        TransactionReply outcome = reply.withParticipants(
+                transaction.parts.stream().skip(1).map(Part::group).toList());
         outcomes.shrinkTo(OUTCOMES_MAX - 1, OUTCOME_BYTES_MAX - outcome.bytes());
-        outcomes.put(new TransactionId(ExchangeCommand.OWN_GROUP, id), outcome);
+        outcomes.put(new TransactionId(ExchangeCommand.OWN_GROUP, transaction.id), outcome);
         count(outcome);
     }
 
@@ -204,6 +206,7 @@ public final class Coordinator {
         out.putLong(committedCount).putLong(abortedCount);
         out.putList(List.copyOf(open.values()), transaction -> transaction.writeTo(out));
         outcomes.writeTo(out);
+        outcomes.writeParticipantsTo(out);
     }
 
     static Coordinator readFrom(FieldBuffer in) {
@@ -212,6 +215,7 @@ public final class Coordinator {
         coordinator.abortedCount = in.getLong();
         in.getList(() -> OpenTransaction.readFrom(in)).forEach(coordinator::add);
         coordinator.outcomes.readFrom(in);
+        coordinator.outcomes.readParticipantsFrom(in);
         return coordinator;
     }
 }

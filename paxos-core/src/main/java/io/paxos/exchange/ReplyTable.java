@@ -5,6 +5,7 @@ import io.paxos.message.buffer.FieldBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -51,5 +52,16 @@ final class ReplyTable {
     void readFrom(FieldBuffer in) {
         in.getList(() -> Map.entry(TransactionId.readFrom(in), TransactionReply.readFrom(in)))
                 .forEach(each -> put(each.getKey(), each.getValue()));
+    }
+
+    /** Writes the participants of each reply, in the order of {@link #writeTo}. */
+    void writeParticipantsTo(FieldBuffer out) {
+        replies.values().forEach(reply -> out.putList(reply.participants(), out::putInt));
+    }
+
+    void readParticipantsFrom(FieldBuffer in) {
+        for (TransactionId id : List.copyOf(replies.keySet())) {
+            put(id, Objects.requireNonNull(replies.get(id)).withParticipants(in.getList(in::getInt)));
+        }
     }
 }

@@ -11,8 +11,10 @@ import java.util.List;
  *
  * @param reason a human-readable explanation, or empty
  * @param results the results of the commands if the status is {@link Status#COMMITTED}, in the order of the parts
+ * @param participants in the coordinator's table, the other groups of the transaction. An endpoint checks a client's
+ *     rights in them. {@link #encode} omits them
  */
-public record TransactionReply(Status status, String reason, List<byte[]> results) {
+public record TransactionReply(Status status, String reason, List<byte[]> results, List<Integer> participants) {
     private static final int REASON_CHARS_MAX = 200;
     private static final int OVERHEAD_BYTES = 16;
 
@@ -59,6 +61,15 @@ public record TransactionReply(Status status, String reason, List<byte[]> result
     public TransactionReply {
         reason = shorten(reason);
         results = List.copyOf(results);
+        participants = List.copyOf(participants);
+    }
+
+    public TransactionReply(Status status, String reason, List<byte[]> results) {
+        this(status, reason, results, List.of());
+    }
+
+    TransactionReply withParticipants(List<Integer> groups) {
+        return new TransactionReply(status, reason, results, groups);
     }
 
     /** Returns the part of a reason that a reply keeps. */
@@ -76,7 +87,10 @@ public record TransactionReply(Status status, String reason, List<byte[]> result
 
     /** Returns an upper bound of the encoded size. It is equal before and after the encoding. */
     public int bytes() {
-        return OVERHEAD_BYTES + 3 * reason.length() + ExchangeCodec.bytesOf(results);
+        return OVERHEAD_BYTES
+                + 3 * reason.length()
+                + ExchangeCodec.bytesOf(results)
+                + Integer.BYTES * participants.size();
     }
 
     public byte[] encode() {

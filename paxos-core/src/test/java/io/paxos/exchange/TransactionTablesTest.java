@@ -74,6 +74,7 @@ class TransactionTablesTest {
 
         assertEquals(List.of(List.of("1 a"), List.of("2 b")), List.of(one.applied, two.applied));
         assertArrayEquals(commands("1 a", "2 b").toArray(), outcome().results().toArray());
+        assertEquals(List.of(2), outcome().participants());
         assertFalse(one.tables.coordinator().hasOpenTransactions());
     }
 
