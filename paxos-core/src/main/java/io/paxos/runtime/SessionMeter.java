@@ -80,11 +80,27 @@ final class SessionMeter {
                     || result.status() == SessionResult.Status.RESULT_GONE) {
                 highestApplied = Math.max(highestApplied, result.sequence());
             }
+            if (result.status() == SessionResult.Status.DECLINED) {
+                onDeclined(result.sequence());
+            }
             expired |= result.status() == SessionResult.Status.EXPIRED;
         }
         onAppliedUpTo(highestApplied);
         if (expired) {
             failAll(true);
+        }
+    }
+
+    private void onDeclined(long sequence) {
+        onAppliedUpTo(sequence - 1);
+        highestSequence = Math.max(highestSequence, sequence);
+        CommandRun run = runs.peek();
+        if (run != null && run.firstSequence == sequence) {
+            run.firstSequence++;
+            if (--run.commands == 0) {
+                spare = runs.poll();
+            }
+            meter.onRemoteFailed(true, 1);
         }
     }
 

@@ -63,4 +63,15 @@ class SessionMeterTest {
         assertEquals(1_000, meter.unknown());
         assertEquals(0, meter.remoteWaiting());
     }
+
+    @Test
+    void aDeclinedCommandCountsAsRefused() {
+        submit(2, 4);
+        answer(3, SessionResult.Status.DECLINED);
+        answer(4, SessionResult.Status.APPLIED);
+
+        assertEquals(2, meter.done());
+        assertEquals(1, meter.refused());
+        assertEquals(0, meter.remoteWaiting());
+    }
 }
