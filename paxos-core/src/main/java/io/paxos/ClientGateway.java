@@ -5,11 +5,13 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
+import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -58,11 +60,11 @@ public interface ClientGateway {
     /**
      * Submits commands to the log. The node accepts all of them or none.
      *
-     * @param commands commands of the kinds {@code SESSION_OPEN}, {@code COMMAND} and {@code SESSION_CLOSE}. The list
-     *     may mix sessions, but must keep the order within each session
+     * @param commands commands of the kinds {@code SESSION_OPEN}, {@code COMMAND}, {@code TRANSACTION} and
+     *     {@code SESSION_CLOSE}. The list may mix sessions, but must keep the order within each session
      * @return false if the node is overloaded or has stopped
      * @throws IllegalArgumentException if a command has another kind, does not belong to a client, is too large, or is
-     *     refused by {@link #validate}
+     *     refused by {@link #validate} or {@link #validateTransaction}
      */
     boolean submit(List<Command> commands);
 
@@ -80,6 +82,26 @@ public interface ClientGateway {
      */
     default Optional<String> validate(byte[] command) {
         return Optional.empty();
+    }
+
+    /**
+     * Like {@link #validate}, for a command of the kind {@code TRANSACTION}. The caller must check that its groups
+     * exist, that the first one is this node's group, and that the client may write to all of them.
+     */
+    default Optional<String> validateTransaction(Command transaction) {
+        return Optional.of("this node runs no transactions");
+    }
+
+    /**
+     * Waits for the outcome of a transaction that this node's group coordinates.
+     *
+     * @param id the position of its submission
+     * @param receiver gets the other groups of the transaction and its encoded outcome, on any thread. It must not
+     *     block. The outcome holds results of those groups, so check the client's rights there
+     * @return an action that ends the wait
+     */
+    default Runnable awaitTransaction(Position id, BiConsumer<List<Integer>, byte[]> receiver) {
+        return () -> {};
     }
 
     /** Returns the {@link KeyedStateMachine#keys} of a command, or none. Runs them on the calling thread. */

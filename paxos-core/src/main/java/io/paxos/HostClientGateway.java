@@ -3,6 +3,7 @@ package io.paxos;
 
 import io.paxos.apply.NodeAddress;
 import io.paxos.runtime.WildcardHosts;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,6 +30,24 @@ record HostClientGateway(PaxosHost<?> host) implements HostGateway {
     @Override
     public CompletableFuture<ClusterLayout> confirmedLayout() {
         return host.placementNode().read(ReadLevel.LINEARIZABLE, () -> true).thenApply(confirmed -> host.layout());
+    }
+
+    @Override
+    public boolean hasTransactions() {
+        return host.placement().hasExchange();
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> prepareTransactions(Duration timeout) {
+        CompletableFuture<Optional<String>> obstacle = new CompletableFuture<>();
+        HostRelay relay = host.relay();
+        relay.executeInExchange(() -> relay.port()
+                .loadRoutes(
+                        true,
+                        relay.port().nowMillis() + timeout.toMillis(),
+                        routes -> relay.runCallback(() -> obstacle.complete(Optional.empty())),
+                        refusal -> relay.runCallback(() -> obstacle.complete(Optional.of(refusal.detail())))));
+        return obstacle;
     }
 
     @Override

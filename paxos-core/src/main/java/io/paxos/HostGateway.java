@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,6 +23,20 @@ public interface HostGateway {
 
     /** Returns a layout with all changes that were complete before the call. Fails if group 0 has no quorum. */
     CompletableFuture<ClusterLayout> confirmedLayout();
+
+    /** Returns whether the groups may run transactions and send messages. Once true, it stays true. */
+    default boolean hasTransactions() {
+        return false;
+    }
+
+    /**
+     * Enables transactions if all hosts support them, and brings the {@link #layout} up to date.
+     *
+     * @return empty after success. Otherwise the obstacle at the timeout, such as the hosts that need an upgrade
+     */
+    default CompletableFuture<Optional<String>> prepareTransactions(Duration timeout) {
+        return CompletableFuture.completedFuture(Optional.of("this host runs no transactions"));
+    }
 
     /**
      * Stores the endpoint's address in the layout, unless the application has advertised one. A wildcard becomes the

@@ -272,6 +272,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         NodeRuntime started = NodeStarter.startReplica(ofReplica, files, parts, placementNode::diskFreeBytes, threads);
         PaxosNode node = new PaxosNode(ofReplica, started, true);
         node.logReader.useOrigin(() -> relay.log(start.group()).reader().origin());
+        node.gateway.admitTransactionsIf(() -> placement().hasExchange());
         return new NodeHandle<>(new HostedGroup<>(start.group(), node, stateMachine), this);
     }
 

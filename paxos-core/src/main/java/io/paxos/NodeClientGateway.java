@@ -2,10 +2,13 @@
 package io.paxos;
 
 import io.paxos.apply.NodeAddress;
+import io.paxos.exchange.Exchange;
+import io.paxos.exchange.ExchangeValidator;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
+import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.model.range.AllowedRange;
 import io.paxos.runtime.ClientSessions;
@@ -16,10 +19,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link PaxosNode#clients()}. Checks the requests of remote clients and passes them to the runtime. */
 final class NodeClientGateway implements ClientGateway {
@@ -36,7 +42,11 @@ final class NodeClientGateway implements ClientGateway {
     private final Reader reader;
     private final CommandValidator validator;
     private final LogReader logReader;
+    private final Exchange exchange;
     private final List<EndpointStatus> endpoints = new CopyOnWriteArrayList<>();
+
+    /** Reads {@link HostGateway#hasTransactions}. Null unless a host runs this node. */
+    private volatile @Nullable BooleanSupplier hasTransactions;
 
     /** Executes the queries of one call. */
     @FunctionalInterface
@@ -50,6 +60,7 @@ final class NodeClientGateway implements ClientGateway {
             ClientSessions sessions,
             CommandValidator validator,
             LogReader logReader,
+            Exchange exchange,
             Reader reader) {
         this.configuration = configuration;
         this.founding = founding;
@@ -57,6 +68,11 @@ final class NodeClientGateway implements ClientGateway {
         this.reader = reader;
         this.validator = validator;
         this.logReader = logReader;
+        this.exchange = exchange;
+    }
+
+    void admitTransactionsIf(BooleanSupplier condition) {
+        hasTransactions = condition;
     }
 
     @Override
@@ -96,7 +112,7 @@ final class NodeClientGateway implements ClientGateway {
             requireClient(command.session(), command.boot());
             boolean allowedForClients =
                     switch (command.kind()) {
-                        case COMMAND, SESSION_OPEN, SESSION_CLOSE -> true;
+                        case COMMAND, TRANSACTION, SESSION_OPEN, SESSION_CLOSE -> true;
                         case NO_OP,
                                 MEMBERSHIP,
                                 TICK,
@@ -104,7 +120,6 @@ final class NodeClientGateway implements ClientGateway {
                                 MEMBERSHIP_COMPLETE,
                                 NODE_ADDRESS,
                                 RANGE_STEP,
-                                TRANSACTION,
                                 EXCHANGE -> false;
                     };
             if (!allowedForClients) {
@@ -116,6 +131,11 @@ final class NodeClientGateway implements ClientGateway {
             if (invalid != null) {
                 throw new IllegalArgumentException(invalid.getMessage(), invalid);
             }
+            if (command.kind() == Command.Kind.TRANSACTION) {
+                validateTransaction(command).ifPresent(problem -> {
+                    throw new IllegalArgumentException(problem);
+                });
+            }
         }
         return commands.isEmpty() || sessions.submit(List.copyOf(commands));
     }
@@ -123,6 +143,25 @@ final class NodeClientGateway implements ClientGateway {
     @Override
     public Optional<String> validate(byte[] command) {
         return Optional.ofNullable(validator.check(command)).map(Throwable::getMessage);
+    }
+
+    @Override
+    public Optional<String> validateTransaction(Command transaction) {
+        BooleanSupplier isEnabled = hasTransactions;
+        if (isEnabled == null) {
+            return Optional.of("a transaction needs groups, but this cluster has one log");
+        }
+        if (!isEnabled.getAsBoolean()) {
+            return Optional.of("the cluster has not enabled transactions yet");
+        }
+        var rules = new ExchangeValidator(
+                command -> validate(command).orElse(null), exchange.isTransactional(), commandBytesMax());
+        return Optional.ofNullable(rules.problemOf(transaction));
+    }
+
+    @Override
+    public Runnable awaitTransaction(Position id, BiConsumer<List<Integer>, byte[]> receiver) {
+        return exchange.await(id, outcome -> receiver.accept(outcome.participants(), outcome.encode()));
     }
 
     @Override

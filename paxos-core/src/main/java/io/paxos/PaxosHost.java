@@ -237,6 +237,10 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
         return cached.layout;
     }
 
+    HostRelay relay() {
+        return runtime.relay;
+    }
+
     Placement placement() {
         return runtime.placement();
     }

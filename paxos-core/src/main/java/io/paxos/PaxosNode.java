@@ -60,7 +60,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     final MachineKeys keys;
     final CommandValidator validator;
     final NodeLogReader logReader;
-    private final NodeClientGateway gateway;
+    final NodeClientGateway gateway;
     private final StatusSource statusSource;
     private final Semaphore watchCapacity = new Semaphore(NodeWatch.WATCHES_MAX);
     private final Object metricsLock = new Object();
@@ -86,6 +86,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
                 runtime.clients(),
                 validator,
                 logReader,
+                runtime.exchange(),
                 (level, queries, timeoutMillis, receiver) -> runtime.read(
                         LocalRead.kindOf(level),
                         level.slot(),

@@ -77,6 +77,7 @@ MESSAGES = {
     30: ("join", u64(3) + u64(-4)),
     31: ("joined", u64(3) + u64(-4) + u32(1_024) + u32(1 << 20) + u32(2)),
     32: ("not_hosted", u64(3) + u64(-4)),
+    33: ("await", u64(12) + position(1000, 2) + u32(1_000)),
 }
 
 PAGE_WITH_EVENTS = ("page_with_events", u64(9) + u8(1) + position(1001, 0) + u64(1005) + text("") + u32(1)
@@ -92,7 +93,9 @@ ROUTES_WITH_CHILDREN = ("routes_with_children", u64(43) + u64(0) + u32(0) + u32(
 RESULTS_WITH_FENCE = ("results_with_fence", SESSION + u32(1) + u64(44) + u8(7) + position(0, 0)
                       + data(u64(43) + u16(0) + u16(8_192) + u16(4_096) + u8(0)))
 
-VARIANTS = [(24, PAGE_WITH_EVENTS), (29, ROUTES_WITH_CHILDREN), (8, RESULTS_WITH_FENCE)]
+RESULTS_WITH_DECLINE = ("results_with_decline", SESSION + u32(1) + u64(44) + u8(8) + position(1001, 0) + data(u8(1)))
+
+VARIANTS = [(24, PAGE_WITH_EVENTS), (29, ROUTES_WITH_CHILDREN), (8, RESULTS_WITH_FENCE), (8, RESULTS_WITH_DECLINE)]
 
 for kind, (name, body) in [*MESSAGES.items(), *VARIANTS]:
     header = b"\xf1PXA" + u16(1) + u16(kind) + u32(20 + len(body)) + u32(crc32c(body))

@@ -3,7 +3,9 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.Outcome.Reason;
 import io.paxos.model.NodeId;
+import io.paxos.session.client.ClientRefusals;
 import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.PendingCommand;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Routes;
 import io.paxos.transport.netty.client.wire.GroupRoute;
@@ -161,6 +163,15 @@ final class CallRouter {
             refuseAsClosed(call);
         } else if (!route(call)) {
             parked.add(new Parked(call, routes.lastConfirmation()));
+        }
+    }
+
+    /** Submits a transaction to a group that the routes list. */
+    void submitToGroup(int group, PendingCommand command) {
+        if (isClosing) {
+            command.complete(ClientRefusals.CLOSED);
+        } else {
+            groupCalls.submitToGroup(group, command);
         }
     }
 

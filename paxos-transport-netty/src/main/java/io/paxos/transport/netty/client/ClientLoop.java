@@ -49,6 +49,7 @@ final class ClientLoop implements NodeConnection.Owner {
     private final ThreadPoolExecutor resolver;
     private final HandshakeExecutor handshakes;
     private final FutureCompleter completer;
+    private final ClientTransactions transactions;
 
     // Shared with other threads.
     private final Queue<QueuedCall> submittedRequests = new ConcurrentLinkedQueue<>();
@@ -81,6 +82,7 @@ final class ClientLoop implements NodeConnection.Owner {
         this.handshakes = new HandshakeExecutor(settings.name());
         this.calls = new CallRouter(settings, links, new HostConnections(settings, links, this::putLink), completer);
         this.root = calls.root();
+        this.transactions = new ClientTransactions(settings, calls, completer, loop, this::requestIteration);
         this.access = new ClientAccess(settings, links);
         this.discovery = new LeaderDiscovery(settings, links, this::putLink);
     }
@@ -113,12 +115,20 @@ final class ClientLoop implements NodeConnection.Owner {
     void submit(CallTarget target, InFlightLimiter limiter, Call request) {
         submittedRequests.add(
                 target instanceof CallTarget.OnlyLog ? request : new RoutedCall(target, limiter, request));
-        if (wakeUpPending.compareAndSet(false, true)) {
-            wake();
-        }
+        requestIteration();
         if (ended) {
             refuseSubmitted(); // the event loop no longer reads the queue
         }
+    }
+
+    private void requestIteration() {
+        if (wakeUpPending.compareAndSet(false, true)) {
+            wake();
+        }
+    }
+
+    ClientTransactions transactions() {
+        return transactions;
     }
 
     /** Creates the callback for a command or outcome query, whose capacity the caller has reserved. */
@@ -217,6 +227,7 @@ final class ClientLoop implements NodeConnection.Owner {
         for (QueuedCall next = submittedRequests.poll(); next != null; next = submittedRequests.poll()) {
             calls.offer(next);
         }
+        transactions.runReady();
     }
 
     private void tick() {
@@ -256,7 +267,8 @@ final class ClientLoop implements NodeConnection.Owner {
             links.get(i).flush();
         }
         completer.flush();
-        if (closeDeadlineMillis != Long.MAX_VALUE && (calls.isClosed() || now >= closeDeadlineMillis)) {
+        if (closeDeadlineMillis != Long.MAX_VALUE
+                && ((calls.isClosed() && transactions.isIdle()) || now >= closeDeadlineMillis)) {
             end();
         }
     }
@@ -266,6 +278,7 @@ final class ClientLoop implements NodeConnection.Owner {
         completer.close();
         ended = true; // from here on, other threads use the completer too
         refuseSubmitted();
+        transactions.end();
         links.forEach(NodeConnection::close);
         closed.complete(null);
     }

@@ -41,11 +41,15 @@ final class GroupCalls implements KeyRouter.Port {
         if (call.target() instanceof CallTarget.HashSlot hashSlot) {
             offerToOwner(call, hashSlot.number(), log);
         } else if (call.request() instanceof Call.Submission command) {
-            router.submitToGroup(group, command, settings.nowMillis());
+            submitToGroup(group, command);
         } else {
             log.offer(call);
         }
         return true;
+    }
+
+    void submitToGroup(int group, PendingCommand command) {
+        router.submitToGroup(group, command, settings.nowMillis());
     }
 
     private int groupOf(Call request, int owner) {

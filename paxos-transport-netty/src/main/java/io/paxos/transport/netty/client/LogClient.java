@@ -318,9 +318,19 @@ final class LogClient implements RemoteReads.Port {
     }
 
     @Override
+    public void send(int node, ClientMessage.Await request) {
+        links.get(node).send(request);
+    }
+
+    @Override
     public void complete(PendingRead read, ReadAnswer answer) {
         limiter.releaseRead();
-        completer.add(read.withAnswer(answer.equals(PendingRead.UNANSWERED) ? timeoutAnswer() : answer));
+        Runnable completion = read.withAnswer(answer.equals(PendingRead.UNANSWERED) ? timeoutAnswer() : answer);
+        if (read.transaction() == null) {
+            completer.add(completion);
+        } else {
+            completion.run();
+        }
     }
 
     private ReadAnswer timeoutAnswer() {

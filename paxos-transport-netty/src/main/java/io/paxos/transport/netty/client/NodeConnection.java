@@ -161,6 +161,11 @@ final class NodeConnection implements NodeLink {
         return version >= ClientCodec.VERSION_WITH_LOG && !isHost;
     }
 
+    @Override
+    public boolean supportsTransactions() {
+        return version >= ClientCodec.VERSION_WITH_TRANSACTIONS;
+    }
+
     /** Returns the right of the latest login. A node without users allows everything. */
     ClientRight right() {
         return right;

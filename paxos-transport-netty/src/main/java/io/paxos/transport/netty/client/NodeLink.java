@@ -34,6 +34,8 @@ interface NodeLink {
 
     boolean supportsLog();
 
+    boolean supportsTransactions();
+
     /** Returns whether the node is a new replica of a group. It may lag, so only the log's reader uses it. */
     default boolean isIncoming() {
         return false;

@@ -14,9 +14,11 @@ import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.callback.CallbackDispatcher;
+import io.paxos.commit.TransactionBuilder;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.OutcomeQuery;
+import io.paxos.transaction.Transaction;
 import io.paxos.transport.netty.connect.SettingRange;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -177,6 +179,18 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     /** Same as {@link #groupOf(byte[])}, for the key's UTF-8 bytes. */
     public CompletableFuture<Integer> groupOf(String key) {
         return groupOf(key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Begins a transaction. {@link Transaction#add(byte[])} needs {@link PaxosClientBuilder#keys(Function)}. The login
+     * needs the right to write in each of its groups. A cluster with one log refuses it as {@code INVALID}.
+     *
+     * <p>{@link PaxosClientBuilder#inFlightCommandsMax} and {@link PaxosClientBuilder#inFlightBytesMax} also limit the
+     * open transactions of all groups together. {@link #close} waits for the submitted ones, and repeats none.
+     */
+    @Override
+    public Transaction transaction() {
+        return new TransactionBuilder(loop.transactions());
     }
 
     private <T> CompletableFuture<T> queryRoutes(boolean needsConfirmation, Function<RouteTable, T> answer) {

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
+import io.paxos.model.Position;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
 import io.paxos.transport.netty.client.wire.GroupDenial;
@@ -27,6 +28,9 @@ final class PendingRead implements Call, Runnable {
     /** Null unless the read follows its key through a split. */
     private @Nullable FollowedKey key;
 
+    /** Null unless the read waits for the outcome of this transaction. */
+    private @Nullable Position transaction;
+
     private boolean sent;
     private int node = NodeSelector.NONE;
     private long sentMillis;
@@ -39,6 +43,18 @@ final class PendingRead implements Call, Runnable {
         this.query = query;
         this.deadlineMillis = deadlineMillis;
         this.future = future;
+    }
+
+    /** Returns a read that prefers the leader, which knows an outcome first. Its future completes on the I/O thread. */
+    static PendingRead ofOutcome(Position id, long deadlineMillis, CompletableFuture<ReadResult<byte[]>> future) {
+        PendingRead read = new PendingRead(ReadLevel.LINEARIZABLE, new byte[0], deadlineMillis, future);
+        read.transaction = id;
+        return read;
+    }
+
+    @Nullable
+    Position transaction() {
+        return transaction;
     }
 
     ReadLevel level() {

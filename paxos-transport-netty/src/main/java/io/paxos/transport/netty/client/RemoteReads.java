@@ -3,7 +3,9 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.ReadLevel;
 import io.paxos.model.HashSlotRange;
+import io.paxos.model.Position;
 import io.paxos.session.client.RetryBudget;
+import io.paxos.transport.netty.client.wire.ClientMessage.Await;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
@@ -28,6 +30,8 @@ final class RemoteReads {
     /** Sends and completes reads. Only methods of the enclosing class call it. */
     interface Port {
         void send(int node, ReadRequest read);
+
+        void send(int node, Await request);
 
         void complete(PendingRead read, ReadAnswer answer);
     }
@@ -147,7 +151,12 @@ final class RemoteReads {
             long id = inFlight.add(read);
             read.sent(node, nowMillis);
             int timeoutMillis = (int) Math.max(1, Math.min(Integer.MAX_VALUE, read.deadlineMillis() - nowMillis));
-            port.send(node, new ReadRequest(id, read.level(), timeoutMillis, read.query()));
+            Position transaction = read.transaction();
+            if (transaction == null) {
+                port.send(node, new ReadRequest(id, read.level(), timeoutMillis, read.query()));
+            } else {
+                port.send(node, new Await(id, transaction, Math.min(timeoutMillis, answerMillis)));
+            }
         }
     }
 

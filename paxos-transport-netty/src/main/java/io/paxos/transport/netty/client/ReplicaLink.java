@@ -166,6 +166,11 @@ final class ReplicaLink implements NodeLink {
     }
 
     @Override
+    public boolean supportsTransactions() {
+        return connection != null && connection.supportsTransactions();
+    }
+
+    @Override
     public boolean isIncoming() {
         return isIncoming;
     }

@@ -49,6 +49,9 @@ final class SessionRouter implements ClientSession.Port {
 
     private ReportedRange reported = ReportedRange.ALL;
 
+    /** During a {@link #flush}, the sequence number of the first transaction that the home is too old for, or 0. */
+    private long unsupportedSequence;
+
     /** Creates the session. The caller keeps the connections and the selector up to date. */
     SessionRouter(
             ClientSettings settings,
@@ -104,6 +107,13 @@ final class SessionRouter implements ClientSession.Port {
         }
         session.flush(nowMillis);
         packCommands();
+        if (unsupportedSequence > 0) {
+            long sequence = unsupportedSequence;
+            unsupportedSequence = 0;
+            String text = ClientMessage.Rejected.UNAVAILABLE + links.get(home).node()
+                    + " runs an older release; upgrade all hosts";
+            session.onRejected(session.id(), sequence, true, text, nowMillis);
+        }
     }
 
     private void packCommands() {
@@ -188,7 +198,14 @@ final class SessionRouter implements ClientSession.Port {
 
     @Override
     public void send(Command command) {
-        unsentCommands.add(command);
+        if (unsupportedSequence > 0) {
+            return;
+        }
+        if (command.kind() == Command.Kind.TRANSACTION && !links.get(home).supportsTransactions()) {
+            unsupportedSequence = command.sequence(); // The home would close the connection at each attempt.
+        } else {
+            unsentCommands.add(command);
+        }
     }
 
     @Override

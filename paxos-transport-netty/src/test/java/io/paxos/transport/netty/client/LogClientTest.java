@@ -8,10 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.paxos.HoldResult;
 import io.paxos.LogTrimmedException;
 import io.paxos.ReadLevel;
+import io.paxos.model.Command;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionResult;
+import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.NodeLimits;
+import io.paxos.session.client.PendingCommand;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.client.wire.ClientMessage.LogStatus;
@@ -39,7 +44,12 @@ class LogClientTest {
     private final LogClient client = new LogClient(settings, links, new InFlightLimiter(settings), completer, () -> "");
 
     /** An open link to a node that reports n2 as the leader. */
-    private record RecordingLink(NodeId node, boolean isIncoming, List<String> sent) implements NodeLink {
+    private record RecordingLink(NodeId node, boolean isIncoming, List<String> sent, List<SessionId> attached)
+            implements NodeLink {
+        RecordingLink(NodeId node, boolean isIncoming, List<String> sent) {
+            this(node, isIncoming, sent, new ArrayList<>());
+        }
+
         @Override
         public boolean isOpen() {
             return true;
@@ -76,6 +86,11 @@ class LogClientTest {
         }
 
         @Override
+        public boolean supportsTransactions() {
+            return false;
+        }
+
+        @Override
         public boolean supportsLog() {
             return true;
         }
@@ -83,6 +98,9 @@ class LogClientTest {
         @Override
         public void send(ClientMessage message) {
             sent.add(node + " " + ClientMessageKind.of(message));
+            if (message instanceof ClientMessage.Attach attach) {
+                attached.add(attach.session());
+            }
         }
 
         @Override
@@ -135,6 +153,28 @@ class LogClientTest {
         submit();
         openNextNode(false);
         assertEquals(List.of("n1 ATTACH", "n1 DETACH", "n2 ATTACH"), sent);
+    }
+
+    @Test
+    void aTransactionIsRefusedBeforeItReachesAnOlderHost() {
+        List<CommandOutcome> outcomes = new ArrayList<>();
+        openNextNode(false);
+        client.submit(new PendingCommand(Command.Kind.TRANSACTION, BYTES, deadlineMillis, outcomes::add));
+        submit();
+        SessionId session = links.get(0).attached().get(0);
+
+        client.onMessage(0, new ClientMessage.Attached(session, 2, 0));
+        var opened = new SessionResult(1, SessionResult.Status.APPLIED, Position.FIRST, BYTES);
+        client.onMessage(0, new ClientMessage.Results(session, List.of(opened)));
+        flush();
+        flush();
+
+        String text = "transactions are unavailable: n1 runs an older release; upgrade all hosts";
+        assertEquals(List.of(new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, text)), outcomes);
+        assertEquals(List.of("n1 ATTACH", "n1 ATTACH"), sent);
+        client.onMessage(0, new ClientMessage.Attached(session, 2, 0));
+        flush();
+        assertEquals(List.of("n1 ATTACH", "n1 ATTACH", "n1 SUBMIT"), sent);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.paxos.ReadLevel;
 import io.paxos.session.client.RetryBudget;
+import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
@@ -31,6 +32,12 @@ class RemoteReadsTest {
         public void send(int node, ReadRequest read) {
             numbers.add(read.id());
             sent.add(numbers.size() + ": " + read.query().length + " to " + node + " in " + read.timeoutMillis());
+        }
+
+        @Override
+        public void send(int node, ClientMessage.Await request) {
+            numbers.add(request.id());
+            sent.add(numbers.size() + ": " + request.transaction() + " to " + node + " in " + request.timeoutMillis());
         }
 
         @Override

@@ -19,8 +19,13 @@ interface ConnectionRequests {
     /** Continues the deferred reads, watches and fetches, if the client can receive their answers. */
     void resume();
 
-    /** Returns whether the client's protocol version is too old, because a split has begun. */
+    /** Returns whether the client's protocol version is too old, for splits or for transactions. */
     default boolean isOutdated() {
+        return false;
+    }
+
+    /** Returns whether the cluster may decline commands, which the client's protocol version cannot express. */
+    default boolean lacksTransactions() {
         return false;
     }
 

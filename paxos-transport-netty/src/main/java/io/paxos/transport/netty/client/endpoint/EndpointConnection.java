@@ -302,9 +302,14 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         refuse(ctx, isUnknownToClient ? Reason.VERSION : refusal.reason(), refusal.text());
     }
 
-    /** Closes the connection of a client that does not expect the hash slots of a group to change. */
+    /** Closes the connection of a client that expects neither splits nor declined commands. */
     void refuseAsOutdated() {
-        String text = "this cluster splits its groups, which needs protocol version " + ClientCodec.VERSION_WITH_SPLITS
+        refuseAsOutdated(requests.lacksTransactions());
+    }
+
+    private void refuseAsOutdated(boolean lacksTransactions) {
+        String text = "this cluster " + (lacksTransactions ? "runs transactions or messages" : "splits its groups")
+                + ", which needs protocol version " + ClientCodec.VERSION_WITH_SPLITS
                 + ", but the client has version " + version + "; upgrade the client";
         refuseClient(context, new ClientMessage.Refusal(Reason.VERSION, text));
     }
@@ -470,8 +475,9 @@ public final class EndpointConnection extends ByteToMessageDecoder {
                 answers.finish();
                 flushAnswers(ctx, hasResults);
             }
-            if (answers.hasOmittedSplit()) { // A replica can apply a split before the host's layout shows it.
-                refuseAsOutdated();
+            // A replica can apply a split, or decline a command, before the host's layout shows the cause.
+            if (answers.hasOmittedSplit() || answers.hasOmittedDecline()) {
+                refuseAsOutdated(answers.hasOmittedDecline());
             }
         } finally {
             updates.releaseDrained();

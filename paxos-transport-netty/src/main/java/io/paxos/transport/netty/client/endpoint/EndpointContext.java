@@ -93,7 +93,7 @@ public final class EndpointContext {
     ConnectionRequests newRequests(EndpointConnection connection, Channel channel, MemoryAccount account) {
         return host == null
                 ? new EndpointRequests(
-                        this, new NodeChannel(connection, 0, node), channel, account, connection::keptBytes)
+                        this, new NodeChannel(connection, 0, node, null), channel, account, connection::keptBytes)
                 : new HostRequests(this, host, connection, channel, account);
     }
 

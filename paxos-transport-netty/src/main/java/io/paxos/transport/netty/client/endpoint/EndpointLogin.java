@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -177,6 +178,11 @@ final class EndpointLogin {
         }
         groups.request(group, root, onKnown);
         return false;
+    }
+
+    /** Like {@link #checkGroup}, for several groups and without an action. */
+    boolean checkGroups(List<Integer> numbers, IntUnaryOperator rootOf) {
+        return groups == null || groups.requestAll(numbers, rootOf);
     }
 
     void forgetGroup(int group) {

@@ -30,6 +30,7 @@ final class EndpointRequests implements ConnectionRequests {
     private final EndpointSessions sessions;
     private final EndpointReads reads;
     private final EndpointLog log;
+    private final EndpointOutcomes outcomes;
     private @Nullable Future<?> retryTimer;
 
     /** Null unless the protocol version has watches. */
@@ -52,6 +53,8 @@ final class EndpointRequests implements ConnectionRequests {
         this.sessions = new EndpointSessions(endpoint, node, intake);
         this.reads = new EndpointReads(node.gateway(), memory, node::enqueue);
         this.log = new EndpointLog(node, channel, memory);
+        this.outcomes =
+                new EndpointOutcomes(node, channel, memory, endpoint.limits().readsMax());
     }
 
     @Override
@@ -70,6 +73,7 @@ final class EndpointRequests implements ConnectionRequests {
         intake.clear();
         reads.clear();
         log.clear();
+        outcomes.clear();
         if (watches != null) {
             watches.clear();
         }
@@ -102,6 +106,9 @@ final class EndpointRequests implements ConnectionRequests {
             log.locate(locate);
         } else if (message instanceof ClientMessage.Hold hold && hasLogMessages()) {
             log.hold(hold);
+        } else if (message instanceof ClientMessage.Await await
+                && connection.version() >= ClientCodec.VERSION_WITH_TRANSACTIONS) {
+            outcomes.add(await);
         } else {
             connection.onViolation("a message that clients of version " + connection.version() + " do not send: "
                     + ClientMessageKind.of(message));
@@ -195,6 +202,8 @@ final class EndpointRequests implements ConnectionRequests {
             group.releaseAnswers(memory);
         } else if (update instanceof EndpointWatches.Evaluated evaluated) {
             evaluated.group().releaseAnswers(memory);
+        } else if (update instanceof EndpointOutcomes.Finished finished) {
+            finished.release(memory);
         }
     }
 
@@ -205,6 +214,8 @@ final class EndpointRequests implements ConnectionRequests {
             group.answers().forEach(answers::read);
         } else if (update instanceof EndpointWatches.Evaluated evaluated && watches != null) {
             watches.onEvaluated(evaluated, answers);
+        } else if (update instanceof EndpointOutcomes.Finished finished) {
+            outcomes.onFinished(finished, answers);
         } else if (update instanceof ClientMessage.ReadAnswer answer) {
             answers.read(answer);
         } else if (update instanceof ClientMessage message) {
@@ -236,12 +247,16 @@ final class EndpointRequests implements ConnectionRequests {
 
     @Override
     public boolean isBusy() {
-        return intake.isRefused() || reads.isBusy() || log.isBusy() || (watches != null && watches.isBusy());
+        return intake.isRefused()
+                || reads.isBusy()
+                || log.isBusy()
+                || !outcomes.isEmpty()
+                || (watches != null && watches.isBusy());
     }
 
     @Override
     public long heldBytes() {
-        return intake.heldBytes() + reads.heldBytes() + keptBytes();
+        return intake.heldBytes() + reads.heldBytes() + outcomes.heldBytes() + keptBytes();
     }
 
     @Override
@@ -249,8 +264,11 @@ final class EndpointRequests implements ConnectionRequests {
         return watches == null ? 0 : watches.heldBytes();
     }
 
-    /** Returns whether there is a read, a watch or a fetch. Only {@link #serve} can add one. */
+    /** Returns whether there is a read, a watch, a fetch or an await. Only {@link #serve} can add one. */
     boolean isReading() {
-        return reads.unansweredCount() > 0 || log.hasFetched() || (watches != null && !watches.isEmpty());
+        return reads.unansweredCount() > 0
+                || log.hasFetched()
+                || !outcomes.isEmpty()
+                || (watches != null && !watches.isEmpty());
     }
 }

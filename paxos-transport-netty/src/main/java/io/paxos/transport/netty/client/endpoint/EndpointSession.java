@@ -16,6 +16,8 @@ import io.paxos.transport.netty.client.wire.ClientMessage.Refusal;
 import io.paxos.transport.netty.client.wire.ReportedRange;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +70,12 @@ final class EndpointSession implements SessionReceiver {
 
     /** The lowest sequence number that was dropped because the session's opening was not applied, or 0. */
     private long firstWithheldSequence;
+
+    /** The sequence number of a transaction that the client must send again, or 0. */
+    private long deferredSequence;
+
+    /** The request to the placement that this transaction waits for, or null. */
+    private @Nullable CompletableFuture<Optional<String>> preparation;
 
     private final RejectionFence fence = new RejectionFence();
 
@@ -137,6 +145,33 @@ final class EndpointSession implements SessionReceiver {
     void requestWithheld(ResponsePacker answers) {
         answers.message(new ClientMessage.Gap(id, Math.max(firstWithheldSequence, nextSequenceToApply)));
         firstWithheldSequence = 0;
+    }
+
+    /** Asks the client to send a transaction again after a pause; see {@link TransactionGate}. */
+    void defer(long sequence, @Nullable CompletableFuture<Optional<String>> awaited) {
+        deferredSequence = sequence;
+        preparation = awaited;
+        refused(sequence, Refusal.OVERLOADED);
+    }
+
+    @Nullable
+    CompletableFuture<Optional<String>> preparationOf(long sequence) {
+        return sequence == deferredSequence ? preparation : null;
+    }
+
+    void onAdmitted(long sequence) {
+        if (sequence == deferredSequence) {
+            deferredSequence = 0;
+        }
+    }
+
+    /**
+     * Returns whether to drop a command, because an earlier one is rejected or deferred. A forwarded command would turn
+     * a later rejection of the deferred one into an unknown outcome.
+     */
+    boolean isBlocked(long sequence) {
+        boolean isDeferring = deferredSequence > 0 && deferredSequence >= nextSequenceToApply;
+        return fence.isBlocked(sequence) || (isDeferring && sequence > deferredSequence);
     }
 
     /** Answers a command that does not enter the log. */

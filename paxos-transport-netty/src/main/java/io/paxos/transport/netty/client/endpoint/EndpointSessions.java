@@ -171,7 +171,7 @@ final class EndpointSessions {
                 hasProbed = false;
                 session = endIfForeign(session) ? null : session;
             }
-            if (session == null || session.fence().isBlocked(command.sequence())) {
+            if (session == null || session.isBlocked(command.sequence())) {
                 continue;
             }
             if (!isAllowedFromClient(command)) {
@@ -188,12 +188,17 @@ final class EndpointSessions {
                     intake.add(SessionCensus.probeOf(
                             session.inLog(command, node.login().user())));
                 }
-            } else if (!session.rejectIfMisdirected(command)) {
+            } else if (!session.rejectIfMisdirected(command) && passesGate(command, session)) {
                 session.countInFlight(command.sequence(), command.payload().length, !sameSession, load);
                 intake.add(session.inLog(command, node.login().user()));
             }
         }
         return null;
+    }
+
+    private boolean passesGate(Command command, EndpointSession session) {
+        TransactionGate gate = node.transactions();
+        return command.kind() != Command.Kind.TRANSACTION || gate == null || gate.admit(command, node.group(), session);
     }
 
     private boolean reserveOpening(EndpointSession session) {
@@ -209,9 +214,12 @@ final class EndpointSessions {
             if (session == null || session.fence().isBlocked(command.sequence())) {
                 continue;
             }
-            Optional<String> reason = command.kind() == Command.Kind.COMMAND
-                    ? node.gateway().validate(command.payload())
-                    : Optional.empty();
+            Optional<String> reason =
+                    switch (command.kind()) {
+                        case COMMAND -> node.gateway().validate(command.payload());
+                        case TRANSACTION -> node.gateway().validateTransaction(command);
+                        default -> Optional.empty();
+                    };
             if (reason.isPresent()) {
                 session.reject(command.sequence(), reason.get());
             } else {
@@ -252,15 +260,11 @@ final class EndpointSessions {
         return switch (command.kind()) {
             case COMMAND, SESSION_OPEN, SESSION_CLOSE ->
                 command.payload().length <= node.gateway().commandBytesMax();
-            case NO_OP,
-                    MEMBERSHIP,
-                    TICK,
-                    FEATURE_LEVEL,
-                    MEMBERSHIP_COMPLETE,
-                    NODE_ADDRESS,
-                    RANGE_STEP,
-                    TRANSACTION,
-                    EXCHANGE -> false;
+            case TRANSACTION ->
+                node.connection().version() >= ClientCodec.VERSION_WITH_TRANSACTIONS
+                        && command.payload().length <= node.gateway().commandBytesMax();
+            case NO_OP, MEMBERSHIP, TICK, FEATURE_LEVEL, MEMBERSHIP_COMPLETE, NODE_ADDRESS, RANGE_STEP, EXCHANGE ->
+                false;
         };
     }
 

@@ -7,17 +7,19 @@ import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.connect.EventLoops;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rights of one connection in the groups that it has joined. One check runs at a time, and covers all groups that
- * wait for one. Runs on the event loop.
+ * The rights of one connection in the groups that it has joined, or named in a transaction. One check runs at a time,
+ * and covers all groups that wait for one. Runs on the event loop.
  */
 final class GroupVerdicts {
     private final EndpointGuard guard;
@@ -30,7 +32,7 @@ final class GroupVerdicts {
     /** The root of each group that has a verdict or waits for one. */
     private final Map<Integer, Integer> roots = new HashMap<>();
 
-    /** The latest action for each group without a verdict. The host's replicas bound its size. */
+    /** The latest action for each group without a verdict. The cluster's groups bound its size. */
     private final Map<Integer, Runnable> waiting = new HashMap<>();
 
     private @Nullable CompletableFuture<?> pendingCheck;
@@ -68,6 +70,22 @@ final class GroupVerdicts {
         roots.put(group, root);
         waiting.put(group, action);
         checkIfDue();
+    }
+
+    /** Returns whether all these rights are known. Otherwise asks for them, and keeps the waiting actions. */
+    boolean requestAll(List<Integer> groups, IntUnaryOperator rootOf) {
+        boolean knowsAll = true;
+        for (int group : groups) {
+            if (!knows(group)) {
+                knowsAll = false;
+                roots.put(group, rootOf.applyAsInt(group));
+                waiting.putIfAbsent(group, () -> {});
+            }
+        }
+        if (!knowsAll) {
+            checkIfDue();
+        }
+        return knowsAll;
     }
 
     /** Drops a verdict, because the group's number may later belong to another tenant. */

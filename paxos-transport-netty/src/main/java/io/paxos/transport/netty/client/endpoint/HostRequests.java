@@ -67,6 +67,7 @@ final class HostRequests implements ConnectionRequests {
     private final Channel channel;
     private final MemoryAccount memory;
     private final RouteRequests routes;
+    private final TransactionGate transactions;
     private final Map<Integer, JoinedGroup> groups = new LinkedHashMap<>();
     private final ArrayDeque<JoinedGroup> withNewRequests = new ArrayDeque<>();
 
@@ -88,6 +89,7 @@ final class HostRequests implements ConnectionRequests {
         this.channel = channel;
         this.memory = memory;
         this.routes = new RouteRequests(host, connection);
+        this.transactions = new TransactionGate(host, connection.login());
     }
 
     @Override
@@ -98,6 +100,11 @@ final class HostRequests implements ConnectionRequests {
     @Override
     public boolean isOutdated() {
         return routes.isOutdated();
+    }
+
+    @Override
+    public boolean lacksTransactions() {
+        return routes.lacksTransactions();
     }
 
     @Override
@@ -148,7 +155,7 @@ final class HostRequests implements ConnectionRequests {
             if (!connection.login().checkGroup(number, root, () -> resumeJoin(number, founding))) {
                 return;
             }
-            NodeChannel node = new NodeChannel(connection, number, replica);
+            NodeChannel node = new NodeChannel(connection, number, replica, transactions);
             group = new JoinedGroup(
                     node, new EndpointRequests(endpoint, node, channel, memory, this::keptBytes), founding);
             group.requests.onWelcome();

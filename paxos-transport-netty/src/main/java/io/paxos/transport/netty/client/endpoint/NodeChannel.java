@@ -17,10 +17,12 @@ final class NodeChannel {
     private final EndpointConnection connection;
     private final int group;
     private final ServedNode node;
+    private final @Nullable TransactionGate transactions;
     private boolean isClosed;
 
     /** @param group 0 in a cluster with one log */
-    NodeChannel(EndpointConnection connection, int group, ServedNode node) {
+    NodeChannel(EndpointConnection connection, int group, ServedNode node, @Nullable TransactionGate transactions) {
+        this.transactions = transactions;
         this.connection = connection;
         this.group = group;
         this.node = node;
@@ -41,6 +43,12 @@ final class NodeChannel {
 
     ServedNode node() {
         return node;
+    }
+
+    /** Returns null in a cluster with one log. */
+    @Nullable
+    TransactionGate transactions() {
+        return transactions;
     }
 
     ClientGateway gateway() {

@@ -27,14 +27,17 @@ final class ResponsePacker {
     private final int frameBytesMax;
     private final int bodyBytesMax;
     private final boolean knowsSplits;
+    private final boolean knowsDeclines;
     private int group;
     private long agreedTimeMillis;
     private List<ReadAnswer> reads = new ArrayList<>();
     private long readBytes;
     private boolean hasOmittedSplit;
+    private boolean hasOmittedDecline;
 
     ResponsePacker(OutgoingFrames frames, int version, int frameBytesMax, long agreedTimeMillis) {
         this.knowsSplits = version >= ClientCodec.VERSION_WITH_SPLITS;
+        this.knowsDeclines = version >= ClientCodec.VERSION_WITH_TRANSACTIONS;
         this.frames = frames;
         this.frameBytesMax = frameBytesMax;
         this.bodyBytesMax = FramePacker.bodyBytesMax(frameBytesMax);
@@ -51,12 +54,19 @@ final class ResponsePacker {
     }
 
     void message(ClientMessage message) {
-        frames.add(group, message);
+        if (!hasOmittedDecline) {
+            frames.add(group, message);
+        }
     }
 
     void results(SessionId session, List<SessionResult> results) {
         List<SessionResult> fitting = new ArrayList<>(results.size());
+        boolean omitsDecline = false;
         for (SessionResult result : results) {
+            if (!knowsDeclines && result.status() == SessionResult.Status.DECLINED) {
+                omitsDecline = true;
+                break;
+            }
             if (knowsSplits || result.status() != SessionResult.Status.KEY_MOVED) {
                 fitting.add(replaceIfTooLarge(result));
             } else {
@@ -64,6 +74,7 @@ final class ResponsePacker {
             }
         }
         FramePacker.packResults(session, fitting, frameBytesMax, this::message);
+        hasOmittedDecline |= omitsDecline;
     }
 
     private SessionResult replaceIfTooLarge(SessionResult result) {
@@ -100,6 +111,14 @@ final class ResponsePacker {
     /** Returns whether a split has caused a refusal that the client's protocol version cannot express. */
     boolean hasOmittedSplit() {
         return hasOmittedSplit;
+    }
+
+    /**
+     * Returns whether a command of an older client was declined. The packer then drops all messages, and the connection
+     * must close. From a later {@code Attached}, the client would conclude that the command took effect.
+     */
+    boolean hasOmittedDecline() {
+        return hasOmittedDecline;
     }
 
     boolean fits(ReadAnswer answer) {

@@ -70,6 +70,11 @@ final class RouteRequests {
 
     /** See {@link ConnectionRequests#isOutdated}. */
     boolean isOutdated() {
-        return connection.version() < ClientCodec.VERSION_WITH_SPLITS && host.hasSplit();
+        return (connection.version() < ClientCodec.VERSION_WITH_SPLITS && host.hasSplit()) || lacksTransactions();
+    }
+
+    /** See {@link ConnectionRequests#lacksTransactions}. */
+    boolean lacksTransactions() {
+        return connection.version() < ClientCodec.VERSION_WITH_TRANSACTIONS && host.hasTransactions();
     }
 }

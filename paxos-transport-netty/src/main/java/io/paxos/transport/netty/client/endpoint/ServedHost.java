@@ -13,6 +13,7 @@ import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.client.wire.ClientMessage.Routes;
 import io.paxos.transport.netty.client.wire.GroupRoute;
 import io.paxos.transport.netty.client.wire.HostRoute;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class ServedHost {
     /** Counting a user's sessions visits all replicas. So a count is reused once per this many groups. */
     private static final int GROUPS_PER_REUSE = 64;
+
+    /** Bounds the wait of a transaction for the placement, because the later commands of its session wait too. */
+    private static final Duration PREPARATION_TIMEOUT = Duration.ofSeconds(2);
 
     /** @param sessions those of all replicas at the last count, and the openings here since then */
     private record SessionEstimate(int sessions, int usesLeft) {}
@@ -157,8 +161,33 @@ final class ServedHost {
         return isKnown ? layout.rootOf(group) : 0;
     }
 
+    /** Returns the root of a group that the layout shows. */
+    int rootOf(int group) {
+        return host.layout().rootOf(group);
+    }
+
+    /** Returns the first of the groups that the routes lack, or 0. */
+    int firstMissing(List<Integer> groups) {
+        ClusterLayout layout = host.layout();
+        for (int group : groups) {
+            if (layout.group(group).map(known -> isUnborn(known, layout)).orElse(true)) {
+                return group;
+            }
+        }
+        return 0;
+    }
+
     boolean hasSplit() {
         return host.layout().hasSplit();
+    }
+
+    boolean hasTransactions() {
+        return host.hasTransactions();
+    }
+
+    /** See {@link HostGateway#prepareTransactions}. */
+    CompletableFuture<Optional<String>> prepareTransactions() {
+        return host.prepareTransactions(PREPARATION_TIMEOUT);
     }
 
     /** Completes once {@link #routes} contains all changes that were complete before the call. */

@@ -56,6 +56,9 @@ public final class ClientCodec {
     /** The first protocol version whose clients follow a split. */
     public static final int VERSION_WITH_SPLITS = 5;
 
+    /** The first protocol version with transactions, {@link ClientMessage.Await} and declined commands. */
+    public static final int VERSION_WITH_TRANSACTIONS = 5;
+
     /** The newest protocol version. */
     public static final int VERSION_MAX = 5;
 

@@ -311,6 +311,7 @@ public final class ClientFields {
             case JOIN -> new ClientMessage.Join(GroupFields.readId(in));
             case JOINED -> GroupFields.readJoined(in);
             case NOT_HOSTED -> new ClientMessage.NotHosted(GroupFields.readId(in));
+            case AWAIT -> GroupFields.readAwait(in);
             case PING -> new ClientMessage.Ping(in.getLong());
             case PONG -> new ClientMessage.Pong(in.getLong(), requireNotNegative("agreed time", in.getLong()));
         };

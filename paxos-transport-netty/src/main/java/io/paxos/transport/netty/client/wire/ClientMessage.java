@@ -117,7 +117,10 @@ public sealed interface ClientMessage {
      * @param neverForwarded true if, during this attachment, the endpoint has submitted neither this command nor a
      *     later one to the log
      */
-    record Rejected(SessionId session, long sequence, boolean neverForwarded, String text) implements ClientMessage {}
+    record Rejected(SessionId session, long sequence, boolean neverForwarded, String text) implements ClientMessage {
+        /** Begins the text if a transaction is valid, and the cluster cannot run it yet. */
+        public static final String UNAVAILABLE = "transactions are unavailable: ";
+    }
 
     /** Reads; each is answered once, in any order. */
     record Reads(List<ReadRequest> reads) implements ClientMessage {}
@@ -284,7 +287,16 @@ public sealed interface ClientMessage {
     /** Refuses or ends a {@link Join}. The host drops the group's requests until it accepts another one. */
     record NotHosted(FoundingId founding) implements ClientMessage {}
 
-    /** Answers to reads and watches. */
+    /**
+     * Requests the outcome of a transaction that the current group coordinates. It is answered like a read. Requires
+     * protocol version 5.
+     *
+     * @param id chosen by the client; unique among its open reads on this connection
+     * @param transaction the position of the submission
+     */
+    record Await(long id, Position transaction, int timeoutMillis) implements ClientMessage {}
+
+    /** Answers to reads, watches and {@link Await}s. */
     record Answers(List<ReadAnswer> answers) implements ClientMessage {}
 
     /** The node's leader has changed. */

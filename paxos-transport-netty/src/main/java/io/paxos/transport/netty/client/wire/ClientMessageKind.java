@@ -36,7 +36,8 @@ public enum ClientMessageKind {
     ROUTES(29, ClientMessage.Routes.class),
     JOIN(30, ClientMessage.Join.class),
     JOINED(31, ClientMessage.Joined.class),
-    NOT_HOSTED(32, ClientMessage.NotHosted.class);
+    NOT_HOSTED(32, ClientMessage.NotHosted.class),
+    AWAIT(33, ClientMessage.Await.class);
 
     private static final ClientMessageKind[] ALL = values();
 

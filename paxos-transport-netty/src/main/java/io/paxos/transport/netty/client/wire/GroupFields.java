@@ -4,6 +4,8 @@ package io.paxos.transport.netty.client.wire;
 import io.paxos.LogOrigin;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.transport.netty.client.wire.ClientMessage.Await;
 import io.paxos.transport.netty.client.wire.ClientMessage.Group;
 import io.paxos.transport.netty.client.wire.ClientMessage.Join;
 import io.paxos.transport.netty.client.wire.ClientMessage.Joined;
@@ -36,12 +38,16 @@ final class GroupFields {
                 || message instanceof Routes
                 || message instanceof Join
                 || message instanceof Joined
-                || message instanceof NotHosted;
+                || message instanceof NotHosted
+                || message instanceof Await;
     }
 
     static long length(ClientMessage message) {
         if (message instanceof Group) {
             return 4;
+        }
+        if (message instanceof Await) {
+            return 8 + 12 + 4;
         }
         if (message instanceof Routes routes) {
             long length = 8 + 8 + 4 + 4;
@@ -77,6 +83,9 @@ final class GroupFields {
             routes.hosts().forEach(host -> ClientFields.write(hintOf(host), out));
             out.putInt(routes.groups().size());
             routes.groups().forEach(group -> write(group, out));
+        } else if (message instanceof Await await) {
+            ClientFields.write(await.transaction(), out.putLong(await.id()));
+            out.putInt(await.timeoutMillis());
         } else if (message instanceof Join join) {
             write(join.founding(), out);
         } else if (message instanceof Joined joined) {
@@ -168,6 +177,13 @@ final class GroupFields {
                 ClientFields.requirePositive("readsMax", in.getInt()),
                 ClientFields.requirePositive("commandBytesMax", in.getInt()),
                 new NodeId(in.getInt()));
+    }
+
+    static Await readAwait(ByteBuffer in) {
+        return new Await(
+                in.getLong(),
+                new Position(in.getLong(), in.getInt()),
+                ClientFields.requirePositive("timeout", in.getInt()));
     }
 
     static FoundingId readId(ByteBuffer in) {

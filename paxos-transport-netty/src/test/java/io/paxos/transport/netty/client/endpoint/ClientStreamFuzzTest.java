@@ -56,6 +56,7 @@ class ClientStreamFuzzTest {
             ClientSamples.goldens().get("fetch"),
             ClientSamples.goldens().get("locate"),
             ClientSamples.goldens().get("hold"),
+            ClientSamples.goldens().get("await"),
             SUBMIT,
             ClientSamples.goldens().get("detach")));
 

@@ -93,7 +93,9 @@ public class ClientCodecTest {
     void invalidFieldsAreRefusedDespiteValidChecksums() {
         ClientMessage gap = new ClientMessage.Gap(new SessionId(0, 1), 1);
         assertMalformed(gap, 16, 0L, "due: 0 must be above zero");
-        assertMalformed(new ClientMessage.Ping(1), -14, 33L << 48, "kind: 33 is outside the allowed range 1..32");
+        assertMalformed(new ClientMessage.Ping(1), -14, 34L << 48, "kind: 34 is outside the allowed range 1..33");
+        assertMalformed(ClientSamples.goldens().get("await"), 8, 0L, "slot");
+        assertMalformed(ClientSamples.goldens().get("await"), 16, 0L, "timeout: 0 must be above zero");
         ClientMessage routes = ClientSamples.goldens().get("routes");
         assertMalformed(routes, 16, (long) Integer.MAX_VALUE << 32, "count of hosts: 2147483647");
         assertMalformed(routes, 69, 0x0001_4000_0000_0002L, "hash slots: 16384");

@@ -159,6 +159,9 @@ public final class ClientSamples {
         all.put("join", new ClientMessage.Join(log));
         all.put("joined", new ClientMessage.Joined(log, 1_024, 1 << 20, new NodeId(2)));
         all.put("not_hosted", new ClientMessage.NotHosted(log));
+        all.put("await", new ClientMessage.Await(12, new Position(1_000, 2), 1_000));
+        var declined = new SessionResult(44, SessionResult.Status.DECLINED, new Position(1_001, 0), new byte[] {1});
+        all.put("results_with_decline", new ClientMessage.Results(SESSION, List.of(declined)));
         return all;
     }
 }

@@ -16,7 +16,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 class GroupFuzzTest {
 
     static Stream<byte[]> bodies() {
-        return Stream.of("group", "routes_wanted", "routes", "routes_with_children", "join", "joined", "not_hosted")
+        return Stream.of(
+                        "group",
+                        "routes_wanted",
+                        "routes",
+                        "routes_with_children",
+                        "join",
+                        "joined",
+                        "not_hosted",
+                        "await")
                 .map(name -> ClientCodec.encode(ClientSamples.goldens().get(name)))
                 .map(frame -> Arrays.copyOfRange(frame, ClientCodec.HEADER_BYTES, frame.length));
     }
@@ -24,7 +32,7 @@ class GroupFuzzTest {
     @MethodSource("bodies")
     @FuzzTest(maxDuration = "2m")
     void bodyIsRefusedOrSurvivesARoundTrip(byte[] body) {
-        for (ClientMessageKind kind : EnumSet.range(ClientMessageKind.GROUP, ClientMessageKind.NOT_HOSTED)) {
+        for (ClientMessageKind kind : EnumSet.range(ClientMessageKind.GROUP, ClientMessageKind.AWAIT)) {
             int length = ClientCodec.HEADER_BYTES + body.length;
             byte[] frame = ByteBuffer.allocate(length)
                     .putInt(ClientCodec.MAGIC)

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.NoLeaderException;
+import io.paxos.ReadResult;
+import io.paxos.commit.run.TransactionPort;
+import io.paxos.exchange.TransactionReply;
+import io.paxos.model.FoundingId;
+import io.paxos.model.Position;
+import io.paxos.session.client.ClientRefusals;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.OutcomeQuery;
+import io.paxos.session.client.PendingCommand;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.GroupRoute;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Gives one transaction the routes, sessions and reads of its client. {@link ClientTransactions} runs its calls. */
+final class RemoteTransactionPort implements TransactionPort {
+    private record KnownRoutes(RouteTable table) implements Routes {
+        @Override
+        public int ownerOf(int hashSlot) {
+            return table.ownerOf(hashSlot);
+        }
+
+        @Override
+        public boolean hasGroup(int group) {
+            return table.group(group) != null;
+        }
+    }
+
+    private final ClientSettings settings;
+    private final CallRouter calls;
+    private final ClientTransactions steps;
+
+    /** The log that has answered the latest submission. After a restore, its position names another transaction. */
+    private FoundingId log = FoundingId.NONE;
+
+    RemoteTransactionPort(ClientSettings settings, CallRouter calls, ClientTransactions steps) {
+        this.settings = settings;
+        this.calls = calls;
+        this.steps = steps;
+    }
+
+    @Override
+    public long nowMillis() {
+        return settings.nowMillis();
+    }
+
+    @Override
+    public void schedule(long delayMillis, Runnable action) {
+        steps.schedule(delayMillis, action);
+    }
+
+    @Override
+    public long random(long bound) {
+        return ClientSettings.randomBelow(bound + 1);
+    }
+
+    @Override
+    public void loadRoutes(
+            boolean mustBeCurrent,
+            long deadlineMillis,
+            Consumer<Routes> onLoaded,
+            Consumer<CommandOutcome.Refused> onFailed) {
+        RouteTable known = calls.table();
+        if (steps.hasEnded()) {
+            onFailed.accept(ClientRefusals.CLOSED);
+        } else if (known != null && !mustBeCurrent) {
+            onLoaded.accept(new KnownRoutes(known));
+        } else {
+            CompletableFuture<RouteTable> loaded = new CompletableFuture<>();
+            var unused = loaded.whenComplete((table, failure) -> steps.execute(() -> {
+                if (failure == null) {
+                    loadRoutes(false, deadlineMillis, onLoaded, onFailed);
+                } else {
+                    onFailed.accept(refusalOf(failure));
+                }
+            }));
+            offerRead(CallTarget.ONLY_LOG, new RouteQuery<>(mustBeCurrent, table -> table, deadlineMillis, loaded));
+        }
+    }
+
+    private CommandOutcome.Refused refusalOf(Throwable failure) {
+        if (steps.hasEnded()) {
+            return ClientRefusals.CLOSED;
+        }
+        return new CommandOutcome.Refused(
+                failure instanceof NoLeaderException ? CommandOutcome.Reason.NO_LEADER : CommandOutcome.Reason.INVALID,
+                "a transaction needs the groups, but " + failure.getMessage());
+    }
+
+    /** The limit of transactions bounds these reads, and a refusal would make an outcome unknown. */
+    private void offerRead(CallTarget target, Call read) {
+        InFlightLimiter limiter = calls.limiter(target);
+        limiter.forceRead();
+        calls.offer(target instanceof CallTarget.OnlyLog ? read : new RoutedCall(target, limiter, read));
+    }
+
+    @Override
+    public void submit(int group, PendingCommand command) {
+        calls.submitToGroup(group, command.copyFor(outcome -> {
+            log = logOf(group);
+            command.complete(withTransientReason(outcome));
+        }));
+    }
+
+    private static CommandOutcome withTransientReason(CommandOutcome outcome) {
+        return outcome instanceof CommandOutcome.Refused refused
+                        && refused.detail().startsWith(ClientMessage.Rejected.UNAVAILABLE)
+                ? new CommandOutcome.Refused(CommandOutcome.Reason.NO_LEADER, refused.detail())
+                : outcome;
+    }
+
+    private FoundingId logOf(int group) {
+        RouteTable table = calls.table();
+        GroupRoute route = table == null ? null : table.group(group);
+        return route == null ? FoundingId.NONE : route.founding();
+    }
+
+    @Override
+    public void query(int group, OutcomeQuery query) {
+        if (steps.hasEnded()) {
+            query.completeAsUnknown();
+        } else {
+            CallTarget target = new CallTarget.NumberedGroup(group);
+            calls.offer(new RoutedCall(target, calls.limiter(target), new Call.Lookup(query)));
+        }
+    }
+
+    @Override
+    public void await(
+            int coordinator, Position id, long deadlineMillis, Consumer<@Nullable TransactionReply> completion) {
+        if (steps.hasEnded()) {
+            completion.accept(null);
+            return;
+        }
+        CompletableFuture<ReadResult<byte[]>> answer = new CompletableFuture<>();
+        var unused = answer.whenComplete((result, failure) -> {
+            boolean isSameLog = log.equals(logOf(coordinator));
+            steps.execute(() -> completion.accept(failure == null ? replyOf(result.value(), isSameLog) : null));
+        });
+        offerRead(new CallTarget.NumberedGroup(coordinator), PendingRead.ofOutcome(id, deadlineMillis, answer));
+    }
+
+    private static TransactionReply replyOf(byte[] answer, boolean isSameLog) {
+        return isSameLog ? TransactionReply.decode(answer) : TransactionReply.of(TransactionReply.Status.FORGOTTEN);
+    }
+}
