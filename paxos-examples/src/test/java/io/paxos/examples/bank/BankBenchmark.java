@@ -1,0 +1,257 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.bank;
+
+import io.paxos.Outcome;
+import io.paxos.examples.bank.ClosedLoop.Figures;
+import io.paxos.model.HashSlots;
+import io.paxos.transaction.TransactionOutcome;
+import io.paxos.transport.netty.client.PaxosClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntSupplier;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Compares transactions with single commands, on three host processes with 16 groups. The clients run in this process.
+ * Each comparison runs in alternating pairs, after one pair for warming up, and prints medians.
+ *
+ * <p>The arguments are a directory, the milliseconds of one measurement, the number of pairs, and optionally the parts
+ * to run: {@code latency}, {@code rate}, {@code hot}, {@code session} and {@code audit}. It deletes its files.
+ */
+public final class BankBenchmark {
+    private static final List<String> PARTS = List.of("latency", "rate", "hot", "session", "audit");
+    private static final int COMMANDS_IN_FLIGHT = 1_024;
+    private static final int TRANSFERS_IN_FLIGHT = 256;
+    private static final int HOT_ACCOUNTS = 10;
+    private static final int HOT_CLIENTS = 16;
+    private static final Duration HOT_TIMEOUT = Duration.ofSeconds(5);
+
+    private record Pair(Figures base, Figures other) {}
+
+    private final PaxosClient client;
+    private final List<PaxosClient> hotClients;
+    private final long periodMillis;
+    private final int pairs;
+    private final int[] groups;
+
+    /** The accounts that share no hash slot with a hot one. */
+    private final int[] coldAccounts;
+
+    private BankBenchmark(PaxosClient client, List<PaxosClient> hotClients, long periodMillis, int pairs) {
+        this.client = client;
+        this.hotClients = hotClients;
+        this.periodMillis = periodMillis;
+        this.pairs = pairs;
+        this.groups = IntStream.range(0, Bank.ACCOUNTS)
+                .map(account -> client.groupOf(Bank.keyOf(account)).join())
+                .toArray();
+        Set<Integer> hot = IntStream.range(0, HOT_ACCOUNTS)
+                .mapToObj(account -> HashSlots.of(Bank.keyOf(account)))
+                .collect(Collectors.toSet());
+        this.coldAccounts = IntStream.range(0, Bank.ACCOUNTS)
+                .filter(account -> !hot.contains(HashSlots.of(Bank.keyOf(account))))
+                .toArray();
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        List<String> parts = arguments.length > 3 ? List.of(arguments).subList(3, arguments.length) : PARTS;
+        if (arguments.length < 3 || !PARTS.containsAll(parts)) {
+            throw new IllegalArgumentException("usage: DIRECTORY MILLIS PAIRS, and optionally some of " + PARTS);
+        }
+        Path home = Files.createTempDirectory(Path.of(arguments[0]), "bank-benchmark");
+        List<PaxosClient> clients = new ArrayList<>();
+        try (BankCluster cluster = new BankCluster(home, List.of("-XX:+UseSerialGC"))) {
+            cluster.startHosts();
+            Stream.generate(cluster::connect).limit(1 + HOT_CLIENTS).forEach(clients::add);
+            var benchmark = new BankBenchmark(
+                    clients.get(0),
+                    clients.subList(1, clients.size()),
+                    Long.parseLong(arguments[1]),
+                    Integer.parseInt(arguments[2]));
+            for (String part : parts) {
+                benchmark.run(part);
+            }
+            System.out.println("the last audit balances: " + BankCluster.audit(clients.get(0), false));
+        } finally {
+            clients.forEach(each -> each.close(Duration.ZERO));
+        }
+        try (Stream<Path> files = Files.walk(home)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private void run(String part) throws Exception {
+        switch (part) {
+            case "latency" -> compareLatencies();
+            case "rate" -> compareRates();
+            case "hot" -> compareOtherKeys();
+            case "session" -> compareSessions();
+            default -> timeAudits();
+        }
+    }
+
+    // ---- loads ----
+
+    private static int random(int bound) {
+        return ThreadLocalRandom.current().nextInt(bound);
+    }
+
+    private int coldAccount() {
+        return coldAccounts[random(coldAccounts.length)];
+    }
+
+    /** The commands write, but add nothing, so that audits balance. */
+    private ClosedLoop commands(int inFlight, IntSupplier accounts) {
+        return new ClosedLoop(inFlight, lane -> client.execute(Bank.add(accounts.getAsInt(), 0))
+                .thenApply(Outcome.Done.class::isInstance));
+    }
+
+    /** Each transfer spans two groups. */
+    private ClosedLoop transfers(int inFlight) {
+        return new ClosedLoop(inFlight, lane -> {
+            int from = random(Bank.ACCOUNTS);
+            int to = random(Bank.ACCOUNTS);
+            while (groups[to] == groups[from]) {
+                to = random(Bank.ACCOUNTS);
+            }
+            return BankCluster.transfer(client, from, to).commit().thenApply(TransactionOutcome::isCommitted);
+        });
+    }
+
+    private ClosedLoop hotTransfers() {
+        return new ClosedLoop(HOT_CLIENTS, lane -> {
+            int from = random(HOT_ACCOUNTS);
+            int to = (from + 1 + random(HOT_ACCOUNTS - 1)) % HOT_ACCOUNTS;
+            return BankCluster.transfer(hotClients.get(lane), from, to)
+                    .commit(HOT_TIMEOUT)
+                    .thenApply(TransactionOutcome::isCommitted);
+        });
+    }
+
+    private Figures measure(ClosedLoop load) throws InterruptedException {
+        Thread.sleep(periodMillis);
+        return load.stop();
+    }
+
+    /** Measures commands while the hot accounts get transfers, whose figures it adds to the list. */
+    private Figures measureWithHotTransfers(IntSupplier accounts, List<Figures> ofTransfers)
+            throws InterruptedException {
+        ClosedLoop hot = hotTransfers();
+        Figures figures = measure(commands(COMMANDS_IN_FLIGHT, accounts));
+        ofTransfers.add(hot.stop());
+        return figures;
+    }
+
+    // ---- comparisons ----
+
+    private void compareLatencies() throws Exception {
+        List<Pair> all = alternate(() -> measure(commands(1, this::coldAccount)), () -> measure(transfers(1)));
+        print("latency in ms, one in flight: command, transaction over two groups", all, Figures::medianMillis);
+    }
+
+    private void compareRates() throws Exception {
+        List<Pair> all = alternate(
+                () -> measure(commands(COMMANDS_IN_FLIGHT, this::coldAccount)),
+                () -> measure(transfers(TRANSFERS_IN_FLIGHT)));
+        print("per second: commands, transfers among 10,000 accounts", all, Figures::perSecond);
+    }
+
+    private void compareOtherKeys() throws Exception {
+        List<Figures> hot = new ArrayList<>();
+        List<Pair> all = alternate(
+                () -> measure(commands(COMMANDS_IN_FLIGHT, this::coldAccount)),
+                () -> measureWithHotTransfers(this::coldAccount, hot));
+        hot.remove(0);
+        System.out.printf(
+                Locale.ROOT,
+                "16 clients on 10 accounts: %.2f %% commit within 5 s (worst %.2f %%), %.0f/s, p99 %.0f ms%n",
+                100 * median(hot, Figures::share),
+                100 * hot.stream().mapToDouble(Figures::share).min().orElseThrow(),
+                median(hot, Figures::perSecond),
+                median(hot, Figures::p99Millis));
+        print("commands per second on other keys: without those clients, with them", all, Figures::perSecond);
+    }
+
+    /** Both sides run with the hot transfers, so that only the locks make the difference. */
+    private void compareSessions() throws Exception {
+        IntSupplier sometimesHot = () -> random(100) == 0 ? random(HOT_ACCOUNTS) : coldAccount();
+        List<Pair> all = alternate(
+                () -> measureWithHotTransfers(this::coldAccount, new ArrayList<>()),
+                () -> measureWithHotTransfers(sometimesHot, new ArrayList<>()));
+        print("commands per second of a sender: none on hot accounts, 1 % on them", all, Figures::perSecond);
+        print("  their p99 in ms", all, Figures::p99Millis);
+        print("  their share that is applied", all, Figures::share);
+    }
+
+    private void timeAudits() throws Exception {
+        for (boolean isByAccount : List.of(false, true)) {
+            String form = isByAccount ? "10,000 commands" : "one command for each group";
+            Callable<Figures> audits = () -> timeAudit(isByAccount);
+            print(
+                    "audit in ms, " + form + ": idle, during transfers among all accounts",
+                    alternate(audits, () -> during(transfers(TRANSFERS_IN_FLIGHT), audits)),
+                    Figures::medianMillis);
+            print(
+                    "audit in ms, " + form + ": idle, with 16 clients on 10 accounts",
+                    alternate(audits, () -> during(hotTransfers(), audits)),
+                    Figures::medianMillis);
+        }
+    }
+
+    private Figures timeAudit(boolean isByAccount) {
+        long startNanos = System.nanoTime();
+        BankCluster.audit(client, isByAccount);
+        double millis = (System.nanoTime() - startNanos) / 1e6;
+        return new Figures(1_000 / millis, millis, millis, 1);
+    }
+
+    private Figures during(ClosedLoop load, Callable<Figures> measurement) throws Exception {
+        try {
+            Thread.sleep(periodMillis / 4); // The load takes its locks first.
+            return measurement.call();
+        } finally {
+            load.stop();
+        }
+    }
+
+    private List<Pair> alternate(Callable<Figures> base, Callable<Figures> other) throws Exception {
+        List<Pair> all = new ArrayList<>();
+        for (int pair = 0; pair <= pairs; pair++) {
+            if (pair % 2 == 0) {
+                all.add(new Pair(base.call(), other.call()));
+            } else {
+                Figures first = other.call();
+                all.add(new Pair(base.call(), first));
+            }
+        }
+        return all.subList(1, all.size());
+    }
+
+    private static void print(String title, List<Pair> all, ToDoubleFunction<Figures> figure) {
+        System.out.printf(
+                Locale.ROOT,
+                "%s: %.2f, %.2f; ratio %.3f%n",
+                title,
+                median(all, pair -> figure.applyAsDouble(pair.base)),
+                median(all, pair -> figure.applyAsDouble(pair.other)),
+                median(all, pair -> figure.applyAsDouble(pair.other) / figure.applyAsDouble(pair.base)));
+    }
+
+    private static <T> double median(List<T> all, ToDoubleFunction<T> figure) {
+        double[] sorted = all.stream().mapToDouble(figure).sorted().toArray();
+        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+}

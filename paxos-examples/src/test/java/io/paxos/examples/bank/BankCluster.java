@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.bank;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.paxos.transaction.Transaction;
+import io.paxos.transaction.TransactionOutcome;
+import io.paxos.transport.netty.Ports;
+import io.paxos.transport.netty.client.PaxosClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Starts and kills the {@link BankProcess}es of one cluster on loopback. Hosts are named n1 to n3. */
+final class BankCluster implements AutoCloseable {
+    static final int HOSTS = 3;
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final Path directory;
+    private final List<String> jvmOptions;
+    private final List<Integer> memberPorts = freePorts();
+    private final List<Integer> clientPorts = freePorts();
+    private final Map<String, Process> running = new TreeMap<>();
+
+    BankCluster(Path directory, List<String> jvmOptions) {
+        this.directory = directory;
+        this.jvmOptions = jvmOptions;
+    }
+
+    private static List<Integer> freePorts() {
+        return IntStream.range(0, HOSTS).mapToObj(host -> Ports.free()).toList();
+    }
+
+    void startHosts() throws IOException {
+        for (int host = 1; host <= HOSTS; host++) {
+            startHost(host);
+        }
+        for (int host = 1; host <= HOSTS; host++) {
+            awaitReady("n" + host);
+        }
+    }
+
+    void startHost(int host) throws IOException {
+        String name = "n" + host;
+        String peers = IntStream.range(0, HOSTS)
+                .mapToObj(index -> "n" + (index + 1) + "=127.0.0.1:" + memberPorts.get(index))
+                .collect(Collectors.joining(","));
+        start(
+                name,
+                "host",
+                name,
+                directory.resolve(name).toString(),
+                peers,
+                clientPorts.get(host - 1).toString());
+    }
+
+    void startClient(String name) throws IOException {
+        start(name, "client", clientAddresses());
+    }
+
+    private void start(String name, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(jvmOptions);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), BankProcess.class.getName()));
+        command.addAll(List.of(arguments));
+        var log = ProcessBuilder.Redirect.appendTo(
+                directory.resolve(name + ".log").toFile());
+        running.put(name, new ProcessBuilder(command).redirectError(log).start());
+    }
+
+    void awaitReady(String name) throws IOException {
+        if (running.get(name).inputReader(UTF_8).lines().noneMatch(line -> line.startsWith(BankProcess.READY))) {
+            throw new IOException(name + " has ended; see its log in " + directory);
+        }
+    }
+
+    /** Sends SIGKILL. */
+    void kill(String name) {
+        Process process = running.remove(name);
+        boolean wasAlive = process.isAlive();
+        process.destroyForcibly().onExit().join();
+        if (!wasAlive) {
+            throw new IllegalStateException(name + " had ended by itself; see its log in " + directory);
+        }
+    }
+
+    private String clientAddresses() {
+        return clientPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+    }
+
+    PaxosClient connect() {
+        return connect(clientAddresses());
+    }
+
+    static PaxosClient connect(String addresses) {
+        return PaxosClient.builder()
+                .addresses(addresses)
+                .keys(Bank::keysOf)
+                .timeout(TIMEOUT)
+                .connect();
+    }
+
+    static Transaction transfer(PaxosClient client, int from, int to) {
+        int amount = ThreadLocalRandom.current().nextInt(1, 10);
+        return client.transaction().add(Bank.add(from, -amount)).add(Bank.add(to, amount));
+    }
+
+    /**
+     * Reads all accounts in one transaction, and checks that no money was created or lost.
+     *
+     * @param isByAccount whether it has a command for each account, or one that locks each whole group
+     */
+    static Bank.Totals audit(PaxosClient client, boolean isByAccount) {
+        Transaction audit = client.transaction();
+        if (isByAccount) {
+            IntStream.range(0, Bank.ACCOUNTS).forEach(account -> audit.add(Bank.get(account)));
+        } else {
+            IntStream.rangeClosed(1, Bank.GROUPS).forEach(group -> audit.add(group, Bank.sum()));
+        }
+        TransactionOutcome outcome = audit.commit().join();
+        if (!(outcome instanceof TransactionOutcome.Committed committed)) {
+            throw new AssertionError("the audit has ended as " + outcome);
+        }
+        Bank.Totals totals = Bank.Totals.of(committed.results());
+        if (totals.gain() + totals.inTransit() != 0 || totals.inTransit() < 0) {
+            throw new AssertionError("the audit does not balance: " + totals);
+        }
+        return totals;
+    }
+
+    @Override
+    public void close() {
+        running.values().forEach(process -> process.destroyForcibly().onExit().join());
+    }
+}
