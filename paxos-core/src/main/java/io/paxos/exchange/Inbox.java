@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.exchange;
 
-import java.util.Map;
 import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Position;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**

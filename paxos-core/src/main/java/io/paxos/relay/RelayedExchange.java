@@ -248,6 +248,13 @@ public final class RelayedExchange {
         }
 
         @Override
+        public FoundingId logOf(int group) {
+            GroupRecord listed = ports.placement().groups().get(group);
+            GroupRecord.Log log = listed == null ? null : listed.log();
+            return log == null ? FoundingId.NONE : log.founding().id();
+        }
+
+        @Override
         public void await(
                 int group, Position id, long deadlineMillis, Consumer<@Nullable TransactionReply> completion) {
             byte[] request =

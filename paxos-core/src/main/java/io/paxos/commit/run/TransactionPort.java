@@ -2,6 +2,7 @@
 package io.paxos.commit.run;
 
 import io.paxos.exchange.TransactionReply;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.OutcomeQuery;
@@ -47,6 +48,9 @@ public interface TransactionPort {
 
     /** Asks for the outcome of a submission that was reported as unknown. */
     void query(int group, OutcomeQuery query);
+
+    /** Returns the group's current log, or {@link FoundingId#NONE}. */
+    FoundingId logOf(int group);
 
     /** Passes on the outcome in the coordinator's table, or null at the deadline. */
     void await(int coordinator, Position id, long deadlineMillis, Consumer<@Nullable TransactionReply> completion);

@@ -9,6 +9,7 @@ import io.paxos.exchange.ExchangeValidator;
 import io.paxos.exchange.TransactionReply;
 import io.paxos.exchange.TransactionReply.Status;
 import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.OutcomeQuery;
@@ -146,13 +147,15 @@ public final class TransactionRun {
         }
     }
 
+    /** After a restore of the coordinator, the id can name another transaction. */
     private void await(Position id) {
+        FoundingId log = port.logOf(coordinator);
         resumption = () -> port.await(coordinator, id, deadlineMillis, reply -> {
             if (reply == null) {
                 completion.accept(new TransactionOutcome.Unknown(
                         "transaction " + id + " of group " + coordinator + " has not ended within the timeout"));
             } else {
-                onReply(reply);
+                onReply(log.equals(port.logOf(coordinator)) ? reply : TransactionReply.of(Status.FORGOTTEN));
             }
         });
         resumption.run();

@@ -35,9 +35,6 @@ final class RemoteTransactionPort implements TransactionPort {
     private final CallRouter calls;
     private final ClientTransactions steps;
 
-    /** The log that has answered the latest submission. After a restore, its position names another transaction. */
-    private FoundingId log = FoundingId.NONE;
-
     RemoteTransactionPort(ClientSettings settings, CallRouter calls, ClientTransactions steps) {
         this.settings = settings;
         this.calls = calls;
@@ -101,10 +98,7 @@ final class RemoteTransactionPort implements TransactionPort {
 
     @Override
     public void submit(int group, PendingCommand command) {
-        calls.submitToGroup(group, command.copyFor(outcome -> {
-            log = logOf(group);
-            command.complete(withTransientReason(outcome));
-        }));
+        calls.submitToGroup(group, command.copyFor(outcome -> command.complete(withTransientReason(outcome))));
     }
 
     private static CommandOutcome withTransientReason(CommandOutcome outcome) {
@@ -114,7 +108,8 @@ final class RemoteTransactionPort implements TransactionPort {
                 : outcome;
     }
 
-    private FoundingId logOf(int group) {
+    @Override
+    public FoundingId logOf(int group) {
         RouteTable table = calls.table();
         GroupRoute route = table == null ? null : table.group(group);
         return route == null ? FoundingId.NONE : route.founding();
@@ -138,14 +133,8 @@ final class RemoteTransactionPort implements TransactionPort {
             return;
         }
         CompletableFuture<ReadResult<byte[]>> answer = new CompletableFuture<>();
-        var unused = answer.whenComplete((result, failure) -> {
-            boolean isSameLog = log.equals(logOf(coordinator));
-            steps.execute(() -> completion.accept(failure == null ? replyOf(result.value(), isSameLog) : null));
-        });
+        var unused = answer.whenComplete((result, failure) -> steps.execute(
+                () -> completion.accept(failure == null ? TransactionReply.decode(result.value()) : null)));
         offerRead(new CallTarget.NumberedGroup(coordinator), PendingRead.ofOutcome(id, deadlineMillis, answer));
-    }
-
-    private static TransactionReply replyOf(byte[] answer, boolean isSameLog) {
-        return isSameLog ? TransactionReply.decode(answer) : TransactionReply.of(TransactionReply.Status.FORGOTTEN);
     }
 }
