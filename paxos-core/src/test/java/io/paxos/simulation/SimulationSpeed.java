@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  */
 final class SimulationSpeed {
 
-    private static final int LAP_SEEDS = 500;
+    private static final int LAP_SEEDS = 100;
     private static final int DETAILED_SEEDS_MAX = 5;
 
     private final boolean printsDetails;
