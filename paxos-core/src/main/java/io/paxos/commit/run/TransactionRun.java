@@ -37,6 +37,9 @@ public final class TransactionRun {
     /** From this many failed attempts on, the transaction claims its hash slots, and pauses only briefly. */
     private static final int ATTEMPTS_BEFORE_CLAIM = 3;
 
+    /** Pauses grow with the transaction's age. Otherwise a stuck lock would fill the log with attempts. */
+    private static final int AGE_PER_PAUSE = 16;
+
     /** Stays well below the life of a claim. */
     private static final long PAUSE_MILLIS_MAX = 100;
 
@@ -196,7 +199,8 @@ public final class TransactionRun {
         long nowMillis = port.nowMillis();
         long attemptMillis = Math.max(1, nowMillis - beganMillis);
         long factor = attempts <= ATTEMPTS_BEFORE_CLAIM ? attempts + 1 : 2;
-        long pauseMillis = port.random(Math.min(PAUSE_MILLIS_MAX, factor * attemptMillis));
+        long boundMillis = Math.max(factor * attemptMillis, (nowMillis - startMillis) / AGE_PER_PAUSE);
+        long pauseMillis = port.random(Math.min(PAUSE_MILLIS_MAX, boundMillis));
         if (nowMillis + pauseMillis + 2 * attemptMillis >= deadlineMillis) {
             refuse(reason, detail);
         } else {
