@@ -7,6 +7,7 @@ import io.paxos.exchange.ExchangeStatus;
 import io.paxos.model.Position;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
+import io.paxos.placement.PlacementCommand;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.KeyedCommand.Booking;
 import io.paxos.simulation.KeyedCommand.Kind;
@@ -52,6 +53,9 @@ final class ExchangeScenes {
     private final boolean hasPayments;
     private final boolean hasTransactions;
 
+    /** The hosts enable the exchange only while all are reachable, which is rare during the faults. */
+    private final boolean isEnabledEarly;
+
     /** Runs with few accounts have many conflicts. */
     private final int accounts;
 
@@ -68,6 +72,7 @@ final class ExchangeScenes {
         int mix = random.nextInt(MIXES);
         this.hasPayments = mix != 0;
         this.hasTransactions = mix != 1;
+        this.isEnabledEarly = random.nextInt(8) > 0;
         this.accounts = random.nextBoolean() ? KeyedCommand.KEYS : random.nextInt(3, KeyedCommand.KEYS);
     }
 
@@ -77,6 +82,10 @@ final class ExchangeScenes {
             return;
         }
         Placement placement = hosts.checks().latest();
+        if (isEnabledEarly && !placement.hasExchange() && placement.settings() != null) {
+            var unused = hosts.submit(
+                    hosts.host(placement.servingHosts().get(0).node()), new PlacementCommand.EnableExchange());
+        }
         for (int left = random.nextInt(BURST_MAX); left >= 0 && placement.settings() != null; left--) {
             SimulatedHostProcess process =
                     hosts.hosts().get(random.nextInt(hosts.hosts().size())).process();

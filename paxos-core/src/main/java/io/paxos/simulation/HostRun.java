@@ -47,6 +47,10 @@ final class HostRun<S, I, O> {
     private final HostOperator operator;
     private final @Nullable SplitScenes splits;
     private final SearchBudget budget;
+
+    /** Such a run omits the scenes, because its clients have stopped by then. */
+    private final boolean hasExchange;
+
     private @Nullable String undecidedReason;
 
     /** @param properties returns the properties for the group with this index, counted in the order of founding */
@@ -70,6 +74,7 @@ final class HostRun<S, I, O> {
                 .withLoad(requested.operations(), FAULT_PHASE_FACTOR * requested.safetyMillis());
         this.seed = seed;
         this.budget = budget;
+        this.hasExchange = overrides.exchange();
         this.scheduler = new VirtualTimeScheduler(seed);
         this.config = new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"), overrides);
         this.cluster = new HostCluster(scheduler, options, config, overrides, (hosts, name, founding, restored) -> {
@@ -92,7 +97,9 @@ final class HostRun<S, I, O> {
             outlastStalls();
             splits.finish(this::await, this::reachTargets);
         }
-        addScene();
+        if (!hasExchange) {
+            addScene();
+        }
         answerWithoutPlacement();
         checkHistories();
         if (isSceneDue(2) && config.permits(FaultClass.WIPED_DIRECTORY)) {

@@ -89,12 +89,12 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
         this.logReaders = new SimulatedLogReaders(cluster, isBusy && beginsEmpty);
         clients.setSlotListener(reads::onAcknowledged);
         clients.start();
-        if (isBusy) {
+        if (isBusy && !cluster.hasExchange()) {
             reads.start();
-            logReaders.start();
-        } else {
+        } else { // In a run with transactions, commands without keys would leave few moments for locks.
             clients.limitOperations(QUIET_OPERATIONS_MAX);
         }
+        logReaders.start();
         if (hosts.hasFaults()) {
             faults = new FaultInjector(cluster);
             faults.begin();
