@@ -68,6 +68,8 @@ final class Courier {
         boolean isWorking = !source.followsOther();
         if (isWorking || !exchange.hasWork()) {
             exchange.requestWake();
+        } else {
+            runAt(nowMillis + retryMillis()); // The work may end before the next check, and no wake is requested.
         }
         ExchangeTables tables = exchange.tables();
         if (tables != null && exchange.hasWork()) {

@@ -36,12 +36,16 @@ final class RequestLane {
         this.backoff = new LaneBackoff(courier);
     }
 
+    /** After a failure, one commit is in flight at a time. Votes must still time out, because their locks wait. */
     void send(Coordinator coordinator) {
         while (!backoff.waits()) {
             int bytesMax = backoff.bytesMax();
             boolean isProbing = bytesMax == 0 && inFlight.containsValue(Step.COMMIT);
-            Requests due =
-                    isProbing ? null : coordinator.dueRequests(courier.sender(), participant, inFlight, bytesMax);
+            Requests due = coordinator.dueRequests(
+                    courier.sender(),
+                    participant,
+                    (id, step) -> inFlight.get(id) == step || (isProbing && step == Step.COMMIT),
+                    bytesMax);
             if (due == null) {
                 return;
             }

@@ -12,8 +12,8 @@ import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Position;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -154,11 +154,11 @@ public final class Coordinator {
      * Returns the due requests for a group in the order of their ids, or null if there are none.
      *
      * @param coordinator this group
-     * @param inFlight the step of each request to leave out
+     * @param isOmitted selects the requests to leave out, by their transaction and step
      * @param bytesMax only a single request can exceed this size
      */
     public synchronized @Nullable Requests dueRequests(
-            Sender coordinator, int group, Map<Position, Step> inFlight, int bytesMax) {
+            Sender coordinator, int group, BiPredicate<Position, Step> isOmitted, int bytesMax) {
         TreeMap<Position, OpenPart> parts = unfinished.get(group);
         if (parts == null) {
             return null;
@@ -167,7 +167,7 @@ public final class Coordinator {
         long bytes = 0;
         for (OpenPart part : parts.values()) {
             OpenTransaction transaction = part.transaction;
-            if (transaction.isDue(part.index) && inFlight.get(transaction.id) != transaction.step()) {
+            if (transaction.isDue(part.index) && !isOmitted.test(transaction.id, transaction.step())) {
                 Request request = transaction.requestOf(part.index, transaction.step());
                 bytes += request.bytes();
                 if (bytes > bytesMax && !due.isEmpty()) {

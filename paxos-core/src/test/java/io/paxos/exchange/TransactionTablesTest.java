@@ -32,7 +32,6 @@ import io.paxos.model.Position;
 import io.paxos.split.GroupRange;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Group 1 coordinates, and group 2 takes part. The sample is a section that every later release must read. */
@@ -48,7 +47,7 @@ class TransactionTablesTest {
     }
 
     private Requests due(int group) {
-        return one.tables.coordinator().dueRequests(new Sender(1, 0), group, Map.of(), 1 << 20);
+        return one.tables.coordinator().dueRequests(new Sender(1, 0), group, (id, step) -> false, 1 << 20);
     }
 
     private TransactionReply ask(Requests requests) {
