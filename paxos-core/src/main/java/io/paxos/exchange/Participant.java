@@ -121,7 +121,7 @@ final class Participant {
     private static @Nullable TransactionReply refusalOf(
             List<byte[]> commands, List<Integer> hashSlots, boolean isFree, ExchangeMachine machine) {
         GroupRange range = machine.range();
-        if (range != null && !range.servesHashSlots(hashSlots)) {
+        if (range != null && !isServed(commands, hashSlots, range, machine)) {
             return TransactionReply.of(range.isChanging() ? Status.CONFLICT : Status.MOVED, range.describeRefusal());
         }
         if (!isFree) {
@@ -129,6 +129,14 @@ final class Participant {
         }
         String refusal = machine.check(commands);
         return refusal == null ? null : TransactionReply.of(Status.REFUSED, refusal);
+    }
+
+    /** One command without keys hides the hash slots of all others, which a split may have taken. */
+    private static boolean isServed(
+            List<byte[]> commands, List<Integer> hashSlots, GroupRange range, ExchangeMachine machine) {
+        return hashSlots.isEmpty()
+                ? commands.stream().allMatch(command -> range.servesHashSlots(machine.hashSlotsOf(List.of(command))))
+                : range.servesHashSlots(hashSlots);
     }
 
     /** Applies a prepared part, and then releases its lock. */

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
  * any word. The check refuses the word "bad". Each call passes through a snapshot, so the codec must keep all state.
  */
 final class ScriptedGroup implements ExchangeMachine {
+    static final String KEYLESS = "all";
+
     final List<String> applied = new ArrayList<>();
     ExchangeTables tables = new ExchangeTables(0);
     GroupRange range;
@@ -64,6 +66,9 @@ final class ScriptedGroup implements ExchangeMachine {
 
     @Override
     public List<Integer> hashSlotsOf(List<byte[]> commands) {
+        if (commands.stream().anyMatch(command -> new String(command, UTF_8).equals(KEYLESS))) {
+            return List.of();
+        }
         return commands.stream()
                 .map(command -> Integer.valueOf(new String(command, UTF_8).replaceAll(" .*", "")))
                 .distinct()

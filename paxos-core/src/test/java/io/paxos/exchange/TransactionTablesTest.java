@@ -89,6 +89,20 @@ class TransactionTablesTest {
     }
 
     @Test
+    void aCommandWithoutKeysDoesNotHideAMovedKeyOfItsPart() {
+        two.range = GroupRange.settled(1, new HashSlotRange(0, 5));
+        var part = new Part(2, commands(ScriptedGroup.KEYLESS, "9 moved"));
+        one.log(new Submission(List.of(new Part(1, commands("1 a")), part)));
+
+        assertEquals(Status.MOVED, ask(due(2)).status());
+        assertEquals(
+                Status.MOVED,
+                TransactionReply.decode(two.log(new Submission(List.of(part)))).status());
+        two.log(new Submission(List.of(new Part(2, commands(ScriptedGroup.KEYLESS, "4 own")))));
+        assertEquals(List.of(ScriptedGroup.KEYLESS, "4 own"), two.applied);
+    }
+
+    @Test
     void repeatedRequestsHaveNoSecondEffect() {
         submit("1 a", "2 b");
         Requests prepare = due(2);
