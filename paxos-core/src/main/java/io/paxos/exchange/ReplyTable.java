@@ -2,20 +2,25 @@
 package io.paxos.exchange;
 
 import io.paxos.message.buffer.FieldBuffer;
-import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Replies by the id of their transaction, with their total size. Not thread-safe. */
 final class ReplyTable {
-    private final TreeMap<TransactionId, TransactionReply> replies = new TreeMap<>();
+
+    /** In the order of their arrival. A slow transaction has a low id, but its outcome is new. */
+    private final LinkedHashMap<TransactionId, TransactionReply> replies = new LinkedHashMap<>();
+
+    private final TreeSet<TransactionId> ids = new TreeSet<>();
     private long bytes;
 
     void put(TransactionId id, TransactionReply reply) {
         TransactionReply replaced = replies.put(id, reply);
+        ids.add(id);
         bytes += reply.bytes() - (replaced == null ? 0 : replaced.bytes());
     }
 
@@ -30,15 +35,18 @@ final class ReplyTable {
 
     /** Removes the replies from the first id inclusive to the second exclusive. */
     void removeAll(TransactionId from, TransactionId to) {
-        Collection<TransactionReply> removed = replies.subMap(from, to).values();
-        removed.forEach(reply -> bytes -= reply.bytes());
-        removed.clear();
+        List.copyOf(ids.subSet(from, to)).forEach(this::remove);
     }
 
-    /** Removes the lowest ids until the table has at most these sizes. */
+    private void remove(TransactionId id) {
+        ids.remove(id);
+        bytes -= Objects.requireNonNull(replies.remove(id)).bytes();
+    }
+
+    /** Removes the oldest replies until the table has at most these sizes. */
     void shrinkTo(int countMax, long bytesMax) {
         while (replies.size() > countMax || bytes > bytesMax) {
-            bytes -= replies.pollFirstEntry().getValue().bytes();
+            remove(replies.keySet().iterator().next());
         }
     }
 

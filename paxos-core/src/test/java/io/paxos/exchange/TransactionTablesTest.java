@@ -103,6 +103,34 @@ class TransactionTablesTest {
     }
 
     @Test
+    void aSlowTransactionKeepsItsOutcomeAsLongAsAnyOther() {
+        submit("1 slow", "2 b");
+        Position firstFast = commitLargeTransaction();
+        for (int i = 0; i < 8; i++) {
+            commitLargeTransaction();
+        }
+        report(Step.PREPARE, ask(due(2)));
+        one.log(due(ExchangeCommand.OWN_GROUP));
+        report(Step.COMMIT, ask(due(2)));
+
+        commitLargeTransaction();
+
+        assertEquals(Status.COMMITTED, outcome().status());
+        assertEquals(
+                Status.FORGOTTEN, one.tables.coordinator().outcomeOf(firstFast).status());
+    }
+
+    private Position commitLargeTransaction() {
+        one.log(new Submission(List.of(new Part(1, commands("5 a")), new Part(3, commands("6 b")))));
+        var id = new Position(one.slot, 0);
+        var results = new TransactionReply(Status.COMMITTED, "", List.of(new byte[Participant.RESULT_BYTES_MAX]));
+        one.log(new Replies(3, List.of(new Answer(id, Step.PREPARE, TransactionReply.of(Status.PREPARED)))));
+        one.log(due(ExchangeCommand.OWN_GROUP));
+        one.log(new Replies(3, List.of(new Answer(id, Step.COMMIT, results))));
+        return id;
+    }
+
+    @Test
     void repeatedRequestsHaveNoSecondEffect() {
         submit("1 a", "2 b");
         Requests prepare = due(2);
