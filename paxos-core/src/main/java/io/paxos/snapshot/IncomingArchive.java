@@ -4,6 +4,7 @@ package io.paxos.snapshot;
 import io.paxos.model.SnapshotId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncomingArchive {
 
-    /** Bounds the section with the group's range, which an archive can have in place of the tables. */
-    private static final int RANGE_BYTES_MAX = 32;
+    /** Bounds the group's range and the empty tables of the exchange, which an archive can have as its sessions. */
+    private static final int SECTIONS_BYTES_MAX = 256;
 
     /** A small store records its progress this often, because it too can take long on a slow link. */
     private static final int PROGRESS_STEPS_MIN = 16;
@@ -29,6 +30,9 @@ final class IncomingArchive {
     private final long forceEveryBytes;
     private final ChunkAssembler assembler;
     private final ArchiveUnpacker unpacker;
+
+    /** The store holds all tables, so only the snapshot's id depends on these bytes. */
+    private byte[] sections = new byte[0];
 
     // What the partial file records.
     private long recordedBytes;
@@ -117,8 +121,9 @@ final class IncomingArchive {
             if (chunks.stateBytes() - recordedBytes >= forceEveryBytes && !unpacker.isInsideHeader()) {
                 recordProgress(chunks);
             }
-        } else if (chunks.kind() == SnapshotLayout.KIND_SESSIONS && chunks.payloadLength() <= RANGE_BYTES_MAX) {
-            return; // The store holds the group's range too.
+        } else if (chunks.kind() == SnapshotLayout.KIND_SESSIONS && chunks.payloadLength() <= SECTIONS_BYTES_MAX) {
+            int from = chunks.payloadOffset();
+            sections = Arrays.copyOfRange(chunks.array(), from, from + chunks.payloadLength());
         } else if (!chunks.isAtEnd()) {
             throw mismatch("it is an archive, but has sessions");
         } else if (!chunks.id(meta).equals(id)) {
@@ -155,14 +160,22 @@ final class IncomingArchive {
         }
         try {
             unpacker.finish();
-            var stored = new CheckpointSnapshot(stores.tree(), ReceivedStores.INCOMING, meta, WriteThrottle.NONE);
-            if (!stored.id().equals(id)) {
-                throw new IOException("the files read back as " + stored.id() + ", not " + id);
+            SnapshotId stored = readBack();
+            if (!stored.equals(id)) {
+                throw new IOException("the files read back as " + stored + ", not " + id);
             }
             stores.completeTransfer(id, meta);
         } catch (IOException failed) {
             throw failure(failed);
         }
+    }
+
+    private SnapshotId readBack() throws IOException {
+        ChunkWriter chunks = new ChunkWriter((chunk, position) -> {}, meta);
+        chunks.append(SnapshotLayout.KIND_SESSIONS, sections, 0, sections.length);
+        ArchiveView files = ArchiveView.of(stores.tree(), ReceivedStores.INCOMING);
+        files.copyTo(chunks::appendState, files.bytes());
+        return chunks.end();
     }
 
     void close() {

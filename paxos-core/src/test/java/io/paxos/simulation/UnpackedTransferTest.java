@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.exchange.ExchangeTables;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
+import io.paxos.model.HashSlotRange;
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.IncomingSnapshot;
 import io.paxos.snapshot.OfferedCheckpoints;
@@ -20,6 +22,7 @@ import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.SnapshotWriter;
 import io.paxos.snapshot.StoreArchive;
 import io.paxos.snapshot.WriteThrottle;
+import io.paxos.split.GroupRange;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.FileTree;
 import io.paxos.storage.Storage;
@@ -139,6 +142,25 @@ class UnpackedTransferTest {
 
         assertArrayEquals(packing.bytes(id, 0, 1 << 20), offered.bytes(id, 0, 1 << 20));
         assertNull(offered.bytes(new SnapshotId(20, id.bytes(), id.checksum() + 1), 0, 1));
+    }
+
+    @Test
+    void packedSnapshotWithARangeAndTheMarkOfTheExchangeIsReceived() throws IOException {
+        var sections = new ByteArrayOutputStream();
+        sections.write(GroupRange.settled(1, HashSlotRange.ALL).encodeSection());
+        sections.write(new ExchangeTables(0).encodeSection());
+        SnapshotStore packing = SnapshotStore.open(source);
+        try (SnapshotWriter writer = packing.create(metaOf(20), sections.toByteArray())) {
+            StoreArchive.pack(source.stores(), "checkpoint-20", writer.state());
+            id = writer.finish();
+        }
+
+        try (IncomingSnapshot transfer = snapshots.receive(id)) {
+            transfer.write(0, ByteBuffer.wrap(packing.bytes(id, 0, 1 << 20)));
+            transfer.finish();
+        }
+
+        assertReceived(SIZES);
     }
 
     @ParameterizedTest
