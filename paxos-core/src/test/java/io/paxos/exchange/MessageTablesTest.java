@@ -5,6 +5,7 @@ import static io.paxos.exchange.ScriptedGroup.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.exchange.ExchangeCommand.Delivery;
 import io.paxos.exchange.ExchangeCommand.Existence;
@@ -90,6 +91,31 @@ class MessageTablesTest {
                 TransactionReply.decode(two.log(alone)).status());
         two.log(new Delivery(new Sender(1, 0), TO_TWO, next(one, TO_TWO)));
         assertEquals(List.of("2 b"), two.applied);
+    }
+
+    @Test
+    void aMessageReturnsIfItIsUndoneOrItsKeyHasMoved() {
+        one.send(GroupMessage.toGroup(2, bytes("2 undone")).ifRefused(bytes("1 back")));
+        one.send(GroupMessage.toGroup(2, bytes("9 moved")).ifRefused(bytes("1 back")));
+        one.log(new Lookup(2, Existence.EXISTS, last()));
+        two.range = GroupRange.settled(1, new HashSlotRange(0, 5));
+        var route = new Route(2, two.range.owned(), false);
+
+        two.log(new Delivery(new Sender(1, 0), route, next(one, route)));
+
+        assertEquals(List.of(), two.applied);
+        assertEquals(2, two.tables.outbox().size());
+    }
+
+    @Test
+    void theChildOfAHeldGroupIsHeldToo() {
+        one.send(GroupMessage.toGroup(9, bytes("9 first")));
+        one.tables.onRangeChanged(++one.slot, null, new GroupRange(1, HashSlotRange.ALL, 8_192, false));
+        ExchangeTables child = one.tables.forChild();
+
+        child.onRangeChanged(++one.slot, null, new GroupRange(2, new HashSlotRange(8_192, 8_192), 4_096, false));
+
+        assertTrue(child.forChild().outbox().status().isHeld());
     }
 
     @Test

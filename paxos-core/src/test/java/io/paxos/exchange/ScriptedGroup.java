@@ -7,6 +7,7 @@ import io.paxos.model.Command;
 import io.paxos.model.GroupMessage;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import io.paxos.model.emitted.EventOverflow;
 import io.paxos.split.GroupRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ final class ScriptedGroup implements ExchangeMachine {
     static final String KEYLESS = "all";
 
     final List<String> applied = new ArrayList<>();
+    final List<Integer> entries = new ArrayList<>();
     ExchangeTables tables = new ExchangeTables(0);
     GroupRange range;
     long slot = 1;
@@ -83,6 +85,10 @@ final class ScriptedGroup implements ExchangeMachine {
 
     @Override
     public Execution apply(int entry, byte[] command, int resultBytesMax) {
+        entries.add(entry);
+        if (new String(command, UTF_8).endsWith("undone")) {
+            return new Execution(null, EventOverflow.UNDONE);
+        }
         applied.add(new String(command, UTF_8));
         byte[] result = resultBytes == 0 ? command : new byte[resultBytes];
         return new Execution(result.length <= resultBytesMax ? result : null, null);
