@@ -25,7 +25,9 @@ final class BeatFaults {
         if (!cluster.hasFaults()) {
             return;
         }
-        if (hasOldHosts && random.nextInt(3) == 0) {
+        KeyHistories histories = cluster.keyHistories();
+        boolean hasExchange = histories != null && histories.hasExchange(); // It excludes older releases.
+        if (hasOldHosts && !hasExchange && random.nextInt(3) == 0) {
             process.transport().runOldRelease();
         }
         if (cluster.config().has(FaultClass.PARTITIONS) && random.nextInt(4) == 0) {

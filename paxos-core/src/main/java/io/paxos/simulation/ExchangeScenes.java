@@ -207,9 +207,6 @@ final class ExchangeScenes {
     /** @param await runs the cluster until the condition holds, and returns false at its deadline */
     void finish(Predicate<BooleanSupplier> await) {
         isStopped = true;
-        if (hosts.processes().stream().anyMatch(each -> each.transport().isOld())) {
-            return; // A host with an older version has no courier.
-        }
         requireEnd(await);
         SimulatedHostProcess process =
                 hosts.host(hosts.checks().latest().servingHosts().get(0).node()).process();
