@@ -46,6 +46,9 @@ final class CommandApplier {
     /** The index of the current command in its batch. Its position also counts the entries of earlier commands. */
     private int commandIndex;
 
+    /** Whether the last command has refused itself. */
+    private boolean wasRefused;
+
     /** Any thread may set this, before the first slot. */
     volatile @Nullable Membership foundingMembership;
 
@@ -305,6 +308,7 @@ final class CommandApplier {
 
     private void endCommand(Position position, EmittedEvents emitted) {
         appliedCommands++;
+        wasRefused = emitted.isRefused();
         emitted.seal();
         if (!emitted.isEmpty()) {
             recordEvents(new EventRecord(position, emitted));
@@ -322,6 +326,11 @@ final class CommandApplier {
             byte[] result = callStateMachine(position, session, command);
             chain.addResult(result);
             return result;
+        }
+
+        @Override
+        public boolean wasRefused() {
+            return wasRefused;
         }
 
         /** The hash leaves out the replies, because a repeated one can hold the results of an earlier release. */

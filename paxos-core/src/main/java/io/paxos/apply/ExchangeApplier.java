@@ -25,6 +25,9 @@ final class ExchangeApplier implements ExchangeMachine {
         /** Calls the state machine. It may throw {@link EventOverflowException}. */
         byte[] apply(Position position, SessionId session, byte[] command);
 
+        /** Returns whether the command of the last {@link #apply} has refused itself. */
+        boolean wasRefused();
+
         void onChecked(boolean isAccepted);
 
         /** Records that the entry took effect, now or before a replay. */
@@ -183,9 +186,9 @@ final class ExchangeApplier implements ExchangeMachine {
         Execution execution = tape.answer(
                 () -> call(position, command, resultBytesMax),
                 (out, done) ->
-                        out.putOptional(done.result(), out::putBytes).putOptional(done.overflow(), out::putConstant),
+                        out.putOptional(done.result(), out::putBytes).putOptional(done.overflow(), out::putConstant).putBoolean(done.isRefused()),
                 in -> new Execution(
-                        in.getOptional(in::getBytes), in.getOptional(() -> in.getConstant(EventOverflow.values()))));
+                        in.getOptional(in::getBytes), in.getOptional(() -> in.getConstant(EventOverflow.values())), in.getBoolean()));
         sendRecorded(position);
         return execution;
     }
@@ -193,9 +196,9 @@ final class ExchangeApplier implements ExchangeMachine {
     private Execution call(Position position, byte[] command, int resultBytesMax) {
         try {
             byte[] result = entries.apply(position, session, command);
-            return new Execution(result.length <= resultBytesMax ? result : null, null);
+            return new Execution(result.length <= resultBytesMax ? result : null, null, entries.wasRefused());
         } catch (EventOverflowException ended) {
-            return new Execution(null, ended.overflow());
+            return new Execution(null, ended.overflow(), false);
         }
     }
 }

@@ -13,11 +13,12 @@ public interface ExchangeMachine {
      *
      * @param result null if it was too large, or if there is an overflow
      * @param overflow null unless the library has ended the command, for example for oversized events
+     * @param isRefused whether the command has refused itself, although it had passed its check or needed none
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Execution(byte @Nullable [] result, @Nullable EventOverflow overflow) {
+    record Execution(byte @Nullable [] result, @Nullable EventOverflow overflow, boolean isRefused) {
         boolean isUndone() {
-            return overflow != null && overflow != EventOverflow.INCOMPLETE;
+            return isRefused || (overflow != null && overflow != EventOverflow.INCOMPLETE);
         }
     }
 

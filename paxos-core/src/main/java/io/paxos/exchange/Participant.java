@@ -166,7 +166,7 @@ final class Participant {
     private static TransactionReply apply(
             List<byte[]> commands, int firstEntry, ExchangeMachine machine, @Nullable HashSlotRange only) {
         List<byte[]> results = new ArrayList<>(commands.size());
-        EventOverflow overflow = null;
+        String failure = null;
         int bytesLeft = RESULT_BYTES_MAX;
         for (int i = 0; i < commands.size(); i++) {
             if (only != null
@@ -174,14 +174,18 @@ final class Participant {
                 continue;
             }
             ExchangeMachine.Execution execution = machine.apply(firstEntry + i, commands.get(i), bytesLeft);
-            overflow = overflow == null ? execution.overflow() : overflow;
+            if (execution.overflow() != null) {
+                failure = "a command has no result: " + execution.overflow().describe();
+            } else if (execution.isRefused()) {
+                failure = "a command has passed its check, and then refused itself; it must not depend on the time";
+            }
             if (execution.result() != null) {
                 results.add(execution.result());
                 bytesLeft -= execution.result().length;
             }
         }
-        if (overflow != null) {
-            return TransactionReply.of(Status.BROKEN, "a command has no result: " + overflow.describe());
+        if (failure != null) {
+            return TransactionReply.of(Status.BROKEN, failure);
         }
         return results.size() == commands.size()
                 ? new TransactionReply(Status.COMMITTED, "", results)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.store;
 
+import io.paxos.model.emitted.EmittedEvents;
 import io.paxos.model.Entry;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -40,6 +41,9 @@ public final class RunningCommand<R> {
             return Objects.requireNonNull(refusal);
         } finally {
             thread = null;
+            if (isRefused()) {
+ EmittedEvents.markRefused(entry.events());
+ }
             if (isRefused() && !(entry.events().isEmpty() && entry.messages().isEmpty())) {
                 entry.events().clear();
             }

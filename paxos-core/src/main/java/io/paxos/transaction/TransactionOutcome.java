@@ -36,7 +36,7 @@ public sealed interface TransactionOutcome {
 
     /**
      * The transaction was committed, but a command did not take effect. An operator has restored or deleted its group
-     * or released its locks, or the command has emitted oversized events.
+     * or released its locks. Or the command has emitted oversized events, or has refused itself after its check.
      */
     record Broken(String detail) implements TransactionOutcome {}
 

@@ -98,7 +98,7 @@ public final class KeyedValueMachine<S, C, R, Q, A> extends KeyedTypedStateMachi
     protected R execute(C command, Entry entry) {
         byte[] key = keysOf(command).get(0);
         try {
-            Transition<S, R> transition = definition.step().apply(valueOf(key), command, entry);
+            Transition<S, R> transition = definition.apply(valueOf(key), command, entry);
             byte[] next = definition.states().encode(transition.state());
             values.set(key, Arrays.equals(next, initial) ? null : next);
             return transition.result();

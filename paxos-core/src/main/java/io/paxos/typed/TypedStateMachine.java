@@ -105,7 +105,9 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
             }
             undo.run();
             if (refusal.isPresent()) {
-                return refusal;
+                return trial == TrialEntries.EARLIEST
+                        ? refusal
+                        : Optional.of("a command depends on the time; later its refusal would be: " + refusal.get());
             }
         }
         return Optional.empty();

@@ -66,6 +66,15 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
             Step<S, C, R> step,
             @Nullable Predicate<? super R> refusals) {
 
+        /** Applies a command that is not only tried. */
+        Transition<S, R> apply(S state, C command, Entry entry) {
+            Transition<S, R> transition = step.apply(state, command, entry);
+            if (refusals != null && refusals.test(transition.result())) {
+                EmittedEvents.markRefused(entry.events());
+            }
+            return transition;
+        }
+
         Optional<R> refusalIn(Transition<S, R> transition) {
             return Optional.of(transition.result()).filter(result -> refusals != null && refusals.test(result));
         }
@@ -184,7 +193,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     @Override
     protected R execute(C command, Entry entry) {
         try {
-            Transition<S, R> transition = definition.step.apply(state, command, entry);
+            Transition<S, R> transition = definition.apply(state, command, entry);
             state = transition.state();
             return transition.result();
         } catch (RuntimeException thrown) {

@@ -87,10 +87,10 @@ final class ScriptedGroup implements ExchangeMachine {
     public Execution apply(int entry, byte[] command, int resultBytesMax) {
         entries.add(entry);
         if (new String(command, UTF_8).endsWith("undone")) {
-            return new Execution(null, EventOverflow.UNDONE);
+            return new Execution(null, EventOverflow.UNDONE, false);
         }
         applied.add(new String(command, UTF_8));
         byte[] result = resultBytes == 0 ? command : new byte[resultBytes];
-        return new Execution(result.length <= resultBytesMax ? result : null, null);
+        return new Execution(result.length <= resultBytesMax ? result : null, null, false);
     }
 }

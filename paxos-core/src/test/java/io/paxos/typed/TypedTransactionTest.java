@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.transaction.TransactionOutcome;
 import io.paxos.Accounts;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
@@ -92,6 +93,26 @@ class TypedTransactionTest {
                     .join()
                     .resultsOrThrow()
                     .equals(List.of("6", "4")));
+        }
+    }
+
+    /** No trial has the position of a real command, so these commands pass their checks. */
+    @Test
+    void aCommandThatRefusesItselfAfterItsCheckBreaksItsTransactionAndReturnsItsMessage() {
+        Step<Long, String, String> step = (balance, command, entry) ->
+                command.startsWith(BOB) && entry.position().slot() < 1_000
+                        ? new Transition<>(balance, "no: not now")
+                        : book(balance, command, entry);
+        try (var hosts = TestHostCluster.of(1, 2, group -> ValueMachine.of(CODECS, 0L, Codec.LONG, step)
+                .withTransactions(result -> result.startsWith("no"))
+                .perKey(TypedTransactionTest::accountOf, name -> name))) {
+            var bank = CODECS.on(hosts.host(1), TypedTransactionTest::accountOf);
+
+            var half = bank.transaction().add(ANN + " 5").add(BOB + " 5").commit().join();
+            assertEquals("3", bank.submit(ANN + " -2 " + BOB).join());
+
+            assertEquals(TransactionOutcome.Broken.class, half.outcome().getClass());
+            hosts.await("the message returns", () -> bank.submit(ANN + " 0").join().equals("5"));
         }
     }
 

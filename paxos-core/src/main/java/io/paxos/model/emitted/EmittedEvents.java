@@ -84,6 +84,7 @@ public final class EmittedEvents extends AbstractList<byte[]> {
 
     private int bytes;
     private boolean isSealed;
+    private boolean isRefused;
 
     /** Returns the size that counts against {@link #BYTES_MAX}. */
     public static int bytesOf(List<byte[]> events) {
@@ -139,6 +140,17 @@ public final class EmittedEvents extends AbstractList<byte[]> {
         events = null;
         messages = null;
         bytes = 0;
+    }
+
+    /** Records that the entry's command has refused itself, so that a transaction or a sender learns of that. */
+    public static void markRefused(List<byte[]> eventsOfEntry) {
+        if (eventsOfEntry instanceof EmittedEvents emitted) {
+            emitted.isRefused = true;
+        }
+    }
+
+    public boolean isRefused() {
+        return isRefused;
     }
 
     /** Refuses all later changes, which no reader would see. */
