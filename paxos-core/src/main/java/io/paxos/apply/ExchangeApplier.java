@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.model.GroupName;
 import io.paxos.exchange.Exchange;
 import io.paxos.exchange.ExchangeCommand;
 import io.paxos.exchange.ExchangeMachine;
@@ -40,6 +41,9 @@ final class ExchangeApplier implements ExchangeMachine {
     private final Entries entries;
     private final Exchange exchange;
     final MachineTape tape = new MachineTape();
+
+    /** Null in a cluster with one log. */
+    @Nullable GroupName group;
 
     // The current slot.
     private ReplicatedTables tables = new ReplicatedTables();
@@ -110,10 +114,18 @@ final class ExchangeApplier implements ExchangeMachine {
     /** Adds the messages that the command at this position has just sent to the outbox. */
     void send(Position position, List<GroupMessage> messages) {
         for (GroupMessage message : messages) {
-            SentMessage sent = SentMessage.of(position.index(), message, application::keys);
+            SentMessage sent = SentMessage.of(position.index(), message, keyOwners(), application::keys);
             tape.record(sent);
             tablesInUse().send(slot, sent);
         }
+    }
+
+    private SentMessage.KeyOwners keyOwners() {
+        GroupName name = group;
+        if (name == null || name.group() <= name.hashSlotGroups() || tables.range != null) {
+            return SentMessage.KeyOwners.INCLUDE_SENDER;
+        }
+        return name.hashSlotGroups() == 0 ? SentMessage.KeyOwners.NONE : SentMessage.KeyOwners.OTHER_GROUPS;
     }
 
     /** During a replay, adds the messages that the command at this position once sent. */

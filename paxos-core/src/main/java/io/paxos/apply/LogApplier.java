@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.model.ClusterId;
+import io.paxos.model.GroupName;
 import io.paxos.event.EventLog;
 import io.paxos.exchange.Exchange;
 import io.paxos.model.Ballot;
@@ -99,6 +101,12 @@ public final class LogApplier {
         this.ownAttachment = new AttachedSession(ownSession, ownBoot, null);
         this.attached = new AttachedSessions(ownAttachment);
         this.commands = new CommandApplier(application, ownAttachment, attached, events, ranges);
+    }
+
+    /** Sets the name of the log, which tells a group whether it owns keys. Call it before the start. */
+    public LogApplier in(ClusterId cluster) {
+        commands.exchange.group = GroupName.parse(cluster).orElse(null);
+        return this;
     }
 
     /** Sets the cluster's initial membership. Any thread may call this, before the first slot. */

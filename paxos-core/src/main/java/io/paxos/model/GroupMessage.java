@@ -50,8 +50,9 @@ public final class GroupMessage {
 
     /**
      * Returns this message with the command that returns to the sender if the message is refused. That command takes
-     * effect exactly once, in the group that owns its keys. Without keys, it takes effect in the sender's group.
-     * Neither {@code validate} nor {@code check} can refuse it.
+     * effect exactly once, in the group that owns its keys. Without keys, or if the sender has no hash slots, it takes
+     * effect in the sender's group. Neither {@code validate} nor {@code check} can refuse it, and it must not refuse
+     * itself.
      */
     public GroupMessage ifRefused(byte[] command) {
         return new GroupMessage(group, key, this.command, command.clone());

@@ -48,7 +48,7 @@ final class ScriptedGroup implements ExchangeMachine {
     }
 
     void send(GroupMessage message) {
-        tables.send(slot, SentMessage.of(0, message, command -> List.of()));
+        tables.send(slot, SentMessage.of(0, message, SentMessage.KeyOwners.INCLUDE_SENDER, command -> List.of()));
     }
 
     @Override
