@@ -75,10 +75,17 @@ public final class Coordinator {
     /** Records the answer of a group. If that aborts the transaction, returns the abort of the own part. */
     synchronized @Nullable Request onAnswer(int group, Answer answer) {
         OpenPart part = find(group, answer.transaction());
-        if (part == null || !part.transaction.onReply(part.index, answer.step(), answer.reply())) {
+        if (part == null) {
             return null;
         }
         OpenTransaction transaction = part.transaction;
+        TransactionReply reply = answer.reply();
+        boolean lacksSpace = !reply.results().isEmpty() && openBytes + reply.bytes() > 2L * OPEN_BYTES_MAX;
+        long bytesBefore = transaction.bytes();
+        if (!transaction.onReply(part.index, answer.step(), lacksSpace ? TransactionReply.of(Status.RESULTS_GONE) : reply)) {
+            return null;
+        }
+        openBytes += transaction.bytes() - bytesBefore;
         boolean aborts = answer.step() == Step.PREPARE && transaction.step() == Step.ABORT;
         if (aborts) {
             forgetPart(ExchangeCommand.OWN_GROUP, transaction.id);

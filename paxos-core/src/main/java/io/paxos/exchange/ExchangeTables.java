@@ -298,7 +298,7 @@ public final class ExchangeTables {
         return last;
     }
 
-    /** Applies or refuses a message. Returns false if it must wait for a lock or a split. */
+    /** Applies or refuses a message. Returns false if it must wait for a lock, a split or space in the outbox. */
     private boolean take(Delivery delivery, int entry, ExchangeMachine machine) {
         Envelope message = delivery.messages().get(entry);
         GroupRange range = machine.range();
@@ -310,6 +310,9 @@ public final class ExchangeTables {
         if (message.type() == Envelope.Type.RELEASE) {
             outbox.release();
             return true;
+        }
+        if (!delivery.route().isSender() && outbox.isAtHardLimit()) {
+            return false;
         }
         boolean isRefused = message.type() == Envelope.Type.REJECTED;
         if (!isRefused) {

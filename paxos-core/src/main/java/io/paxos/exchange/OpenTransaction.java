@@ -32,6 +32,7 @@ final class OpenTransaction {
     final Position id;
     final long sinceMillis;
     final List<Part> parts;
+    private final int commandBytes;
     private final @Nullable Seniority seniority;
 
     /** The latest reply of each part. */
@@ -43,6 +44,7 @@ final class OpenTransaction {
         this.id = id;
         this.sinceMillis = sinceMillis;
         this.parts = submission.parts();
+        this.commandBytes = parts.stream().mapToInt(part -> ExchangeCodec.bytesOf(part.commands())).sum();
         this.seniority = submission.seniority();
         this.replies = new ArrayList<>(Collections.nCopies(parts.size(), NO_VOTE));
         replies.set(0, TransactionReply.of(Status.PREPARED));
@@ -117,11 +119,9 @@ final class OpenTransaction {
                 .sum();
     }
 
-    /** Returns the size of the commands. */
-    int bytes() {
-        return parts.stream()
-                .mapToInt(part -> ExchangeCodec.bytesOf(part.commands()))
-                .sum();
+    /** Returns the size of the commands and of the results so far. */
+    long bytes() {
+        return commandBytes + resultBytes();
     }
 
     void writeTo(FieldBuffer out) {

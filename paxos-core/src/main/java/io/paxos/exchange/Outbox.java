@@ -30,6 +30,9 @@ public final class Outbox {
 
     public static final int BYTES_MAX = 16 << 20;
 
+    /** From this multiple of those sizes on, the messages of other groups wait too, so that the outbox has a bound. */
+    static final int HARD_LIMIT_FACTOR = 4;
+
     private static final int DELIVERY_MESSAGES_MAX = 1_024;
 
     private final TreeMap<Position, Envelope> messages = new TreeMap<>();
@@ -166,6 +169,10 @@ public final class Outbox {
 
     synchronized boolean isFull() {
         return messages.size() >= MESSAGES_MAX || bytes >= BYTES_MAX;
+    }
+
+    synchronized boolean isAtHardLimit() {
+        return messages.size() >= HARD_LIMIT_FACTOR * MESSAGES_MAX || bytes >= (long) HARD_LIMIT_FACTOR * BYTES_MAX;
     }
 
     synchronized ExchangeStatus.Messages status() {

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotStore {
 
     /** Maximum size of an encoded session table. */
-    public static final int SESSIONS_BYTES_MAX = 64 << 20;
+    public static final int SESSIONS_BYTES_MAX = 256 << 20;
 
     /** Maximum number of bytes that one call of {@link #bytes} returns. */
     public static final int READ_BYTES_MAX = 1 << 20;

@@ -182,4 +182,19 @@ class MessageTablesTest {
 
         assertEquals(List.of("2 a", "2 a"), two.applied);
     }
+
+    @Test
+    void messagesOfOtherGroupsWaitAtTheHardLimit() {
+        var large = GroupMessage.toGroup(3, new byte[GroupMessage.BYTES_MAX]);
+        for (int i = 0; i < Outbox.HARD_LIMIT_FACTOR * Outbox.BYTES_MAX / GroupMessage.BYTES_MAX; i++) {
+            two.send(large);
+        }
+        one.send(GroupMessage.toKey(bytes("k"), bytes("2 b")));
+        var delivery = new Delivery(new Sender(1, 0), TO_TWO, next(one, TO_TWO));
+
+        assertEquals(0, two.tables.apply(Position.FIRST, delivery, two).length);
+        two.tables.outbox().confirm(new Route(3, HashSlotRange.EMPTY, false), two.tables.outbox().status().oldest());
+        two.tables.apply(Position.FIRST, delivery, two);
+        assertEquals(List.of("2 b"), two.applied);
+    }
 }

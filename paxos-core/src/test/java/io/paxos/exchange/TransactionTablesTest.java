@@ -290,4 +290,20 @@ class TransactionTablesTest {
 
         assertArrayEquals(GoldenFile.read("exchange", "tables-v1.hex"), one.tables.encodeSection());
     }
+
+    @Test
+    void resultsThatWaitForAFailedGroupCountAgainstTheTable() {
+        one.resultBytes = Participant.RESULT_BYTES_MAX;
+        var submission = new Submission(List.of(new Part(1, commands("1 a")), new Part(2, commands("2 b"))));
+        int accepted = 0;
+        for (Position id = FIRST; accepted < 100; id = new Position(id.slot() + 1, 0), accepted++) {
+            if (TransactionReply.decode(one.tables.apply(id, submission, one)).status() != Status.PENDING) {
+                break;
+            }
+            one.tables.apply(id, new Replies(2, List.of(new Answer(id, Step.PREPARE, TransactionReply.of(Status.PREPARED)))), one);
+            one.tables.apply(id, due(ExchangeCommand.OWN_GROUP), one);
+        }
+
+        assertEquals(32, accepted);
+    }
 }
