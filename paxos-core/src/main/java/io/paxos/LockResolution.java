@@ -29,8 +29,8 @@ record LockResolution(HostRelay relay, int group, int coordinator, Duration time
                 .whenComplete((report, thrown) -> {
                     if (thrown != null) {
                         count.completeExceptionally(thrown);
-                    } else if (hasWork(report)) {
-                        relay.executeInExchange(() -> unlock(outcome -> complete(count, outcome)));
+                    } else if (report.outbox().isHeld() || hasLocks(report)) {
+                        relay.executeInExchange(() -> unlock(!hasLocks(report), outcome -> complete(count, outcome)));
                     } else {
                         count.complete(0); // The command would raise the format of a cluster that needs none.
                     }
@@ -38,15 +38,14 @@ record LockResolution(HostRelay relay, int group, int coordinator, Duration time
         return count;
     }
 
-    private boolean hasWork(ExchangeReport report) {
-        return report.outbox().isHeld()
-                || report.locks().stream().anyMatch(lock -> lock.owner().coordinator() == coordinator);
+    private boolean hasLocks(ExchangeReport report) {
+ return report.locks().stream().anyMatch(lock -> lock.owner().coordinator() == coordinator);
     }
 
     /** Loading the routes enables the exchange, which a cluster with restored locks may still lack. */
-    private void unlock(Consumer<CommandOutcome> completion) {
+    private void unlock(boolean releasesOutbox, Consumer<CommandOutcome> completion) {
         RelayedExchange exchange = relay.host.core.relay().exchange();
-        byte[] command = ExchangeCodec.encode(new ExchangeCommand.Unlock(coordinator));
+        byte[] command = ExchangeCodec.encode(new ExchangeCommand.Unlock(coordinator, releasesOutbox));
         exchange.transactions()
                 .loadRoutes(
                         false,

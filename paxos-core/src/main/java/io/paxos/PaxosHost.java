@@ -364,15 +364,14 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * Deletes a group from {@link #createGroup}, with all its data. Its number is never used again.
      *
      * <p>Its undelivered messages are lost, and messages to it return to their senders. Its open transactions may stay
-     * applied in only some groups, and leave locks for {@link #resolveTransactions}. So first check that
-     * {@link #listTransactions} does not name the group.
+     * applied in only some groups, because the others abort their parts. So first check that {@link #listTransactions}
+     * does not name the group.
      */
     public CompletableFuture<Void> deleteGroup(int group, Duration timeout) {
         return plans.change(planner -> planner.deleteGroup(group), timeout).thenAccept(isDeleted -> {
             if (isDeleted && placement().hasExchange()) {
                 LOG.warn(
-                        "{}: group {} is deleted with its outbox and its open transactions. Run transaction list, and"
-                                + " resolve the locks that it has left",
+                        "{}: group {} is deleted with its outbox and its open transactions, which other groups now abort",
                         node(),
                         group);
             }
@@ -506,8 +505,8 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     /**
      * Aborts one group's parts of all transactions of a coordinator, and removes their locks. <b>This can break
-     * atomicity</b>, because other groups may apply their parts. Use it for the locks that a restore or a deletion has
-     * left. It also lets a held outbox send, whose messages can then overtake those of the group's parent.
+     * atomicity</b>, because other groups may apply their parts. Use it for the locks that a restore has left. If
+     * there is no such lock, it lets a held outbox send, whose messages can then overtake those of the group's parent.
      *
      * @param timeout bounds each wait
      * @return the number of removed locks

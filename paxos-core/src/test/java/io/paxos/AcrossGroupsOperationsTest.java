@@ -305,7 +305,7 @@ class AcrossGroupsOperationsTest {
     }
 
     @Test
-    void theLockOfADeletedCoordinatorIsListedAndResolved() {
+    void theLocksOfADeletedCoordinatorEndByThemselves() {
         try (var hosts = threeGroups().start()) {
             PaxosHost<Accounts> host = hosts.host(1);
             host.createGroup(7, TIMEOUT).join();
@@ -323,14 +323,8 @@ class AcrossGroupsOperationsTest {
                 mayVote.complete(true);
             }
 
-            hosts.await("the locks are old", () -> oldLocks(host).size() == 2);
-            for (ListedLock lock : oldLocks(host)) {
-                assertEquals(CoordinatorState.MISSING, lock.coordinatorState());
-                assertEquals(List.of(), lock.hashSlots());
-                assertEquals(
-                        1, host.resolveTransactions(lock.group(), 7, TIMEOUT).join());
-            }
-            assertEquals(1, balanceIn(host.submit(add(BOB, 1)).join()));
+            hosts.await("the locks end", () -> metric(host, "group.locks.2") + metric(host, "group.locks.3") == 0);
+            assertTrue(host.transaction().add(2, sum()).add(3, sum()).commit(TIMEOUT).join().isCommitted());
         }
     }
 

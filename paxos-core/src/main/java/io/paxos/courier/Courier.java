@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.courier;
 
+import java.util.Set;
+import io.paxos.exchange.ExchangeCommand.Unlock;
 import io.paxos.exchange.Coordinator;
 import io.paxos.exchange.Exchange;
 import io.paxos.exchange.ExchangeCodec;
@@ -41,6 +43,7 @@ final class Courier {
     private long nowMillis;
     private long dueMillis = Long.MAX_VALUE;
     private long nextScanMillis = Long.MIN_VALUE;
+    private long nextOrphanScanMillis = Long.MIN_VALUE;
     private long pauseEndsMillis = Long.MAX_VALUE;
     private int openCommands;
 
@@ -77,6 +80,7 @@ final class Courier {
             if (isWorking && ports.ensureEnabled()) {
                 sendRequests(tables.coordinator());
                 sendMessages(tables.outbox());
+                unlockOrphans(tables);
             }
         }
         pauseLocksIfWanted();
@@ -113,6 +117,17 @@ final class Courier {
             messageLanes
                     .computeIfAbsent(target, key -> new MessageLane(this, target))
                     .send(outbox, lastByNumber.get(target));
+        }
+    }
+
+    /** A deleted coordinator never ends its transactions, and its number is never used again. */
+    private void unlockOrphans(ExchangeTables tables) {
+        Set<Integer> deleted = ports.placement().deletedGroups();
+        if (!deleted.isEmpty() && !waitsUntil(nextOrphanScanMillis)) {
+            nextOrphanScanMillis = nowMillis + timeoutMillis;
+            tables.lockingGroups().stream()
+                    .filter(deleted::contains)
+                    .forEach(coordinator -> submit(group, new Unlock(coordinator, false), outcome -> {}));
         }
     }
 

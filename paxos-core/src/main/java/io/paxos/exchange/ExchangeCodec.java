@@ -73,7 +73,7 @@ public final class ExchangeCodec {
             out.putByte(LOOKUP).putInt(lookup.group()).putConstant(lookup.existence());
             out.putPosition(lookup.last());
         } else if (command instanceof Unlock unlock) {
-            out.putByte(UNLOCK).putInt(unlock.coordinator());
+            out.putByte(UNLOCK).putInt(unlock.coordinator()).putBoolean(unlock.releasesOutbox());
         } else {
             out.putByte(PAUSE);
         }
@@ -99,7 +99,7 @@ public final class ExchangeCodec {
             case RECEIPT -> new Receipt(readRoute(in), in.getPosition());
             case LOOKUP -> new Lookup(in.getInt(), in.getConstant(Existence.values()), in.getPosition());
             case PAUSE -> new Pause();
-            case UNLOCK -> new Unlock(in.getInt());
+            case UNLOCK -> new Unlock(in.getInt(), in.getBoolean());
             default -> throw new IllegalArgumentException("type " + type + " is unknown to this version");
         };
     }

@@ -193,8 +193,9 @@ public sealed interface ExchangeCommand {
     record Pause() implements ExchangeCommand {}
 
     /**
-     * An operator's order after a restore. It aborts this group's parts of all transactions of the coordinator. It also
-     * lets the child of a split send, if its parent has lost the {@link Envelope.Type#RELEASE}.
+     * Aborts this group's parts of all transactions of a coordinator that was deleted or restored.
+     *
+     * @param releasesOutbox lets a child of a split send, whose parent has lost the {@link Envelope.Type#RELEASE}
      */
-    record Unlock(int coordinator) implements ExchangeCommand {}
+    record Unlock(int coordinator, boolean releasesOutbox) implements ExchangeCommand {}
 }

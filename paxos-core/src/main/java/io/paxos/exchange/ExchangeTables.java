@@ -116,6 +116,11 @@ public final class ExchangeTables {
         return blocking;
     }
 
+    /** Returns the groups whose transactions hold locks here. */
+    public List<Integer> lockingGroups() {
+        return locks.all().stream().map(lock -> lock.owner().coordinator()).distinct().toList();
+    }
+
     public boolean isLockedBy(TransactionId owner) {
         return locks.isHeldBy(owner);
     }
@@ -174,7 +179,7 @@ public final class ExchangeTables {
             outbox.apply(position.slot(), lookup);
         } else if (command instanceof Unlock unlock) {
             return FieldBuffer.empty()
-                    .putInt(unlock(unlock.coordinator(), nowMillis))
+                    .putInt(unlock(unlock, nowMillis))
                     .toArray();
         } else {
             SlotLocks.Lock blocking = locks.oldestOn(List.of());
@@ -263,8 +268,11 @@ public final class ExchangeTables {
         }
     }
 
-    private int unlock(int group, long nowMillis) {
-        outbox.release();
+    private int unlock(Unlock order, long nowMillis) {
+        if (order.releasesOutbox()) {
+            outbox.release();
+        }
+        int group = order.coordinator();
         return group < 1 || group == Integer.MAX_VALUE
                 ? 0
                 : locks.unlockAll(TransactionId.firstOf(group), TransactionId.firstOf(group + 1), nowMillis);

@@ -56,7 +56,7 @@ final class ExchangeFuzzTest {
                 new Receipt(ROUTE, ID),
                 new Lookup(2, Existence.EXISTS, ID),
                 new Pause(),
-                new Unlock(1));
+                new Unlock(1, true));
         return Stream.concat(
                 all.map(ExchangeCodec::encode), Stream.of(reply, group.tables.encodeSection(), new byte[0]));
     }

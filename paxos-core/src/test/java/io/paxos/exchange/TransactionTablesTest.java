@@ -253,9 +253,9 @@ class TransactionTablesTest {
     void aCommitAfterAnOperatorsUnlockIsReportedAsBroken() {
         submit("1 a", "2 b");
         report(Step.PREPARE, ask(due(2)));
-        two.log(new Unlock(3));
+        two.log(new Unlock(3, false));
         assertTrue(two.tables.locks.hasLocks());
-        two.log(new Unlock(1));
+        two.log(new Unlock(1, false));
         one.log(due(ExchangeCommand.OWN_GROUP));
         report(Step.COMMIT, ask(due(2)));
 
