@@ -40,6 +40,9 @@ public final class TransactionRun {
     /** Pauses grow with the transaction's age. Otherwise a stuck lock would fill the log with attempts. */
     private static final int AGE_PER_PAUSE = 16;
 
+    /** If current routes fail this often, no split is the cause: the caller has named the wrong group. */
+    private static final int MOVES_MAX = 3;
+
     /** Stays well below the life of a claim. */
     private static final long PAUSE_MILLIS_MAX = 100;
 
@@ -53,6 +56,7 @@ public final class TransactionRun {
 
     // The latest attempt.
     private int attempts;
+    private int moves;
     private long beganMillis;
     private int coordinator;
 
@@ -76,6 +80,7 @@ public final class TransactionRun {
         startMillis = port.nowMillis();
         deadlineMillis = startMillis + timeoutMillis;
         attempts = 0;
+        moves = 0;
         if (resumption != null) {
             resumption.run();
         } else if (items.isEmpty()) {
@@ -176,7 +181,7 @@ public final class TransactionRun {
             case CONFLICT -> retry(false, Reason.CONFLICT, reply.reason());
             case UNREACHABLE -> retry(false, Reason.UNAVAILABLE, reply.reason());
             case MOVED -> {
-                if (attempts > 1 && items.stream().allMatch(item -> item.group() != 0)) {
+                if (++moves > MOVES_MAX) {
                     refuse(Reason.INVALID, reply.reason());
                 } else {
                     retry(true, Reason.INVALID, reply.reason());

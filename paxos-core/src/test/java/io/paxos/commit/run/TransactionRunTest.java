@@ -62,6 +62,17 @@ class TransactionRunTest implements TransactionPort, TransactionPort.Routes {
     }
 
     @Test
+    void aKeyOfAnotherGroupIsRefusedLongBeforeTheDeadline() {
+        run.start(5_000, outcomes::add);
+        while (!submissions.isEmpty()) {
+            answerSubmission(Status.MOVED);
+        }
+
+        assertEquals(List.of(new TransactionOutcome.Refused(TransactionOutcome.Reason.INVALID, "")), outcomes);
+        assertEquals(30, nowMillis);
+    }
+
+    @Test
     void theOutcomeFromARestoredCoordinatorIsNotTrusted() {
         run.start(100, outcomes::add);
         answerSubmission(Status.PENDING);
