@@ -39,7 +39,7 @@ record LockResolution(HostRelay relay, int group, int coordinator, Duration time
     }
 
     private boolean hasLocks(ExchangeReport report) {
- return report.locks().stream().anyMatch(lock -> lock.owner().coordinator() == coordinator);
+        return report.locks().stream().anyMatch(lock -> lock.owner().coordinator() == coordinator);
     }
 
     /** Loading the routes enables the exchange, which a cluster with restored locks may still lack. */

@@ -324,7 +324,12 @@ class AcrossGroupsOperationsTest {
             }
 
             hosts.await("the locks end", () -> metric(host, "group.locks.2") + metric(host, "group.locks.3") == 0);
-            assertTrue(host.transaction().add(2, sum()).add(3, sum()).commit(TIMEOUT).join().isCommitted());
+            assertTrue(host.transaction()
+                    .add(2, sum())
+                    .add(3, sum())
+                    .commit(TIMEOUT)
+                    .join()
+                    .isCommitted());
         }
     }
 

@@ -190,13 +190,17 @@ class AcrossGroupsTest {
     @Test
     void aGroupWithoutHashSlotsGetsItsRefundsItself() {
         for (int groupsWithKeys : List.of(0, 1)) {
-            try (var hosts = TestHostCluster.builder(group -> new Accounts()).hosts(1).groups(groupsWithKeys).start()) {
+            try (var hosts = TestHostCluster.builder(group -> new Accounts())
+                    .hosts(1)
+                    .groups(groupsWithKeys)
+                    .start()) {
                 hosts.host(1).createGroup(7, TIMEOUT).join();
                 ReplicatedLog tenant = hosts.host(1).log(7);
                 tenant.submit(add(ANN, 10)).join();
 
                 assertEquals(7, balanceIn(tenant.submit(send(ANN, 3, "closed")).join()));
-                hosts.await("the refund", () -> balanceIn(tenant.submit(get(ANN)).join()) == 10);
+                hosts.await(
+                        "the refund", () -> balanceIn(tenant.submit(get(ANN)).join()) == 10);
             }
         }
     }

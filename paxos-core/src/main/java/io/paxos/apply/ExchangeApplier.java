@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.model.GroupName;
 import io.paxos.exchange.Exchange;
 import io.paxos.exchange.ExchangeCommand;
 import io.paxos.exchange.ExchangeMachine;
@@ -9,6 +8,7 @@ import io.paxos.exchange.ExchangeTables;
 import io.paxos.exchange.SentMessage;
 import io.paxos.exchange.TransactionReply;
 import io.paxos.model.GroupMessage;
+import io.paxos.model.GroupName;
 import io.paxos.model.HashSlots;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -43,7 +43,8 @@ final class ExchangeApplier implements ExchangeMachine {
     final MachineTape tape = new MachineTape();
 
     /** Null in a cluster with one log. */
-    @Nullable GroupName group;
+    @Nullable
+    GroupName group;
 
     // The current slot.
     private ReplicatedTables tables = new ReplicatedTables();
@@ -197,10 +198,13 @@ final class ExchangeApplier implements ExchangeMachine {
         entries.onExecuted();
         Execution execution = tape.answer(
                 () -> call(position, command, resultBytesMax),
-                (out, done) ->
-                        out.putOptional(done.result(), out::putBytes).putOptional(done.overflow(), out::putConstant).putBoolean(done.isRefused()),
+                (out, done) -> out.putOptional(done.result(), out::putBytes)
+                        .putOptional(done.overflow(), out::putConstant)
+                        .putBoolean(done.isRefused()),
                 in -> new Execution(
-                        in.getOptional(in::getBytes), in.getOptional(() -> in.getConstant(EventOverflow.values())), in.getBoolean()));
+                        in.getOptional(in::getBytes),
+                        in.getOptional(() -> in.getConstant(EventOverflow.values())),
+                        in.getBoolean()));
         sendRecorded(position);
         return execution;
     }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.model.ClusterId;
-import io.paxos.model.GroupName;
 import io.paxos.event.EventLog;
 import io.paxos.exchange.Exchange;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
+import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
+import io.paxos.model.GroupName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;

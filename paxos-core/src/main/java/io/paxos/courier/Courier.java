@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.courier;
 
-import java.util.Set;
-import io.paxos.exchange.ExchangeCommand.Unlock;
 import io.paxos.exchange.Coordinator;
 import io.paxos.exchange.Exchange;
 import io.paxos.exchange.ExchangeCodec;
 import io.paxos.exchange.ExchangeCommand;
 import io.paxos.exchange.ExchangeCommand.Pause;
 import io.paxos.exchange.ExchangeCommand.Sender;
+import io.paxos.exchange.ExchangeCommand.Unlock;
 import io.paxos.exchange.ExchangeTables;
 import io.paxos.exchange.Outbox;
 import io.paxos.exchange.SlotLocks;
 import io.paxos.model.Position;
 import io.paxos.session.client.CommandOutcome;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;

@@ -82,7 +82,8 @@ public final class Coordinator {
         TransactionReply reply = answer.reply();
         boolean lacksSpace = !reply.results().isEmpty() && openBytes + reply.bytes() > 2L * OPEN_BYTES_MAX;
         long bytesBefore = transaction.bytes();
-        if (!transaction.onReply(part.index, answer.step(), lacksSpace ? TransactionReply.of(Status.RESULTS_GONE) : reply)) {
+        if (!transaction.onReply(
+                part.index, answer.step(), lacksSpace ? TransactionReply.of(Status.RESULTS_GONE) : reply)) {
             return null;
         }
         openBytes += transaction.bytes() - bytesBefore;

@@ -119,7 +119,10 @@ public final class Exchange {
 
     public boolean hasWork() {
         ExchangeTables current = tables;
-        return current != null && (current.coordinator.hasOpenTransactions() || current.outbox.hasDueMessages() || current.locks.hasLocks());
+        return current != null
+                && (current.coordinator.hasOpenTransactions()
+                        || current.outbox.hasDueMessages()
+                        || current.locks.hasLocks());
     }
 
     void requestPause() {

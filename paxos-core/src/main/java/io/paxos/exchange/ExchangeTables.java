@@ -118,7 +118,10 @@ public final class ExchangeTables {
 
     /** Returns the groups whose transactions hold locks here. */
     public List<Integer> lockingGroups() {
-        return locks.all().stream().map(lock -> lock.owner().coordinator()).distinct().toList();
+        return locks.all().stream()
+                .map(lock -> lock.owner().coordinator())
+                .distinct()
+                .toList();
     }
 
     public boolean isLockedBy(TransactionId owner) {
@@ -178,9 +181,7 @@ public final class ExchangeTables {
         } else if (command instanceof Lookup lookup) {
             outbox.apply(position.slot(), lookup);
         } else if (command instanceof Unlock unlock) {
-            return FieldBuffer.empty()
-                    .putInt(unlock(unlock, nowMillis))
-                    .toArray();
+            return FieldBuffer.empty().putInt(unlock(unlock, nowMillis)).toArray();
         } else {
             SlotLocks.Lock blocking = locks.oldestOn(List.of());
             if (blocking != null) {

@@ -44,7 +44,9 @@ final class OpenTransaction {
         this.id = id;
         this.sinceMillis = sinceMillis;
         this.parts = submission.parts();
-        this.commandBytes = parts.stream().mapToInt(part -> ExchangeCodec.bytesOf(part.commands())).sum();
+        this.commandBytes = parts.stream()
+                .mapToInt(part -> ExchangeCodec.bytesOf(part.commands()))
+                .sum();
         this.seniority = submission.seniority();
         this.replies = new ArrayList<>(Collections.nCopies(parts.size(), NO_VOTE));
         replies.set(0, TransactionReply.of(Status.PREPARED));

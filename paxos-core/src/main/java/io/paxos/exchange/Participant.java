@@ -8,7 +8,6 @@ import io.paxos.exchange.TransactionReply.Status;
 import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
-import io.paxos.model.emitted.EventOverflow;
 import io.paxos.split.GroupRange;
 import java.util.ArrayList;
 import java.util.List;

@@ -29,16 +29,20 @@ public record SentMessage(int index, Envelope envelope) {
     }
 
     /** Resolves the targets of a message, with the function that returns the keys of a command. */
-    public static SentMessage of(int index, GroupMessage message, KeyOwners owners, Function<byte[], List<byte[]>> keys) {
+    public static SentMessage of(
+            int index, GroupMessage message, KeyOwners owners, Function<byte[], List<byte[]>> keys) {
         Envelope.Refund refund = message.commandIfRefused()
                 .map(back -> new Envelope.Refund(
-                        ownerOf(owners == KeyOwners.INCLUDE_SENDER ? keys.apply(back) : List.of()).orElse(Target.SENDER), back))
+                        ownerOf(owners == KeyOwners.INCLUDE_SENDER ? keys.apply(back) : List.of())
+                                .orElse(Target.SENDER),
+                        back))
                 .orElse(null);
         byte[] command = message.command();
         OptionalInt group = message.group();
         Optional<Target> to = group.isPresent()
                 ? Optional.of(group.getAsInt()).filter(number -> number > 0).map(Target::ofGroup)
-                : ownerOf(message.key().map(List::of).orElseGet(() -> keys.apply(command))).filter(owner -> owners != KeyOwners.NONE);
+                : ownerOf(message.key().map(List::of).orElseGet(() -> keys.apply(command)))
+                        .filter(owner -> owners != KeyOwners.NONE);
         var envelope = new Envelope(Position.FIRST, Envelope.Type.COMMAND, to.orElse(Target.SENDER), command, refund);
         return new SentMessage(index, to.isPresent() ? envelope : envelope.rejected());
     }

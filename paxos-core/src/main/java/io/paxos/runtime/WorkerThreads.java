@@ -44,7 +44,8 @@ record WorkerThreads(
                 components.journal(),
                 components.directory(),
                 components.settings().options().retention(),
-                new LogApplier(components.application(), SessionId.ofNode(recovered.self()), recovered.boot()).in(components.settings().cluster()),
+                new LogApplier(components.application(), SessionId.ofNode(recovered.self()), recovered.boot())
+                        .in(components.settings().cluster()),
                 inbox,
                 instruments.clock()::nowMillis,
                 snapshots,

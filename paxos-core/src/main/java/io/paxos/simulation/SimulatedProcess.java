@@ -172,7 +172,8 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
                 journal,
                 node.disk(),
                 cluster.driverOptions().retention(),
-                new LogApplier(application, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS).in(cluster.name()),
+                new LogApplier(application, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS)
+                        .in(cluster.name()),
                 inbox,
                 () -> node.clock().millisAt(cluster.nowMicros()),
                 snapshotHost,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.store;
 
-import io.paxos.model.emitted.EmittedEvents;
 import io.paxos.model.Entry;
+import io.paxos.model.emitted.EmittedEvents;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +42,8 @@ public final class RunningCommand<R> {
         } finally {
             thread = null;
             if (isRefused()) {
- EmittedEvents.markRefused(entry.events());
- }
+                EmittedEvents.markRefused(entry.events());
+            }
             if (isRefused() && !(entry.events().isEmpty() && entry.messages().isEmpty())) {
                 entry.events().clear();
             }

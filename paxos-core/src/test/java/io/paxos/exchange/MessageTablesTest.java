@@ -193,7 +193,11 @@ class MessageTablesTest {
         var delivery = new Delivery(new Sender(1, 0), TO_TWO, next(one, TO_TWO));
 
         assertEquals(0, two.tables.apply(Position.FIRST, delivery, two).length);
-        two.tables.outbox().confirm(new Route(3, HashSlotRange.EMPTY, false), two.tables.outbox().status().oldest());
+        two.tables
+                .outbox()
+                .confirm(
+                        new Route(3, HashSlotRange.EMPTY, false),
+                        two.tables.outbox().status().oldest());
         two.tables.apply(Position.FIRST, delivery, two);
         assertEquals(List.of("2 b"), two.applied);
     }

@@ -300,7 +300,10 @@ class TransactionTablesTest {
             if (TransactionReply.decode(one.tables.apply(id, submission, one)).status() != Status.PENDING) {
                 break;
             }
-            one.tables.apply(id, new Replies(2, List.of(new Answer(id, Step.PREPARE, TransactionReply.of(Status.PREPARED)))), one);
+            one.tables.apply(
+                    id,
+                    new Replies(2, List.of(new Answer(id, Step.PREPARE, TransactionReply.of(Status.PREPARED)))),
+                    one);
             one.tables.apply(id, due(ExchangeCommand.OWN_GROUP), one);
         }
 

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.transaction.TransactionOutcome;
 import io.paxos.Accounts;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import io.paxos.simulation.StateMachineCheck;
 import io.paxos.testing.TestHostCluster;
+import io.paxos.transaction.TransactionOutcome;
 import io.paxos.transaction.TransactionOutcome.Reason;
 import io.paxos.transaction.TransactionOutcome.Refused;
 import io.paxos.typed.ValueMachine.Step;
@@ -108,11 +108,13 @@ class TypedTransactionTest {
                 .perKey(TypedTransactionTest::accountOf, name -> name))) {
             var bank = CODECS.on(hosts.host(1), TypedTransactionTest::accountOf);
 
-            var half = bank.transaction().add(ANN + " 5").add(BOB + " 5").commit().join();
+            var half =
+                    bank.transaction().add(ANN + " 5").add(BOB + " 5").commit().join();
             assertEquals("3", bank.submit(ANN + " -2 " + BOB).join());
 
             assertEquals(TransactionOutcome.Broken.class, half.outcome().getClass());
-            hosts.await("the message returns", () -> bank.submit(ANN + " 0").join().equals("5"));
+            hosts.await(
+                    "the message returns", () -> bank.submit(ANN + " 0").join().equals("5"));
         }
     }
 

@@ -6,12 +6,16 @@ import org.jspecify.annotations.Nullable;
 /** The end of a command whose {@code apply} has not caught an {@link EmittedEvents.LimitException}. */
 public enum EventOverflow {
     /** The state machine has undone the command. */
-    UNDONE(1, "its events exceed " + EmittedEvents.BYTES_MAX + " bytes, or a message is too large, so the command is undone"),
+    UNDONE(
+            1,
+            "its events exceed " + EmittedEvents.BYTES_MAX
+                    + " bytes, or a message is too large, so the command is undone"),
 
     /** The command's earlier changes and events stay, on every replica alike. */
     INCOMPLETE(
             2,
-            "its events exceed " + EmittedEvents.BYTES_MAX + " bytes, or a message is too large, so apply has ended there,"
+            "its events exceed " + EmittedEvents.BYTES_MAX
+                    + " bytes, or a message is too large, so apply has ended there,"
                     + " and the command's earlier changes and events stay"),
 
     /** The command has tried to write a row that a split could take from it. The state machine has undone it. */
