@@ -371,7 +371,8 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
         return plans.change(planner -> planner.deleteGroup(group), timeout).thenAccept(isDeleted -> {
             if (isDeleted && placement().hasExchange()) {
                 LOG.warn(
-                        "{}: group {} is deleted with its outbox and its open transactions, which other groups now abort",
+                        "{}: group {} is deleted with its outbox and its open transactions, which other"
+                                + " groups now abort",
                         node(),
                         group);
             }

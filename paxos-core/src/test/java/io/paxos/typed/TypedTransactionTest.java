@@ -155,7 +155,7 @@ class TypedTransactionTest {
                 Optional.empty(),
                 verdictOf((state, command, entry) -> new Transition<>(entry.agreedTimeMillis(), "ok")));
         assertEquals(
-                Optional.of("late"),
+                Optional.of("a command depends on the time; later its refusal would be: late"),
                 verdictOf((state, command, entry) ->
                         new Transition<>(state, entry.agreedTimeMillis() < 60_000 ? "ok" : "late")));
         assertEquals(

@@ -316,7 +316,7 @@ class ClientTransactionsTest {
     void theEndpointKeepsImpossibleTransactionsAndExchangeCommandsOutOfTheLog() throws IOException {
         start(1, endpoint -> {});
         Part own = new Part(1, List.of(add(ANN, 1)));
-        byte[] unlock = ExchangeCodec.encode(new ExchangeCommand.Unlock(2));
+        byte[] unlock = ExchangeCodec.encode(new ExchangeCommand.Unlock(2, false));
         try (WireClient wire = join(hello(5))) {
             openSession(wire);
             assertEquals("group 9 does not exist", rejectionOf(wire, transaction(2, own, new Part(9, List.of(sum())))));
