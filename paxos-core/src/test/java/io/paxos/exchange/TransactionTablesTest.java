@@ -131,6 +131,16 @@ class TransactionTablesTest {
     }
 
     @Test
+    void aLockOutlastsTheDecisionUntilItsPartIsApplied() {
+        submit("1 a", "2 b");
+        report(Step.PREPARE, ask(due(2)));
+        assertEquals(new Admission.Waits(new TransactionId(0, FIRST)), one.tables.admit(bytes("1 c"), one));
+
+        one.log(due(ExchangeCommand.OWN_GROUP));
+        assertNull(one.tables.admit(bytes("1 c"), one));
+    }
+
+    @Test
     void repeatedRequestsHaveNoSecondEffect() {
         submit("1 a", "2 b");
         Requests prepare = due(2);

@@ -35,7 +35,10 @@ final class ExchangeMutants {
                         .in(
                                 PARTICIPANT,
                                 "if (!locks.isHeldBy(id)) {",
-                                "if (!locks.isHeldBy(id) && id.coordinator() != 0) {"),
+                                "if (!locks.isHeldBy(id) && id.coordinator() != 0) {")
+                        .caughtBy(
+                                "io.paxos.exchange.TransactionTablesTest#aLockOutlastsTheDecisionUntilItsPartIsApplied",
+                                "the commit usually shares a slot with the decision"),
                 Mutant.of("read-passes-lock", "M11", "a linearizable read shows half a transaction")
                         .in("exchange/ReadGuard", "lock != null && lock.slot() <= firstSlot", "false"),
                 Mutant.of("command-passes-lock", "M11", "a command changes a key between its check and the commit")
