@@ -8,7 +8,6 @@ final class SessionMutants {
 
     private static final String TABLE = "session/SessionTable";
     private static final String CODEC = "session/SessionCodec";
-    private static final String APPLY = "apply/LogApplier";
     private static final String AGREEMENT = "driver/HashComparison";
     private static final String TABLE_TEST = "io.paxos.session.SessionTableTest#";
     private static final String AGREEMENT_TEST = "io.paxos.driver.DivergenceDetectorTest#";
