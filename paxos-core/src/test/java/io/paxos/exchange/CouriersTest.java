@@ -122,7 +122,7 @@ class CouriersTest {
 
         @Override
         public Placement placement() {
-            throw new AssertionError("only messages and missing groups need the placement");
+            return Placement.EMPTY;
         }
 
         @Override

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.paxos.build.GoldenFile;
 import io.paxos.exchange.ExchangeCommand.Answer;
 import io.paxos.exchange.ExchangeCommand.Delivery;
 import io.paxos.exchange.ExchangeCommand.Existence;
@@ -29,10 +30,13 @@ import io.paxos.model.GroupMessage;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any bytes are refused as malformed, or they decode to a value that survives its encoding. */
@@ -76,6 +80,14 @@ final class ExchangeFuzzTest {
             ExchangeTables tables = ExchangeTables.readSection(ByteBuffer.wrap(each));
             return tables == null ? each : tables.encodeSection();
         });
+    }
+
+    @Test
+    void theSamplesKeepTheirBytes() throws IOException {
+        ByteArrayOutputStream commands = new ByteArrayOutputStream();
+        inputs().limit(ExchangeCommand.class.getPermittedSubclasses().length).forEach(commands::writeBytes);
+
+        assertArrayEquals(GoldenFile.read("exchange", "commands-v1.hex"), commands.toByteArray());
     }
 
     private static void check(byte[] bytes, UnaryOperator<byte[]> decodeAndEncode) {

@@ -108,7 +108,7 @@ class BatchTest {
         assertCorrupt(b -> b.putInt(16, -1), "batch count: -1 commands");
         assertCorrupt(b -> b.putInt(16, Integer.MAX_VALUE), "batch count: 2147483647 commands");
         assertCorrupt(b -> b.put(20, (byte) 0), "command kind: 0 is unknown to this version");
-        assertCorrupt(b -> b.put(20, (byte) 11), "command kind: 11 is unknown to this version");
+        assertCorrupt(b -> b.put(20, (byte) 13), "command kind: 13 is unknown to this version");
         assertCorrupt(b -> b.putLong(37, -1), "command: boot -1");
         assertCorrupt(b -> b.putLong(45, 0), "command: sequence 0 does not fit session");
         assertCorrupt(b -> b.putLong(53, -1), "acknowledged-below -1");
@@ -119,7 +119,7 @@ class BatchTest {
     @Test
     void kindsOfCommandsKeepTheirCodes() {
         assertEquals(
-                List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10),
+                List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12),
                 Arrays.stream(Command.Kind.values())
                         .map(kind -> (int) kind.code())
                         .toList());

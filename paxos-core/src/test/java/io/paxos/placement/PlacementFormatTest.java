@@ -100,10 +100,22 @@ class PlacementFormatTest {
     }
 
     @Test
+    void theExchangeRaisesTheLevelOfTheSnapshot() throws IOException {
+        byte[] sample = GoldenFile.read("placement", "snapshot-v3.hex");
+        PlacementCommand enable = PlacementCodec.decodeCommand(new byte[] {4, 3});
+        Placement enabled = PlacementCodec.decodePlacement(sample).after(enable);
+
+        assertArrayEquals(new byte[] {4, 3}, PlacementCodec.encode(new PlacementCommand.EnableExchange()));
+        assertArrayEquals(GoldenFile.read("placement", "snapshot-v4.hex"), PlacementCodec.encode(enabled));
+        assertEquals(enabled, PlacementCodec.decodePlacement(PlacementCodec.encode(enabled)));
+        assertEquals(enabled, enabled.after(enable));
+    }
+
+    @Test
     void aLaterFormatLevelIsNamed() {
         assertEquals(
-                "placement: format level 4 is unknown to this release",
-                assertThrows(CorruptValueException.class, () -> PlacementCodec.decodeCommand(new byte[] {4, 1}))
+                "placement: format level 5 is unknown to this release",
+                assertThrows(CorruptValueException.class, () -> PlacementCodec.decodeCommand(new byte[] {5, 1}))
                         .getMessage());
     }
 
