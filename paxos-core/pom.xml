@@ -18,6 +18,7 @@
     <!-- The contracts, the classes that they need, and the helpers that the other modules use. -->
     <test.shared>**/*Contract.*,
       **/*Contract$*,
+      **/Accounts.*,
       **/Eventually*,
       **/FuzzSeeds*,
       **/ForwardingStorage*,
