@@ -162,11 +162,17 @@ public final class BankBenchmark {
         print("latency in ms, one in flight: command, transaction over two groups", all, Figures::medianMillis);
     }
 
+    /** More commands in flight share a slot, so the ratio depends on their number. */
     private void compareRates() throws Exception {
-        List<Pair> all = alternate(
-                () -> measure(commands(COMMANDS_IN_FLIGHT, this::coldAccount)),
-                () -> measure(transfers(TRANSFERS_IN_FLIGHT)));
-        print("per second: commands, transfers among 10,000 accounts", all, Figures::perSecond);
+        for (int inFlight : List.of(TRANSFERS_IN_FLIGHT, COMMANDS_IN_FLIGHT)) {
+            List<Pair> all = alternate(
+                    () -> measure(commands(inFlight, this::coldAccount)),
+                    () -> measure(transfers(TRANSFERS_IN_FLIGHT)));
+            print(
+                    "per second: commands with " + inFlight + " in flight, transfers with " + TRANSFERS_IN_FLIGHT,
+                    all,
+                    Figures::perSecond);
+        }
     }
 
     private void compareOtherKeys() throws Exception {

@@ -74,6 +74,7 @@ class ApiPageTest {
             "snapshot.",
             "transport.",
             "micrometer.",
+            "transaction.",
             "typed.",
             "consumer.",
             "sqlite.",
