@@ -77,7 +77,7 @@ final class ExchangeApplier implements ExchangeMachine {
         session = current;
     }
 
-    /** The first use takes the identity from its session, whose id is random, so that every replay finds the same. */
+    /** Creates the tables at their first use. Their identity comes from the log, so every replay finds the same. */
     private ExchangeTables tablesInUse() {
         ExchangeTables inUse = tables.exchange;
         if (inUse == null) {

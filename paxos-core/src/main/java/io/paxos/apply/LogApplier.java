@@ -103,8 +103,8 @@ public final class LogApplier {
         this.commands = new CommandApplier(application, ownAttachment, attached, events, ranges);
     }
 
-    /** Sets the name of the log, which tells a group whether it owns keys. Call it before the start. */
-    public LogApplier in(ClusterId cluster) {
+    /** Sets the name, from which a group derives whether it owns keys. Call it before the start. */
+    public LogApplier withClusterName(ClusterId cluster) {
         commands.exchange.group = GroupName.parse(cluster).orElse(null);
         return this;
     }

@@ -23,7 +23,7 @@ final class LaneBackoff {
         hasNewFailure = true;
     }
 
-    /** Returns whether the lane must wait. The pause begins with this call, because an outcome has no time. */
+    /** Returns whether the lane must wait. A new pause begins here, where the courier's time is current. */
     boolean waits() {
         if (hasNewFailure) {
             hasNewFailure = false;

@@ -22,7 +22,7 @@ public final class Coordinator {
     /** Maximum number of open transactions. */
     public static final int OPEN_MAX = 4_096;
 
-    /** Maximum number of them that wait for one group, so that a failed group leaves space for the others. */
+    /** Maximum number of transactions that wait for one group. A failed group then cannot fill the table. */
     static final int OPEN_PER_GROUP_MAX = 1_024;
 
     private static final int OPEN_BYTES_MAX = 32 << 20;

@@ -182,7 +182,7 @@ public sealed interface ExchangeCommand {
     }
 
     /**
-     * Records whether the group exists to which messages are addressed by its number. Only this record lets a courier
+     * Records whether a group exists, for the messages that name it by number. Only this record lets a courier
      * deliver them. Otherwise courier A could return a message, while courier B delivers it to the new group.
      *
      * @param last the last message that was sent before the placement was read

@@ -96,24 +96,13 @@ public final class ExchangeTables {
         if (locks.isIdle(nowMillis)) {
             return null;
         }
-        SlotLocks.Lock blocking = reserveOrPass(machine.hashSlotsOf(List.of(command)), nowMillis);
+        SlotLocks.Lock blocking = locks.passOrReserve(machine.hashSlotsOf(List.of(command)), nowMillis);
         if (blocking == null) {
             return null;
         }
         return blocking.isYoung(nowMillis)
                 ? new Admission.Waits(blocking.owner())
                 : new Admission.Declined(Decline.LOCKED);
-    }
-
-    /** Returns the oldest lock on the hash slots, and then reserves them. */
-    private SlotLocks.@Nullable Lock reserveOrPass(List<Integer> hashSlots, long nowMillis) {
-        SlotLocks.Lock blocking = locks.oldestOn(hashSlots);
-        if (blocking == null) {
-            locks.endReservations(hashSlots);
-        } else {
-            locks.reserve(hashSlots, blocking, SlotLocks.COMMAND_GRACE_MILLIS, nowMillis);
-        }
-        return blocking;
     }
 
     /** Returns the groups whose transactions hold locks here. */
@@ -329,7 +318,7 @@ public final class ExchangeTables {
             List<Integer> hashSlots = machine.hashSlotsOf(command);
             boolean isServed = range == null || range.servesHashSlots(hashSlots);
             if ((range != null && !isServed && range.isChanging())
-                    || reserveOrPass(hashSlots, machine.agreedTimeMillis()) != null) {
+                    || locks.passOrReserve(hashSlots, machine.agreedTimeMillis()) != null) {
                 return false;
             }
             isRefused = !isServed

@@ -58,23 +58,32 @@ public record ExchangeValidator(
     public Command mark(Command command) {
         ExchangeCommand decoded = ExchangeCodec.decode(command);
         if (decoded instanceof Requests all) {
-            List<Request> marked = all.requests().stream().map(this::mark).toList();
-            if (marked.equals(all.requests())) {
-                return command;
-            }
-            Command explained = with(command, new Requests(all.coordinator(), all.oldestOpen(), marked));
-            List<Request> bare = marked.stream()
-                    .map(each -> each.rejection() == null ? each : rejected(each, ""))
-                    .toList();
-            return explained.payload().length <= commandBytesMax
-                    ? explained
-                    : with(command, new Requests(all.coordinator(), all.oldestOpen(), bare));
+            return mark(command, all);
         }
-        if (decoded instanceof Delivery delivery) {
-            List<Envelope> marked = delivery.messages().stream().map(this::mark).toList();
-            return with(command, new Delivery(delivery.sender(), delivery.route(), marked));
+        return decoded instanceof Delivery delivery ? mark(command, delivery) : command;
+    }
+
+    /** The reasons are left out if they would make the command too large. */
+    private Command mark(Command original, Requests all) {
+        List<Request> marked = all.requests().stream().map(this::mark).toList();
+        if (marked.equals(all.requests())) {
+            return original;
         }
-        return command;
+        Command explained = with(original, new Requests(all.coordinator(), all.oldestOpen(), marked));
+        if (explained.payload().length <= commandBytesMax) {
+            return explained;
+        }
+        List<Request> bare = marked.stream()
+                .map(each -> each.rejection() == null ? each : rejected(each, ""))
+                .toList();
+        return with(original, new Requests(all.coordinator(), all.oldestOpen(), bare));
+    }
+
+    private Command mark(Command original, Delivery delivery) {
+        List<Envelope> marked = delivery.messages().stream().map(this::mark).toList();
+        return marked.equals(delivery.messages())
+                ? original
+                : with(original, new Delivery(delivery.sender(), delivery.route(), marked));
     }
 
     private Request mark(Request request) {

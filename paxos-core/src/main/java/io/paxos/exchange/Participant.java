@@ -90,8 +90,7 @@ final class Participant {
         List<Integer> hashSlots = machine.hashSlotsOf(commands);
         long nowMillis = machine.agreedTimeMillis();
         boolean isFree = claims.admits(hashSlots, seniority, nowMillis) && locks.admits(hashSlots, nowMillis);
-        SlotLocks.Lock blocking = locks.oldestOn(hashSlots);
-        if (seniority != null && !isFree && (blocking == null || blocking.isYoung(nowMillis))) {
+        if (seniority != null && !isFree && !hasOldLock(hashSlots, nowMillis)) {
             claims.add(seniority, hashSlots, nowMillis);
         } else if (seniority != null) {
             claims.remove(seniority);
@@ -104,16 +103,16 @@ final class Participant {
         return PREPARED;
     }
 
+    private boolean hasOldLock(List<Integer> hashSlots, long nowMillis) {
+        SlotLocks.Lock oldest = locks.oldestOn(hashSlots);
+        return oldest != null && !oldest.isYoung(nowMillis);
+    }
+
     /** Checks and applies a transaction that has no other part. It needs no lock, and reserves like a command. */
     TransactionReply runAlone(List<byte[]> commands, ExchangeMachine machine) {
         List<Integer> hashSlots = machine.hashSlotsOf(commands);
-        SlotLocks.Lock blocking = locks.oldestOn(hashSlots);
-        if (blocking == null) {
-            locks.endReservations(hashSlots);
-        } else {
-            locks.reserve(hashSlots, blocking, SlotLocks.COMMAND_GRACE_MILLIS, machine.agreedTimeMillis());
-        }
-        TransactionReply refusal = refusalOf(commands, hashSlots, blocking == null, machine);
+        boolean isFree = locks.passOrReserve(hashSlots, machine.agreedTimeMillis()) == null;
+        TransactionReply refusal = refusalOf(commands, hashSlots, isFree, machine);
         return refusal == null ? apply(commands, 0, machine, null) : refusal;
     }
 

@@ -140,6 +140,17 @@ public final class SlotLocks {
         }
     }
 
+    /** Returns null if a command of these hash slots may run. Otherwise reserves them, and returns the oldest lock. */
+    synchronized @Nullable Lock passOrReserve(List<Integer> hashSlots, long nowMillis) {
+        Lock blocking = oldestOn(hashSlots);
+        if (blocking == null) {
+            endReservations(hashSlots);
+        } else {
+            reserve(hashSlots, blocking, COMMAND_GRACE_MILLIS, nowMillis);
+        }
+        return blocking;
+    }
+
     /** Ends the reservations that a waiting command of these hash slots may have made. */
     synchronized void endReservations(List<Integer> hashSlots) {
         if (!reservations.isEmpty()) {

@@ -45,7 +45,7 @@ record WorkerThreads(
                 components.directory(),
                 components.settings().options().retention(),
                 new LogApplier(components.application(), SessionId.ofNode(recovered.self()), recovered.boot())
-                        .in(components.settings().cluster()),
+                        .withClusterName(components.settings().cluster()),
                 inbox,
                 instruments.clock()::nowMillis,
                 snapshots,

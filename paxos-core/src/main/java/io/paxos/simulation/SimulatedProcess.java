@@ -173,7 +173,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
                 node.disk(),
                 cluster.driverOptions().retention(),
                 new LogApplier(application, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS)
-                        .in(cluster.name()),
+                        .withClusterName(cluster.name()),
                 inbox,
                 () -> node.clock().millisAt(cluster.nowMicros()),
                 snapshotHost,

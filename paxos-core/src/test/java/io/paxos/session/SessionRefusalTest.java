@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Commands that a split or a lock refuses. The samples have the levels 5 and 6, which every later release must read. */
+/** Commands that a split or a lock refuses. Every later release must read the samples of levels 5 and 6. */
 class SessionRefusalTest {
 
     private static final SessionId CLIENT = new SessionId(0, 7);

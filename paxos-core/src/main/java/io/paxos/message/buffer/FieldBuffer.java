@@ -59,11 +59,6 @@ public final class FieldBuffer {
         return new FieldBuffer(ByteBuffer.wrap(bytes));
     }
 
-    /** Returns the number of bytes that were written or read. */
-    public int size() {
-        return buffer.position();
-    }
-
     public byte[] toArray() {
         return Arrays.copyOf(buffer.array(), buffer.position());
     }

@@ -47,7 +47,9 @@ final class ExchangeMutants {
                         .in(
                                 OPEN,
                                 "if (answered != step ||",
-                                "if (step == Step.COMMIT && reply.status() == Status.UNREACHABLE) { step = Step.PREPARE; replies.set(part, NO_VOTE); } if (answered != step ||")
+                                "if (step == Step.COMMIT && reply.status() == Status.UNREACHABLE) {"
+                                        + " step = Step.PREPARE; replies.set(part, NO_VOTE); }"
+                                        + " if (answered != step ||")
                         .caughtBy(
                                 "io.paxos.exchange.TransactionTablesTest#aTimeoutAfterTheDecisionToCommitIsVoid",
                                 "it needs a second courier whose timeout arrives within one round trip"),
@@ -68,7 +70,8 @@ final class ExchangeMutants {
                                 "a declined command whose result is evicted seems to have taken effect")
                         .in("session/client/ClientSession", "first > lastDeclined", "true")
                         .caughtBy(
-                                "io.paxos.session.client.ClientSessionTest#aMissingResultBeforeADeclinedCommandIsUnknown",
+                                "io.paxos.session.client.ClientSessionTest"
+                                        + "#aMissingResultBeforeADeclinedCommandIsUnknown",
                                 "no run fills the cache of results"));
     }
 
@@ -77,7 +80,7 @@ final class ExchangeMutants {
                 Mutant.of("repeated-message", "M12", "a second delivery applies a message again")
                         .in(TABLES, "!inbox.isRepeated(delivery.sender(), message)", "true"),
                 Mutant.of("message-passes-lock", "M12", "a message changes a key that a transaction has locked")
-                        .in(TABLES, "reserveOrPass(hashSlots, machine.agreedTimeMillis()) != null", "false"),
+                        .in(TABLES, "locks.passOrReserve(hashSlots, machine.agreedTimeMillis()) != null", "false"),
                 Mutant.of("child-forgets-senders", "M12", "a child applies a message that its parent has applied")
                         .in("exchange/Inbox", "child.lastToKeys.putAll(lastToKeys);", ""),
                 Mutant.of("child-inherits-outbox", "M12", "parent and child both deliver a message")
