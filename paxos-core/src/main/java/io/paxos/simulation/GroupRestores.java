@@ -4,14 +4,21 @@ package io.paxos.simulation;
 import io.paxos.backup.RestoredSlots;
 import io.paxos.host.ReplicaDirectories;
 import io.paxos.host.RestoredDirectory;
+import io.paxos.journal.Journal;
+import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SurvivingLog;
+import io.paxos.model.Ballot;
+import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;
+import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
 import io.paxos.model.GroupName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
+import io.paxos.model.Value;
 import io.paxos.node.NodeSeeds;
 import io.paxos.node.NodeStart;
 import io.paxos.placement.GroupRecord;
@@ -25,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the restored directories that the placement waits for, and offers them to their hosts. */
 final class GroupRestores {
+    private static final int SEGMENT_BYTES = 8 << 10;
+
     private final HostCluster cluster;
     private final FaultScheduler draws;
 
@@ -50,13 +59,15 @@ final class GroupRestores {
                 new GroupName(SimulatedCluster.NAME, group, cluster.settings().groups()).toClusterId();
         var start = new NodeStart(staged, name, host.id());
         try {
-            // An empty directory lacks the range that every real restore writes, so it is the last resort after a
-            // split.
-            SimulatedGroup.RestoredData data =
-                    draws.oneIn(3) && recordOf(group).range() == null ? null : restoreData(group, start, staged);
+            boolean hasRange = recordOf(group).range() != null;
+            SimulatedGroup.RestoredData data = draws.oneIn(3) && !hasRange ? null : restoreData(group, start, staged);
             if (data == null) {
-                foundEmpty(start);
-                rewindKeys(group, 0);
+                rewindKeys(group, name, 0);
+                if (hasRange) {
+                    data = restoreEmptyLog(group, start, staged);
+                } else {
+                    foundEmpty(start);
+                }
             }
             cluster.checks()
                     .allowRestored(
@@ -94,18 +105,36 @@ final class GroupRestores {
         if (slots.certain() < restore.certainSlotMin()) {
             throw new IOException(restore + " keeps only " + slots);
         }
-        rewindKeys(group, slots.certain());
+        rewindKeys(group, start.cluster(), slots.certain());
         return old.expectedAfter(slots);
+    }
+
+    /** Restores a log with one no-op. Unlike a new directory, it gets the range that every real restore writes. */
+    private SimulatedGroup.RestoredData restoreEmptyLog(int group, NodeStart start, SimulatedDisk staged)
+            throws IOException {
+        var disk =
+                new SimulatedDisk("empty log of group " + group, draws.random().split());
+        var empty = new NodeStart(disk, start.cluster(), start.node());
+        var ballot = new Ballot(1, foundEmpty(empty));
+        Value noOp = Batch.noOp(0).encode();
+        try (Journal journal = empty.open(new JournalOptions(SEGMENT_BYTES), false)) {
+            journal.append(List.of(new DurableRecord.Chosen(new Proposal(1, ballot, noOp))));
+        }
+        var source = new Survivor(start.node(), 0, disk.copy(), false, 0, 0, false, Ballot.NONE, null);
+        RestoredSlots slots = new SimulatedRestore(source, false, draws.random().split())
+                .asGroup(start.cluster(), start.node(), recordOf(group).range())
+                .writeTo(staged);
+        return new SimulatedGroup.RestoredData(null, slots.firstNew());
     }
 
     private GroupRecord recordOf(int group) {
         return Objects.requireNonNull(cluster.checks().latest().groups().get(group));
     }
 
-    private void rewindKeys(int group, long keptSlot) {
+    private void rewindKeys(int group, ClusterId name, long keptSlot) {
         KeyHistories histories = cluster.keyHistories();
         if (histories != null) {
-            histories.rewind(recordOf(group).hashSlots(), keptSlot);
+            histories.rewind(name, recordOf(group).hashSlots(), keptSlot);
         }
     }
 
@@ -121,7 +150,8 @@ final class GroupRestores {
         }
     }
 
-    private void foundEmpty(NodeStart start) throws IOException {
+    /** Returns the only voter. */
+    private MemberId foundEmpty(NodeStart start) throws IOException {
         MemberId voter =
                 new MemberId(start.node(), new Incarnation(draws.random().nextLong(1, Long.MAX_VALUE)));
         var membership = new Membership(
@@ -132,5 +162,6 @@ final class GroupRestores {
                 cluster.settings().alpha());
         start.prepare(NodeStart.Intent.FOUND, voter.incarnation());
         start.adopt(new Founding(NodeSeeds.draw(draws.random()).foundingId(), membership));
+        return voter;
     }
 }

@@ -41,6 +41,8 @@ final class KeyHistories {
     private record Applied(
             KeyedCommand command, ClusterId group, Position position, long agreedTimeMillis, long commitMicros) {}
 
+    private record Counted(Applied applied, int countBefore) {}
+
     private final BiConsumer<String, String> violations;
     private final List<List<Applied>> histories = new ArrayList<>();
     private final Map<Integer, Integer> countsByCommand = new TreeMap<>();
@@ -58,6 +60,9 @@ final class KeyHistories {
 
     /** By key, the last number that was given out before its last restore, or 0. */
     private final int[] lastNumberBeforeRestore = new int[KeyedCommand.KEYS];
+
+    /** What the ancestors of restored groups applied before they split. Their replicas may replay it at any time. */
+    private final List<Counted> ofAncestors = new ArrayList<>();
 
     /** @param violations receives the property and the explanation */
     KeyHistories(BiConsumer<String, String> violations, boolean hasExchange) {
@@ -79,10 +84,14 @@ final class KeyHistories {
     }
 
     /** Takes these keys back, because their group is restored from a source that certainly has this slot. */
-    void rewind(HashSlotRange hashSlots, long keptSlot) {
+    void rewind(ClusterId group, HashSlotRange hashSlots, long keptSlot) {
         for (int key = 0; key < KeyedCommand.KEYS; key++) {
             if (hashSlots.contains(KeyedCommand.hashSlotOf(key))) {
-                int kept = (int) histories.get(key).stream()
+                List<Applied> history = histories.get(key);
+                IntStream.range(0, history.size())
+                        .filter(count -> !history.get(count).group.equals(group))
+                        .forEach(count -> ofAncestors.add(new Counted(history.get(count), count)));
+                int kept = (int) history.stream()
                         .takeWhile(each -> keptSlot > 0 && each.position.slot() <= keptSlot)
                         .count();
                 acknowledged[key] = rewound.get(key) ? Math.min(kept, acknowledged[key]) : kept;
@@ -125,6 +134,9 @@ final class KeyHistories {
         List<Applied> history = histories.get(command.key());
         var applied = new Applied(
                 command, group, entry.position(), entry.agreedTimeMillis(), CommitTimes.toMicros(entry.commitTime()));
+        if (ofAncestors.contains(new Counted(applied, countBefore))) {
+            return;
+        }
         if (rewound.get(command.key())) {
             continueAfterRestore(command.key(), countBefore, applied);
         }

@@ -31,6 +31,16 @@ class SplitSimulationTest {
         assertTrue(result.metrics().answered() > 0);
     }
 
+    /** The child loses all replicas and is restored empty. Later a replica of its parent replays the child's keys. */
+    @Test
+    void aParentMayReplayKeysThatItsRestoredChildHasLost() {
+        FaultPlan faults = FaultPlan.drawn().with(FaultClass.WITNESS).with(FaultClass.RESTORES);
+
+        SPLITS.with(SimulationOptions.DEFAULT.withLoad(30, 1_000).withFaults(faults))
+                .run(1270)
+                .assertGood();
+    }
+
     @Test
     void aSeedIsReplayedExactly() {
         Simulation<?, ?, ?> fewFaults = SPLITS.with(TestRuns.HOSTS);
