@@ -37,21 +37,28 @@ final class HostSplits {
     /** How many election timeouts a founded child waits for its own fork, and a witness for an unreachable host. */
     private static final int FORK_TIMEOUTS_MAX = 10;
 
-    /** The failure after a crash during the cut. */
-    private static final String MISSED_CUT = "it has missed the state at the cut";
-
-    /** The end of the failure that a witness reports. */
-    private static final String LACKS_FORKS = " cannot be reached, and a witness has no copy of the state";
-
     /** What this host knows about one assignment of a child whose directory has not joined its group. */
     private static final class Birth {
         private final long assignment;
         private @Nullable CompletableFuture<String> obstacle;
         private long forkDeadlineMillis = Long.MAX_VALUE;
         private String failure = "";
+        private boolean isFailureTransient;
 
         Birth(long assignment) {
             this.assignment = assignment;
+        }
+
+        /** Sets a failure that another attempt would meet again. The empty text means none. */
+        void setLastingFailure(String reason) {
+            failure = reason;
+            isFailureTransient = false;
+        }
+
+        /** Sets a failure that a crash has caused. A series of splits tries again. */
+        void setTransientFailure(String reason) {
+            failure = reason;
+            isFailureTransient = true;
         }
     }
 
@@ -185,11 +192,13 @@ final class HostSplits {
         }
         boolean hasMissedCut = applied != null && applied.version() >= origin.cutVersion();
         if (group.isUnborn()) {
-            if (hasMissedCut) {
-                birth.failure = child.problem().isEmpty() ? MISSED_CUT : child.problem();
+            if (hasMissedCut && child.problem().isEmpty()) {
+                birth.setTransientFailure("it has missed the state at the cut");
+            } else if (hasMissedCut) {
+                birth.setLastingFailure(child.problem());
             } else if (parent != null
                     && group.fullReplicas().size() < group.replicas().size()) {
-                birth.failure = parent.problem(); // With a witness, a majority needs the fork of this host.
+                birth.setLastingFailure(parent.problem()); // With a witness, a majority needs the fork of this host.
             }
             return false;
         }
@@ -206,7 +215,10 @@ final class HostSplits {
                 2 * (full.size() - lost.size()) > child.replicas().size()
                         ? Long.MAX_VALUE
                         : Math.min(birth.forkDeadlineMillis, nowMillis + FORK_TIMEOUTS_MAX * timeoutMillis);
-        birth.failure = nowMillis < birth.forkDeadlineMillis ? "" : lost + LACKS_FORKS;
+        birth.setTransientFailure(
+                nowMillis < birth.forkDeadlineMillis
+                        ? ""
+                        : lost + " cannot be reached, and a witness has no copy of the state");
     }
 
     private boolean mayFormat(Birth birth, LocalReplica child, @Nullable HostedNode parent) {
@@ -217,7 +229,7 @@ final class HostSplits {
         if (birth.obstacle == null || !birth.obstacle.isDone()) {
             return false;
         }
-        birth.failure = child.problem().isEmpty() ? birth.obstacle.join() : child.problem();
+        birth.setLastingFailure(child.problem().isEmpty() ? birth.obstacle.join() : child.problem());
         return birth.failure.isEmpty();
     }
 
@@ -240,16 +252,18 @@ final class HostSplits {
                     ? null
                     : new Report.Forked(assignment, owner.member().incarnation(), directory.forkSlot());
         }
-        Birth birth = births.get(child.group());
-        String failure = birth != null && birth.assignment == replica.assignment() ? birth.failure : "";
         if (directory != null && isCurrent && owner == null) {
-            failure = directory.damage();
+            return failureReport(assignment, directory.damage(), false);
         }
+        Birth birth = births.get(child.group());
+        return birth != null && birth.assignment == replica.assignment()
+                ? failureReport(assignment, birth.failure, birth.isFailureTransient)
+                : null;
+    }
+
+    private @Nullable Report failureReport(Report.Assignment assignment, String failure, boolean isTransient) {
         return failure.isEmpty()
                 ? null
-                : new Report.SplitFailed(
-                        assignment,
-                        Lineage.printable("on " + self + ", " + failure),
-                        failure.equals(MISSED_CUT) || failure.endsWith(LACKS_FORKS));
+                : new Report.SplitFailed(assignment, Lineage.printable("on " + self + ", " + failure), isTransient);
     }
 }

@@ -35,6 +35,9 @@ public record Placement(
         boolean hasExchange,
         int groupsWanted) {
 
+    /** The {@link #groupsWanted} that asks for no further split, but still for the spread of the groups. */
+    static final int SPREAD_ONLY = 1;
+
     /** The placement before the first plan. */
     public static final Placement EMPTY =
             new Placement(0, 0, null, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), false, 0);

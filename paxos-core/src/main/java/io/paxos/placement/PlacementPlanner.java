@@ -239,7 +239,9 @@ public final class PlacementPlanner {
     /** Like {@link #splitGroup}, and lets {@link #continueSplits} spread the groups afterwards. */
     public Plan splitAndSpread(int group, int boundary) {
         Plan plan = splitGroup(group, boundary);
-        return plan.isEmpty() ? plan : plan.withSplits(plan.splits(), Math.max(1, placement.groupsWanted()));
+        return plan.isEmpty()
+                ? plan
+                : plan.withSplits(plan.splits(), Math.max(Placement.SPREAD_ONLY, placement.groupsWanted()));
     }
 
     /** Stores the number of groups that {@link #continueSplits} works towards. Throws if the first split must fail. */
@@ -352,7 +354,9 @@ public final class PlacementPlanner {
     public Plan cancelSplit(int group) {
         boolean isSplitting = requireGroup(group).lineage().isSplitting();
         boolean wantsMore = placement.groupsWanted() > placement.owners().size();
-        return splitPlan(isSplitting ? List.of(new Plan.SplitOrder(group, 0, 0)) : List.of(), wantsMore ? 1 : null);
+        return splitPlan(
+                isSplitting ? List.of(new Plan.SplitOrder(group, 0, 0)) : List.of(),
+                wantsMore ? Placement.SPREAD_ONLY : null);
     }
 
     private Plan splitPlan(List<Plan.SplitOrder> orders, @Nullable Integer groupsWanted) {

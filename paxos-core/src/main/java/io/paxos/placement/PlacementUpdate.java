@@ -232,7 +232,7 @@ final class PlacementUpdate {
         } else if (report instanceof Report.SplitFailed failed) {
             return onSplitReport(failed.assignment(), child -> {
                 // After a lasting failure, further attempts would only pause the keys. The groups are still spread.
-                groupsWanted = failed.isTransient() ? groupsWanted : Math.min(groupsWanted, 1);
+                groupsWanted = failed.isTransient() ? groupsWanted : Math.min(groupsWanted, Placement.SPREAD_ONLY);
                 return cancelSplit(child, failed.reason());
             });
         }
