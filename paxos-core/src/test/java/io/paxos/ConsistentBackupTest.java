@@ -113,6 +113,26 @@ class ConsistentBackupTest {
     }
 
     @Test
+    void aWitnessSendsTransactionsAndAuditsAndBacksThemUpWhileAFullHostIsDown() throws Exception {
+        Path backup = home.resolve("backup");
+        try (var hosts = twoGroups(group -> new Accounts()).hosts(3).witness(3).start();
+                var transfers = new Transfers(hosts.host(3), false)) {
+            PaxosHost<Accounts> witness = hosts.host(3);
+            witness.splitGroup(1, TIMEOUT);
+            assertEquals(Transfers.TOTAL, totalOf(witness));
+
+            hosts.kill(hosts.host(2));
+            long before = transfers.count();
+            hosts.await("the transfers continue", () -> transfers.count() > before + 10);
+            assertEquals(Transfers.TOTAL, totalOf(witness));
+            witness.backupConsistently(backup, LISTENER);
+        }
+        try (var next = restore(backup, group -> new Accounts())) {
+            assertEquals(Transfers.TOTAL, totalOf(next.host(1)));
+        }
+    }
+
+    @Test
     void theFilesEndAtTheTimeAlthoughSnapshotsAreDueMeanwhile() throws Exception {
         Path backup = home.resolve("backup");
         try (var hosts = twoGroups(group -> new Accounts())

@@ -73,8 +73,9 @@ final class BackupScenes {
         List<Source> sources = new ArrayList<>();
         for (SimulatedGroup<?, ?, ?> group : hosts.checks().groups()) {
             GroupRecord known = placement.groups().get(group.group());
-            if (known != null && known.log() != null && !known.voters().isEmpty()) {
-                NodeId host = known.voters().get(random.nextInt(known.voters().size()));
+            if (known != null && known.log() != null && !known.fullVoters().isEmpty()) {
+                NodeId host =
+                        known.fullVoters().get(random.nextInt(known.fullVoters().size()));
                 sources.add(new Source(group, group.cluster().node(host)));
             }
         }

@@ -249,7 +249,7 @@ final class ExchangeScenes {
                 .ifPresent(payment -> require(
                         false, "MessagesArriveOnce", "payment " + payment + " has no deposit or refund, or both"));
         int total = hosts.checks().groups().stream()
-                .flatMap(group -> votersOf(group).stream().limit(1))
+                .flatMap(group -> fullVotersOf(group).stream().limit(1))
                 .mapToInt(replica -> IntStream.range(0, KeyedCommand.KEYS)
                         .map(replica.keyCounts()::gainOf)
                         .sum())
@@ -272,7 +272,7 @@ final class ExchangeScenes {
         }
         for (SimulatedGroup<?, ?, ?> group : hosts.checks().groups()) {
             GroupRecord known = hosts.checks().latest().groups().get(group.group());
-            for (SimulatedProcess replica : votersOf(group)) {
+            for (SimulatedProcess replica : fullVotersOf(group)) {
                 ExchangeStatus status = replica.exchange().status();
                 boolean isIdle = status == null
                         || (status.locks().isEmpty()
@@ -291,11 +291,11 @@ final class ExchangeScenes {
         return null;
     }
 
-    private List<SimulatedProcess> votersOf(SimulatedGroup<?, ?, ?> group) {
+    private List<SimulatedProcess> fullVotersOf(SimulatedGroup<?, ?, ?> group) {
         GroupRecord known = hosts.checks().latest().groups().get(group.group());
         return known == null || group.isRetired()
                 ? List.of()
-                : known.voters().stream()
+                : known.fullVoters().stream()
                         .map(host -> group.cluster().node(host).process())
                         .filter(Objects::nonNull)
                         .toList();

@@ -401,7 +401,7 @@ final class RunConfig {
                 submittedCommandsMax,
                 submittedBytesMax,
                 inboxBytesMax,
-                limits.pageBytesMax() + FRAME_OVERHEAD_BYTES,
+                Math.max(limits.pageBytesMax(), snapshots.pieceBytesMax()) + FRAME_OVERHEAD_BYTES,
                 snapshots.windowBytesMax());
     }
 

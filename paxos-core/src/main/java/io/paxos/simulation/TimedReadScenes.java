@@ -107,7 +107,7 @@ final class TimedReadScenes {
             boolean readsWholeGroups = random.nextBoolean();
             for (SimulatedGroup<?, ?, ?> group : hosts.checks().groups()) {
                 GroupRecord known = hosts.checks().latest().groups().get(group.group());
-                if (known == null || known.voters().isEmpty() || group.isRetired()) {
+                if (known == null || known.fullVoters().isEmpty() || group.isRetired()) {
                     continue;
                 }
                 List<List<Integer>> reads = readsWholeGroups
@@ -115,8 +115,8 @@ final class TimedReadScenes {
                         : keysIn(known.hashSlots()).stream().map(List::of).toList();
                 for (List<Integer> keys : reads) {
                     SimulatedNode node = group.cluster()
-                            .node(known.voters()
-                                    .get(random.nextInt(known.voters().size())));
+                            .node(known.fullVoters()
+                                    .get(random.nextInt(known.fullVoters().size())));
                     openReads++;
                     hosts.scheduler().after(random.nextLong(1, DELAY_MICROS_MAX), () -> read(group, node, keys, time));
                 }
