@@ -93,7 +93,8 @@ final class SimulatedApplyWorker implements TaskApplier.Host {
             process.fail(String.valueOf(failed.getMessage()), false);
             return;
         } catch (RuntimeException | AssertionError | StackOverflowError thrown) {
-            process.fail("the state machine threw " + thrown, false);
+            // A failed force of the events stops the node here too.
+            process.fail("the state machine threw " + thrown, node.disk().hasCaused(thrown));
             return;
         }
         SharedHardware hardware = node.hardware();
