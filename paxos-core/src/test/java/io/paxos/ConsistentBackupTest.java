@@ -113,7 +113,7 @@ class ConsistentBackupTest {
     }
 
     @Test
-    void aWitnessSendsTransactionsAndAuditsAndBacksThemUpWhileAFullHostIsDown() throws Exception {
+    void transactionsAuditsAndBackupsWorkThroughAWitnessWhileAFullHostIsDown() throws Exception {
         Path backup = home.resolve("backup");
         try (var hosts = twoGroups(group -> new Accounts()).hosts(3).witness(3).start();
                 var transfers = new Transfers(hosts.host(3), false)) {

@@ -35,7 +35,7 @@ public record Placement(
         boolean hasExchange,
         int groupsWanted) {
 
-    /** The {@link #groupsWanted} that asks for no further split, but still for the spread of the groups. */
+    /** With this value of {@link #groupsWanted}, no further group splits, but the groups are still spread. */
     static final int SPREAD_ONLY = 1;
 
     /** The placement before the first plan. */

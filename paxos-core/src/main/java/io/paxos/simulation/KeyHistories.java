@@ -41,7 +41,7 @@ final class KeyHistories {
     private record Applied(
             KeyedCommand command, ClusterId group, Position position, long agreedTimeMillis, long commitMicros) {}
 
-    private record Counted(Applied applied, int countBefore) {}
+    private record AncestorCommand(Applied applied, int countBefore) {}
 
     private final BiConsumer<String, String> violations;
     private final List<List<Applied>> histories = new ArrayList<>();
@@ -61,8 +61,8 @@ final class KeyHistories {
     /** By key, the last number that was given out before its last restore, or 0. */
     private final int[] lastNumberBeforeRestore = new int[KeyedCommand.KEYS];
 
-    /** What the ancestors of restored groups applied before they split. Their replicas may replay it at any time. */
-    private final List<Counted> ofAncestors = new ArrayList<>();
+    /** The commands that restored groups inherited from their ancestors, whose replicas may still replay them. */
+    private final List<AncestorCommand> ancestorCommands = new ArrayList<>();
 
     /** @param violations receives the property and the explanation */
     KeyHistories(BiConsumer<String, String> violations, boolean hasExchange) {
@@ -90,7 +90,7 @@ final class KeyHistories {
                 List<Applied> history = histories.get(key);
                 IntStream.range(0, history.size())
                         .filter(count -> !history.get(count).group.equals(group))
-                        .forEach(count -> ofAncestors.add(new Counted(history.get(count), count)));
+                        .forEach(count -> ancestorCommands.add(new AncestorCommand(history.get(count), count)));
                 int kept = (int) history.stream()
                         .takeWhile(each -> keptSlot > 0 && each.position.slot() <= keptSlot)
                         .count();
@@ -134,7 +134,7 @@ final class KeyHistories {
         List<Applied> history = histories.get(command.key());
         var applied = new Applied(
                 command, group, entry.position(), entry.agreedTimeMillis(), CommitTimes.toMicros(entry.commitTime()));
-        if (ofAncestors.contains(new Counted(applied, countBefore))) {
+        if (ancestorCommands.contains(new AncestorCommand(applied, countBefore))) {
             return;
         }
         if (rewound.get(command.key())) {

@@ -93,7 +93,7 @@ final class SimulatedApplyWorker implements TaskApplier.Host {
             process.fail(String.valueOf(failed.getMessage()), false);
             return;
         } catch (RuntimeException | AssertionError | StackOverflowError thrown) {
-            // A failed force of the events stops the node here too.
+            // An injected failure to force the events also arrives here, and justifies the stop.
             process.fail("the state machine threw " + thrown, node.disk().hasCaused(thrown));
             return;
         }
