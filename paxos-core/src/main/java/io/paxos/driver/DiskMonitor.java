@@ -64,16 +64,18 @@ final class DiskMonitor {
      * Returns the event for the core, or null if nothing has changed since the last one.
      *
      * @param isSuspended whether this member must not vote, whatever the state of its disk
+     * @param holdsSlots whether this member must open no slots, whatever the state of its disk
      */
-    Event.@Nullable HealthChanged takeChange(boolean isSuspended, boolean clockPermitsLeading) {
+    Event.@Nullable HealthChanged takeChange(boolean isSuspended, boolean clockPermitsLeading, boolean holdsSlots) {
         boolean canLead = health.isFitToLead() && clockPermitsLeading && !isSuspended;
         boolean mayVote = health.mayVote() && !isSuspended;
-        if (canLead == reportedCanLead && mayVote == reportedMayVote && isBehind() != reportedKeepsUp) {
+        boolean keepsUp = !isBehind() && !holdsSlots;
+        if (canLead == reportedCanLead && mayVote == reportedMayVote && keepsUp == reportedKeepsUp) {
             return null;
         }
         reportedCanLead = canLead;
         reportedMayVote = mayVote;
-        reportedKeepsUp = !isBehind();
+        reportedKeepsUp = keepsUp;
         return new Event.HealthChanged(reportedCanLead, reportedMayVote, reportedKeepsUp);
     }
 

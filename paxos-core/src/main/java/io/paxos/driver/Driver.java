@@ -305,7 +305,7 @@ public final class Driver {
     }
 
     private long urgentMillis() {
-        return hasUrgentWork() || !duties.changes().isEmpty()
+        return hasUrgentWork() || duties.hasUrgentWork()
                 ? 0
                 : Math.min(session.nextDeadlineMillis(), Math.min(snapshots.dueMillis(), logReads.dueMillis()));
     }

@@ -79,13 +79,13 @@ final class MemberDuties {
         this.members = new KnownMembers(
                 parts.self, parts.ports, parts.filter, snapshots, divergenceDetector, reports, exchange);
         this.rivals = new RivalClusters(parts.ports, parts.outbox, members, clock, timing);
-        this.changes = new PendingChanges(members, core, parts.outbox, parts.session, feed, clock, timing);
         this.uncertainVoters = new UncertainVoters(recovered, restored, core, members, feed);
         this.memberStates =
                 new MemberStates(parts.self.node(), release, this::ownState, parts.ports, parts.outbox::send, timing);
         this.fetchingMembers = new FetchingMembers(timing.electionTimeoutMaxMillis());
         this.preference = new LeaderPreference(parts.self.node(), options.preferredLeaders(), timing);
         this.futureVoters = new FutureVoters(memberStates, feed, clock, timing);
+        this.changes = new PendingChanges(parts, members, futureVoters, timing);
         this.applyLag = new ApplyLag(timing);
         members.recover(recovered, restored);
     }
@@ -119,9 +119,11 @@ final class MemberDuties {
             Message counted =
                     leaderMonitor.isSelfElected() ? futureVoters.discount(from, progress, members.history()) : progress;
             core.stepAndDrain(new Event.MessageArrived(from, counted));
+        } else if (message instanceof Message.ChangeRequest request) {
+            futureVoters.onRequested(request.next());
+            return changes.deferIfUpgradeRequired(from.node(), request);
         } else {
-            return message instanceof Message.ChangeRequest request
-                    && changes.deferIfUpgradeRequired(from.node(), request);
+            return false;
         }
         reportsEndMillis = clock.iterationMillis() + reportMillisMax;
         return true;
@@ -160,7 +162,9 @@ final class MemberDuties {
 
     /** Notifies the core if this member's ability to vote or to lead has changed. */
     void reportHealth() {
-        Event.HealthChanged change = parts.disk.takeChange(!rivals.permitLeading(), parts.time.permitsLeading());
+        boolean holdsSlots = futureVoters.holdsSlots(leaderMonitor.isSelfLeading());
+        Event.HealthChanged change =
+                parts.disk.takeChange(!rivals.permitLeading(), parts.time.permitsLeading(), holdsSlots);
         if (change != null) {
             core.stepAndDrain(change);
         }
@@ -201,7 +205,11 @@ final class MemberDuties {
     long dueMillis(Set<NodeId> runningVoters) {
         long pollMillis = leaderMonitor.isKnown() ? memberStates.dueMillis(runningVoters) : Long.MAX_VALUE;
         long statusMillis = reportsEndMillis > clock.iterationMillis() ? reportsEndMillis : Long.MAX_VALUE;
-        return changes.isEmpty() ? Math.min(Math.min(pollMillis, statusMillis), comparisonMillis()) : 0;
+        return hasUrgentWork() ? 0 : Math.min(Math.min(pollMillis, statusMillis), comparisonMillis());
+    }
+
+    boolean hasUrgentWork() {
+        return !changes.isEmpty() || futureVoters.isBraking();
     }
 
     private void pollMemberStates(long nowMillis) {

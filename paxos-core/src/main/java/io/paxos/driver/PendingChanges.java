@@ -63,6 +63,7 @@ final class PendingChanges {
 
     private final KnownMembers members;
     private final ProgressReports reports;
+    private final FutureVoters futureVoters;
     private final EffectExecutor core;
     private final FrameSender outbox;
     private final NodeSession session;
@@ -73,21 +74,15 @@ final class PendingChanges {
     private long lastNonce;
     private long attemptAtMillis;
 
-    PendingChanges(
-            KnownMembers members,
-            EffectExecutor core,
-            FrameSender outbox,
-            NodeSession session,
-            ApplyFeed feed,
-            PauseAwareClock clock,
-            Timing timing) {
+    PendingChanges(DriverParts parts, KnownMembers members, FutureVoters futureVoters, Timing timing) {
         this.members = members;
         this.reports = members.reports();
-        this.core = core;
-        this.outbox = outbox;
-        this.session = session;
-        this.feed = feed;
-        this.clock = clock;
+        this.futureVoters = futureVoters;
+        this.core = parts.core;
+        this.outbox = parts.outbox;
+        this.session = parts.session;
+        this.feed = parts.feed;
+        this.clock = parts.clock;
         this.timing = timing;
     }
 
@@ -279,6 +274,7 @@ final class PendingChanges {
             change.nonce = ++lastNonce;
             change.answer = null;
         }
+        futureVoters.onRequested(next);
         core.stepAndDrain(new Event.ChangeRequested(change.nonce, next, change.request.force()));
         return change.answer == null
                 ? ChangeMessages.notChosen(next)

@@ -156,7 +156,7 @@ public sealed interface Event {
      *
      * @param fitToLead if false, the replica transfers leadership and starts no election
      * @param mayVote if false, the replica also stops promising, voting and catching up
-     * @param keepsUp if false, too many writes are queued, and a leader proposes in no new slots
+     * @param keepsUp if false, a leader proposes in no new slots, because its disk or a future voter is behind
      */
     record HealthChanged(boolean fitToLead, boolean mayVote, boolean keepsUp) implements Event {}
 

@@ -67,6 +67,7 @@ final class TurnedNode implements DriverPorts {
     private final PeerPorts peerPorts;
     private int finishedReads;
     private long nowMillis;
+    private long appliesUntilMillis;
 
     /** Computes the result of a command. The entry is recorded only if this function returns. */
     UnaryOperator<byte[]> machine = command -> ("done " + text(command)).getBytes(StandardCharsets.UTF_8);
@@ -81,6 +82,8 @@ final class TurnedNode implements DriverPorts {
 
     boolean diskStuck;
     boolean applyStuck;
+    /** The virtual time that the state machine needs for each command. */
+    long applyMillis;
     /** Whether the node writes snapshots, with an empty state. */
     boolean takesSnapshots;
 
@@ -188,8 +191,14 @@ final class TurnedNode implements DriverPorts {
         while (takesSnapshots && !held().snapshotTasks.isEmpty()) {
             workers.snapshots().run(held.snapshotTasks.remove(0), held.applyTasks::add);
         }
-        while (!applyStuck && !held().applyTasks.isEmpty()) {
-            run(() -> workers.applier().run(HeldWork.takeAll(held.applyTasks), () -> false));
+        while (!applyStuck
+                && nowMillis >= appliesUntilMillis
+                && !held().applyTasks.isEmpty()) {
+            List<ApplyTask> tasks =
+                    applyMillis > 0 ? List.of(held.applyTasks.remove(0)) : HeldWork.takeAll(held.applyTasks);
+            int earlierEntries = entries.size();
+            run(() -> workers.applier().run(tasks, () -> false));
+            appliesUntilMillis = nowMillis + applyMillis * (entries.size() - earlierEntries);
         }
     }
 

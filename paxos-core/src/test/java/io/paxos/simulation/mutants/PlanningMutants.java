@@ -16,6 +16,11 @@ final class PlanningMutants {
                                 "driver/FutureVoters",
                                 "Math.min(applied, progress.knownChosen())",
                                 "progress.knownChosen()"),
+                Mutant.of("leader-never-brakes", "M10", "under a saturating load, a new replica never gets its vote")
+                        .in("driver/DiskMonitor", "!isBehind() && !holdsSlots", "!isBehind()")
+                        .caughtBy(
+                                "io.paxos.driver.SaturatedPromotionTest#leaderResumesFullSpeedAfterThePromotion",
+                                "the simulated load ends before the run does"),
                 Mutant.of("placement-ignores-zones", "M10", "five voters of group 0 leave one zone the majority")
                         .in(
                                 "placement/Zones",

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.protocol.Timing;
+
+/**
+ * Slows a leader for one future voter that applies the log hardly faster than it grows. Under a saturating load, that
+ * node would otherwise never get its vote, and an overloaded cluster could not use a new host.
+ * <pre>
+ *   RELEASED ── the node applies slots, but does not gain on the leader for a period ──▶ ENGAGED
+ *      ▲                                                                                   │
+ *      └──────────── it does not gain even now, or hangs: the period doubles ──────────────┘
+ * </pre>
+ *
+ * <p>An engaged brake lets the leader open slots for one heartbeat interval. When its state machine has applied them,
+ * the leader rests for as long as both steps took. That halves the load, whatever a command costs. A rest ends early
+ * after one period, or when the node has caught up. So a stall of the leader is not followed by an equally long rest.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class CatchUpBrake {
+    /** The shortest period, in election timeouts. A period ends with a report that shows progress. */
+    static final int PERIOD_TIMEOUTS = 10;
+
+    /** After this many periods without progress, the node counts as hanging. Slow nodes report progress seldom. */
+    static final int HANGING_PERIODS = 6;
+
+    private static final int DOUBLINGS_MAX = 8;
+
+    /** The node gains if its lag shrinks by more than one slot for this many that it applies. */
+    private static final int SLOTS_PER_GAIN = 4;
+
+    private record Position(long applied, long lag, long atMillis) {}
+
+    private final long periodMillis;
+    private final long openMillis;
+
+    private Position periodStart;
+    private long lastApplied;
+    private int doublings;
+    private boolean isEngaged;
+    private long openedMillis;
+    private long busyUntilMillis;
+
+    CatchUpBrake(Timing timing, long applied, long knownChosen, long nowMillis) {
+        this.periodMillis = PERIOD_TIMEOUTS * timing.electionTimeoutMaxMillis();
+        this.openMillis = timing.heartbeatMillis();
+        this.periodStart = new Position(applied, knownChosen - applied, nowMillis);
+        this.lastApplied = applied;
+    }
+
+    /** Takes the node's applied slot, and the leader's commit index. */
+    void onReport(long applied, long knownChosen, boolean isLagging, long nowMillis) {
+        boolean hasProgress = applied > lastApplied;
+        lastApplied = applied;
+        if (isEngaged && !isLagging) {
+            open(nowMillis);
+        }
+        if (!hasProgress || nowMillis - periodStart.atMillis < periodMillis << (isEngaged ? 0 : doublings)) {
+            return;
+        }
+        var position = new Position(applied, knownChosen - applied, nowMillis);
+        boolean hasGained = (periodStart.lag - position.lag) * SLOTS_PER_GAIN > applied - periodStart.applied;
+        periodStart = position;
+        if (hasGained) {
+            return;
+        }
+        if (isEngaged) {
+            giveUp();
+        } else if (isLagging) {
+            isEngaged = true;
+            open(nowMillis);
+        }
+    }
+
+    /**
+     * Returns whether the leader must open no slots now.
+     *
+     * @param isApplying whether the leader's own state machine has work
+     */
+    boolean holdsSlots(boolean isApplying, long nowMillis) {
+        if (isEngaged && nowMillis - periodStart.atMillis >= HANGING_PERIODS * periodMillis) {
+            giveUp();
+        }
+        if (!isEngaged) {
+            return false;
+        }
+        if (isApplying) {
+            busyUntilMillis = Math.max(busyUntilMillis, nowMillis);
+        } else if (nowMillis - busyUntilMillis >= Math.min(busyUntilMillis - openedMillis, periodMillis)) {
+            open(nowMillis);
+        }
+        return nowMillis - openedMillis >= openMillis;
+    }
+
+    boolean isEngaged() {
+        return isEngaged;
+    }
+
+    private void open(long nowMillis) {
+        openedMillis = nowMillis;
+        busyUntilMillis = nowMillis + openMillis;
+    }
+
+    private void giveUp() {
+        isEngaged = false;
+        doublings = Math.min(DOUBLINGS_MAX, doublings + 1);
+    }
+}

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.model.NodeId;
+import io.paxos.protocol.ProtocolLimits;
+import io.paxos.session.client.CommandOutcome;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A lagging learner gets its vote although the clients keep every state machine busy. */
+class SaturatedPromotionTest {
+    private static final long TIMEOUT_MILLIS = TurnedCluster.TIMING.electionTimeoutMaxMillis();
+    private static final long PERIOD_MILLIS = CatchUpBrake.PERIOD_TIMEOUTS * TIMEOUT_MILLIS;
+    private static final long APPLY_MILLIS = 40;
+    private static final long PATIENCE_MILLIS = 600_000;
+    private static final NodeId N4 = new NodeId(4);
+
+    private final TurnedCluster cluster = new TurnedCluster(
+            3, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000), 16);
+    private final TurnedNode leader = cluster.settle();
+    private final TurnedNode learner = cluster.join(4);
+    private final List<List<CommandOutcome>> inFlight = new ArrayList<>();
+    private int inFlightMax = 8;
+
+    @BeforeEach
+    void letTheLearnerFallBehind() {
+        List<ChangeOutcome> outcomes = new ArrayList<>();
+        leader.driver.changeMembership(MembershipEdits.basedOn(1).addLearner(N4, "d:1"), 5_000, outcomes::add);
+        cluster.runUntil("the learner is added", () -> !outcomes.isEmpty());
+        cluster.run(TIMEOUT_MILLIS);
+        cluster.nodes.forEach(node -> node.applyMillis = APPLY_MILLIS);
+        learner.applyStuck = true;
+        var unusedShare = runLoad(PERIOD_MILLIS);
+        learner.applyStuck = false;
+    }
+
+    /** Returns the share of the time in which the leader's state machine was busy. */
+    private double runLoad(long millis) {
+        int earlierEntries = leader.entries.size();
+        for (long end = cluster.nowMillis + millis; cluster.nowMillis < end; ) {
+            inFlight.removeIf(outcomes -> !outcomes.isEmpty());
+            if (inFlight.size() < inFlightMax) {
+                inFlight.add(leader.submit("x", PATIENCE_MILLIS));
+            }
+            cluster.tick();
+        }
+        return (double) (leader.entries.size() - earlierEntries) * APPLY_MILLIS / millis;
+    }
+
+    private void assertFullSpeed(long millis) {
+        assertEquals(1, runLoad(millis), 0.05);
+    }
+
+    private void requestPromotion(TurnedNode through, long timeoutMillis) {
+        through.driver.changeMembership(MembershipEdits.basedOn(2).promote(N4), timeoutMillis, outcome -> {});
+    }
+
+    private boolean isPromoted() {
+        return leader.driver.status().cluster().membership().isVoter(learner.self);
+    }
+
+    private void runUntilPromoted() {
+        for (long end = cluster.nowMillis + 20 * PERIOD_MILLIS; !isPromoted(); ) {
+            assertTrue(cluster.nowMillis < end, "the learner has no vote");
+            var unusedShare = runLoad(TurnedCluster.TICK_MILLIS);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 40, true", "8, 40, false", "8, 50, true", "60, 40, true"})
+    void learnerThatDoesNotGainGetsItsVote(int commandsInFlight, long learnerApplyMillis, boolean throughLeader) {
+        inFlightMax = commandsInFlight;
+        learner.applyMillis = learnerApplyMillis;
+        requestPromotion(throughLeader ? leader : cluster.followers().get(0), PATIENCE_MILLIS);
+
+        runUntilPromoted();
+
+        int lag = leader.entries.size() - learner.entries.size();
+        long lagMax = commandsInFlight + 2 * TIMEOUT_MILLIS / APPLY_MILLIS;
+        assertTrue(lag <= lagMax, "the new voter is " + lag + " commands behind");
+    }
+
+    @Test
+    void leaderResumesFullSpeedAfterThePromotion() {
+        requestPromotion(leader, PATIENCE_MILLIS);
+        runUntilPromoted();
+        var unusedShare = runLoad(TIMEOUT_MILLIS);
+
+        assertFullSpeed(PERIOD_MILLIS);
+    }
+
+    @Test
+    void learnerThatGainsDoesNotSlowTheLeader() {
+        learner.applyStuck = true;
+        var unusedShare = runLoad(2 * PERIOD_MILLIS);
+        learner.applyStuck = false;
+        learner.applyMillis = APPLY_MILLIS / 2;
+        requestPromotion(leader, PATIENCE_MILLIS);
+
+        assertFullSpeed(2 * PERIOD_MILLIS);
+        runUntilPromoted();
+    }
+
+    @Test
+    void learnerThatHangsDoesNotSlowTheLeader() {
+        learner.applyStuck = true;
+        requestPromotion(leader, PATIENCE_MILLIS);
+
+        assertFullSpeed(4 * PERIOD_MILLIS);
+    }
+
+    @Test
+    void changeThatGivesTheLearnerNoVoteDoesNotSlowTheLeader() {
+        cluster.join(5).applyStuck = true;
+        leader.driver.changeMembership(
+                MembershipEdits.basedOn(2).add(new NodeId(5), "e:1"), PATIENCE_MILLIS, outcome -> {});
+
+        assertFullSpeed(4 * PERIOD_MILLIS);
+    }
+
+    @Test
+    void leaderResumesFullSpeedIfTheLearnerHangsLater() {
+        requestPromotion(leader, PATIENCE_MILLIS);
+        var unusedShare = runLoad(PERIOD_MILLIS + 2 * TIMEOUT_MILLIS);
+        learner.applyStuck = true;
+
+        assertEquals(0.5, runLoad(CatchUpBrake.HANGING_PERIODS * PERIOD_MILLIS), 0.15);
+        assertFullSpeed(PERIOD_MILLIS);
+    }
+
+    @Test
+    void leaderResumesFullSpeedWhenTheRequestEnds() {
+        requestPromotion(leader, PERIOD_MILLIS + 2 * TIMEOUT_MILLIS);
+        var unusedShare = runLoad(PERIOD_MILLIS + 2 * TIMEOUT_MILLIS);
+        learner.applyStuck = true;
+
+        assertEquals(0.5, runLoad(FutureVoters.REQUEST_TIMEOUTS * TIMEOUT_MILLIS), 0.15);
+        assertFullSpeed(PERIOD_MILLIS);
+    }
+
+    @Test
+    void leaderDoesNotRestAfterAStallInWhichTheLearnerCaughtUp() {
+        requestPromotion(leader, PATIENCE_MILLIS);
+        var unusedShare = runLoad(PERIOD_MILLIS + 2 * TIMEOUT_MILLIS);
+        cluster.nodes.forEach(node -> node.applyStuck = node != learner);
+        var unusedStall = runLoad(2 * PERIOD_MILLIS);
+        cluster.nodes.forEach(node -> node.applyStuck = false);
+        var unusedStart = runLoad(2 * TIMEOUT_MILLIS);
+
+        assertTrue(isPromoted());
+        assertFullSpeed(PERIOD_MILLIS);
+    }
+
+    @Test
+    void restAfterAStallLastsOnePeriodAtMost() {
+        requestPromotion(leader, PATIENCE_MILLIS);
+        var unusedShare = runLoad(PERIOD_MILLIS + 2 * TIMEOUT_MILLIS);
+        cluster.nodes.forEach(node -> node.applyStuck = true);
+        var unusedStall = runLoad(2 * PERIOD_MILLIS);
+        cluster.nodes.forEach(node -> node.applyStuck = node == learner);
+        var unusedRest = runLoad(PERIOD_MILLIS + TIMEOUT_MILLIS);
+
+        assertEquals(0.5, runLoad(PERIOD_MILLIS), 0.15);
+    }
+
+    @Test
+    void learnerThatIsFarTooSlowCostsTheLeaderLittle() {
+        learner.applyMillis = 5 * APPLY_MILLIS;
+        requestPromotion(leader, PATIENCE_MILLIS);
+
+        assertEquals(1, runLoad(30 * PERIOD_MILLIS), 0.1);
+        assertFalse(isPromoted());
+    }
+}
