@@ -88,7 +88,11 @@ final class JournalReadView {
 
     private List<Proposal> readKnown(long first, long last, int bytesMax) throws IOException {
         try {
-            return reader.read(first, last, bytesMax, unknownSlots);
+            List<Proposal> page = reader.read(first, last, bytesMax, unknownSlots);
+            if (page.isEmpty() && first > readable.floor()) {
+                throw onRecordMissing(first);
+            }
+            return page;
         } catch (ChosenValueReader.DamagedValueException found) {
             if (first <= readable.floor()) {
                 return List.of(); // trimmed during the read
@@ -102,6 +106,13 @@ final class JournalReadView {
             throw new UnknownSlotsException(
                     new SlotRange(first, first), found.damage().toString(), found.isCertain());
         }
+    }
+
+    /** A chosen slot above the floor has no record if damage has destroyed the trim record that covered it. */
+    private UnknownSlotsException onRecordMissing(long slot) {
+        var missing = new SlotRange(slot, slot);
+        unknownSlots.onRecordsLost(missing);
+        return new UnknownSlotsException(missing, "the log has no record of the chosen slot " + slot, true);
     }
 
     /**

@@ -298,12 +298,16 @@ public abstract class JournalContract {
     }
 
     @Test
-    void aPageEndsBeforeAGap() throws IOException {
+    void aPageEndsBeforeAGapUntilItIsRepaired() throws IOException {
         Journal journal = activated();
         journal.append(List.of(accepted(1, ONE, value(1, 1)), accepted(3, ONE, value(3, 1)), knownChosen(3)));
         assertEquals(List.of(1L), slots(journal.readChosen(new SlotRange(1, 3), 1_000)));
-        assertEquals(List.of(), slots(journal.readChosen(new SlotRange(2, 3), 1_000)));
+        var gap = assertThrows(UnknownSlotsException.class, () -> journal.readChosen(new SlotRange(2, 3), 1_000));
+        assertEquals(new SlotRange(2, 2), gap.slots());
         assertEquals(List.of(3L), slots(journal.readChosen(new SlotRange(3, 3), 1_000)));
+
+        journal.append(List.of(chosen(2, ONE, value(2, 1))));
+        assertEquals(List.of(1L, 2L, 3L), slots(journal.readChosen(new SlotRange(1, 3), 1_000)));
     }
 
     @Test

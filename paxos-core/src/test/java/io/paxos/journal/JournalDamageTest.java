@@ -126,6 +126,30 @@ final class JournalDamageTest {
     }
 
     /**
+     * The node has skipped slots 1 to 3 with a snapshot. Its vote in slot 1 may be for a value that was not chosen, and
+     * it has no record of the others. An empty page for those would be read again forever, and never be repaired.
+     */
+    @Test
+    void aLostTrimRecordMakesTheSkippedSlotsUnknown() throws IOException {
+        SegmentedJournal journal = founded();
+        journal.append(List.of(accepted(1, ONE, RIGHT.get(2))));
+        byte[] before = storage.afterKill().bytes(FIRST);
+        journal.append(List.of(new DurableRecord.Trimmed(3)));
+        int trimOffset = Arrays.mismatch(before, storage.afterKill().bytes(FIRST));
+        journal.append(List.of(promised(TWO, 77)));
+        journal.append(List.of(accepted(4, TWO, RIGHT.get(4)), knownChosen(4)));
+        journal.append(List.of(accepted(5, TWO, RIGHT.get(5))));
+
+        try (SegmentedJournal damaged = open(flipped(FIRST, trimOffset, 0))) {
+            assertEquals(0, damaged.recovered().floor());
+            for (long slot = 1; slot <= 3; slot++) {
+                var skipped = new SlotRange(slot, slot);
+                assertThrows(UnknownSlotsException.class, () -> damaged.readChosen(skipped, 1_000_000));
+            }
+        }
+    }
+
+    /**
      * The readable records suggest that the segment holds nothing above the floor. Deleting it would remove the only
      * evidence of the damaged vote in slot 3.
      */
