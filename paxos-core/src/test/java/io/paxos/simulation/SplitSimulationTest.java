@@ -41,6 +41,12 @@ class SplitSimulationTest {
                 .assertGood();
     }
 
+    /** A replica loses both snapshots and the sector with its trim record. Its log still has the trimmed slots. */
+    @Test
+    void aReplicaMayReplayItsLogAfterLosingATrimRecord() {
+        SPLITS.with(SimulationOptions.DEFAULT.withLoad(30, 1_000)).run(6696).assertGood();
+    }
+
     @Test
     void aSeedIsReplayedExactly() {
         Simulation<?, ?, ?> fewFaults = SPLITS.with(TestRuns.HOSTS);

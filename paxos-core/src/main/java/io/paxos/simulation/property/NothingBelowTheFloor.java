@@ -9,16 +9,21 @@ import io.paxos.simulation.trace.TraceEvent;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a node never applies, accepts or proposes a slot at or below its floor, even after a restart. The floor
  * is the last slot that the node has trimmed from its log. A restored snapshot must cover all slots up to the floor.
+ *
+ * <p>Damage may destroy the record of a trim. The node then continues with the floor that it has recovered, and
+ * {@link NothingGoesBack} checks that it still accounts for the slots in between.
  */
 public final class NothingBelowTheFloor implements Property {
 
     private final TreeMap<NodeId, MemberId> members = new TreeMap<>();
     private final TreeMap<MemberId, Long> floors = new TreeMap<>();
+    private final TreeSet<NodeId> damagedNodes = new TreeSet<>();
 
     /** Creates the property for one run. */
     public NothingBelowTheFloor() {}
@@ -38,8 +43,11 @@ public final class NothingBelowTheFloor implements Property {
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.Started started) {
             members.put(started.member().node(), started.member());
-        } else if (event instanceof TraceEvent.DiskFault fault && fault.harm() == TraceEvent.Harm.ROLLED_BACK) {
-            floors.keySet().removeIf(member -> member.node().equals(fault.node())); // The copy has its own floor.
+            if (damagedNodes.contains(started.member().node())) {
+                floors.merge(started.member(), started.remembered().floor(), Math::min);
+            }
+        } else if (event instanceof TraceEvent.DiskFault fault) {
+            onDiskFault(fault);
         } else if (event instanceof TraceEvent.Forced forced) {
             return checkRecords(forced);
         } else if (event instanceof TraceEvent.Restored restored) {
@@ -50,6 +58,14 @@ public final class NothingBelowTheFloor implements Property {
             return check(sent.from(), accept.proposal().slot(), "proposes it");
         }
         return null;
+    }
+
+    private void onDiskFault(TraceEvent.DiskFault fault) {
+        if (fault.harm() == TraceEvent.Harm.ROLLED_BACK) {
+            floors.keySet().removeIf(member -> member.node().equals(fault.node())); // The copy has its own floor.
+        } else if (fault.harm() == TraceEvent.Harm.BIT_FLIPPED || fault.harm() == TraceEvent.Harm.SECTOR_LOST) {
+            damagedNodes.add(fault.node());
+        }
     }
 
     private @Nullable String checkRecords(TraceEvent.Forced forced) {

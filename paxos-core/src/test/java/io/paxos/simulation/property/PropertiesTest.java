@@ -349,6 +349,10 @@ class PropertiesTest {
         // Nor does an older copy of its directory.
         TraceEvent copied = new TraceEvent.DiskFault(4, A.node(), TraceEvent.Harm.ROLLED_BACK, "x");
         passes(new NothingBelowTheFloor(), start, trimmed, copied, again, below);
+        // Damage may destroy the record of the trim, but that shows only at the next start.
+        TraceEvent damaged = new TraceEvent.DiskFault(4, A.node(), TraceEvent.Harm.SECTOR_LOST, "x");
+        passes(new NothingBelowTheFloor(), start, trimmed, damaged, again, applied(A, 1, V));
+        rejectsTheLast(new NothingBelowTheFloor(), start, trimmed, damaged, applied(A, 1, V));
     }
 
     @Test
