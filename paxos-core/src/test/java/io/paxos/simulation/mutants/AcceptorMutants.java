@@ -148,7 +148,9 @@ final class AcceptorMutants {
                                 "protocol/EffectsBuilder",
                                 "writes.add(write);",
                                 "writes.add(write instanceof DurableRecord.KnownChosen ? 0 : writes.size(), write);")
-                        .thatStalls(),
+                        .caughtBy(
+                                "io.paxos.protocol.CatchUpTest#aPageIsLearntWrittenAndFollowedByTheNextRequest",
+                                "a node repairs a missing value, and older votes are rare"),
                 Mutant.of("mark-runs-ahead", "P5", "the known-chosen mark covers one slot more than is known")
                         .in(
                                 LEARNER,
