@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  *                      dropped ── backlog shrinks ──▶ journal ───┘
  * </pre>
  *
+ * <p>The journal's readable end trails the chosen slots. Under a steady load, reads alone would therefore never catch
+ * up, and the node would never be ready. So after several reads at that end, the feed keeps the newest slots in memory.
+ *
  * <p>A slot that fits also waits for its {@link Gate}, and so do all later ones.
  */
 final class ApplyFeed {
@@ -29,6 +32,9 @@ final class ApplyFeed {
         boolean tryPass(Proposal next);
     }
 
+    /** After this many consecutive reads up to the last chosen slot, the feed keeps a {@link #tail}. */
+    static final int READS_AT_END_MAX = 16;
+
     private final long backlogBytesMax;
     private final int pageBytesMax;
     private final int pageSlotsMax;
@@ -39,6 +45,12 @@ final class ApplyFeed {
     private final ArrayDeque<Proposal> waiting = new ArrayDeque<>(0);
 
     private long waitingBytes;
+
+    /** The newest dropped slots, without gaps. They take at most half the bound of the backlog, or are a single one. */
+    private final ArrayDeque<Proposal> tail = new ArrayDeque<>(0);
+
+    private long tailBytes;
+    private int readsAtEnd;
 
     /** The next slot to feed. */
     private long next;
@@ -84,9 +96,42 @@ final class ApplyFeed {
             knownChosen++;
             if (proposal.slot() == nextMissing() && !reading && !suspended && hasCapacityFor(proposal)) {
                 offer(proposal, toApply);
+                forgetTail();
+            } else if (readsAtEnd == READS_AT_END_MAX) {
+                keepInTail(proposal);
             }
         }
         return toApply;
+    }
+
+    private void keepInTail(Proposal proposal) {
+        tail.add(proposal);
+        tailBytes += proposal.value().length();
+        while (tail.size() > 1 && tailBytes > backlogBytesMax / 2) {
+            tailBytes -= tail.removeFirst().value().length();
+        }
+    }
+
+    /** Continues with the tail, if the journal reads have reached it. */
+    private void offerTail(List<Proposal> toApply) {
+        while (!tail.isEmpty() && tail.getFirst().slot() <= nextMissing()) {
+            Proposal first = tail.getFirst();
+            if (first.slot() == nextMissing()) {
+                if (!hasCapacityFor(first)) {
+                    return;
+                }
+                offer(first, toApply);
+            }
+            tailBytes -= tail.removeFirst().value().length();
+        }
+    }
+
+    private void forgetTail() {
+        if (readsAtEnd > 0) {
+            readsAtEnd = 0;
+            tail.clear();
+            tailBytes = 0;
+        }
     }
 
     private boolean hasCapacityFor(Proposal proposal) {
@@ -142,6 +187,11 @@ final class ApplyFeed {
         }
         reading = true;
         long last = Math.min(knownChosen, next + pageSlotsMax - 1);
+        if (last == knownChosen) {
+            readsAtEnd = Math.min(readsAtEnd + 1, READS_AT_END_MAX);
+        } else {
+            forgetTail();
+        }
         return new JournalRead(id, new SlotRange(next, last), pageBytesMax);
     }
 
@@ -163,6 +213,7 @@ final class ApplyFeed {
             }
             offer(proposal, toApply);
         }
+        offerTail(toApply);
         return toApply;
     }
 
@@ -181,6 +232,7 @@ final class ApplyFeed {
         suspended = true;
         waiting.clear();
         waitingBytes = 0;
+        forgetTail();
     }
 
     /** Resumes feeding after a snapshot was skipped because the applied state was at least as new. */

@@ -47,6 +47,12 @@ class SplitSimulationTest {
         SPLITS.with(SimulationOptions.DEFAULT.withLoad(30, 1_000)).run(6696).assertGood();
     }
 
+    /** After one full backlog, the parent applies from its journal. The load never pauses, but it must get ready. */
+    @Test
+    void aParentThatFellBehindUnderASteadyLoadSplits() {
+        SPLITS.with(SimulationOptions.DEFAULT.withLoad(30, 1_000)).run(13_879).assertGood();
+    }
+
     @Test
     void aSeedIsReplayedExactly() {
         Simulation<?, ?, ?> fewFaults = SPLITS.with(TestRuns.HOSTS);
