@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *                      dropped ── backlog shrinks ──▶ journal ───┘
  * </pre>
  *
- * <p>The journal's readable end trails the chosen slots. Under a steady load, reads alone would therefore never catch
- * up, and the node would never be ready. So after several reads at that end, the feed keeps the newest slots in memory.
+ * <p>Under a steady load, more slots are chosen during each journal read. Reads alone would never catch up, and the
+ * node would never be ready. So if several reads near the end of the log do not suffice, the feed keeps the newest
+ * slots in memory.
  *
  * <p>A slot that fits also waits for its {@link Gate}, and so do all later ones.
  */
@@ -46,7 +47,7 @@ final class ApplyFeed {
 
     private long waitingBytes;
 
-    /** The newest dropped slots, without gaps. They take at most half the bound of the backlog, or are a single one. */
+    /** The newest dropped slots, without gaps. Several of them together take at most half the backlog's bound. */
     private final ArrayDeque<Proposal> tail = new ArrayDeque<>(0);
 
     private long tailBytes;

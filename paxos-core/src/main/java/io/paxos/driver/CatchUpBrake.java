@@ -4,8 +4,8 @@ package io.paxos.driver;
 import io.paxos.protocol.Timing;
 
 /**
- * Slows a leader for one future voter that applies the log hardly faster than it grows. Under a saturating load, that
- * node would otherwise never get its vote, and an overloaded cluster could not use a new host.
+ * Slows a leader, so that one future voter can catch up. Under a saturating load, that node applies slots hardly faster
+ * than they are chosen. It would never get its vote, and an overloaded cluster could not use a new host.
  * <pre>
  *   RELEASED ── the node applies slots, but does not gain on the leader for a period ──▶ ENGAGED
  *      ▲                                                                                   │
@@ -22,13 +22,13 @@ final class CatchUpBrake {
     /** The shortest period, in election timeouts. A period ends with a report that shows progress. */
     static final int PERIOD_TIMEOUTS = 10;
 
-    /** After this many periods without progress, the node counts as hanging. Slow nodes report progress seldom. */
+    /** After this many periods without progress, the node counts as hanging. A slow node seldom reports progress. */
     static final int HANGING_PERIODS = 6;
 
     private static final int DOUBLINGS_MAX = 8;
 
-    /** The node gains if its lag shrinks by more than one slot for this many that it applies. */
-    private static final int SLOTS_PER_GAIN = 4;
+    /** The node gains if its lag shrinks by more than this fraction of the slots that it has applied. */
+    private static final double GAIN_MIN = 0.25;
 
     private record Position(long applied, long lag, long atMillis) {}
 
@@ -56,11 +56,12 @@ final class CatchUpBrake {
         if (isEngaged && !isLagging) {
             open(nowMillis);
         }
-        if (!hasProgress || nowMillis - periodStart.atMillis < periodMillis << (isEngaged ? 0 : doublings)) {
+        long currentPeriodMillis = isEngaged ? periodMillis : periodMillis << doublings;
+        if (!hasProgress || nowMillis - periodStart.atMillis < currentPeriodMillis) {
             return;
         }
         var position = new Position(applied, knownChosen - applied, nowMillis);
-        boolean hasGained = (periodStart.lag - position.lag) * SLOTS_PER_GAIN > applied - periodStart.applied;
+        boolean hasGained = periodStart.lag - position.lag > GAIN_MIN * (applied - periodStart.applied);
         periodStart = position;
         if (hasGained) {
             return;
@@ -85,9 +86,10 @@ final class CatchUpBrake {
         if (!isEngaged) {
             return false;
         }
+        long restMillis = Math.min(busyUntilMillis - openedMillis, periodMillis);
         if (isApplying) {
             busyUntilMillis = Math.max(busyUntilMillis, nowMillis);
-        } else if (nowMillis - busyUntilMillis >= Math.min(busyUntilMillis - openedMillis, periodMillis)) {
+        } else if (nowMillis - busyUntilMillis >= restMillis) {
             open(nowMillis);
         }
         return nowMillis - openedMillis >= openMillis;

@@ -85,8 +85,8 @@ final class MemberHealth {
 
     /**
      * Whether a leader may propose values in new slots. False while too many writes wait for its disk. The followers
-     * can form a quorum without that disk, so nothing else would limit the queue of writes. The driver also
-     * uses this to let a future voter catch up.
+     * can form a quorum without that disk, so nothing else would limit the queue of writes. Also false while
+     * the leader rests, so that a future voter can catch up.
      */
     boolean mayOpenSlots() {
         return keepsUp;

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SaturatedPromotionTest {
     private static final long TIMEOUT_MILLIS = TurnedCluster.TIMING.electionTimeoutMaxMillis();
     private static final long PERIOD_MILLIS = CatchUpBrake.PERIOD_TIMEOUTS * TIMEOUT_MILLIS;
+    private static final long ENGAGING_MILLIS = PERIOD_MILLIS + 2 * TIMEOUT_MILLIS;
     private static final long APPLY_MILLIS = 40;
     private static final long PATIENCE_MILLIS = 600_000;
     private static final NodeId N4 = new NodeId(4);
@@ -61,6 +62,11 @@ class SaturatedPromotionTest {
 
     private void requestPromotion(TurnedNode through, long timeoutMillis) {
         through.driver.changeMembership(MembershipEdits.basedOn(2).promote(N4), timeoutMillis, outcome -> {});
+    }
+
+    private void engageBrake(long requestTimeoutMillis) {
+        requestPromotion(leader, requestTimeoutMillis);
+        var unusedShare = runLoad(ENGAGING_MILLIS);
     }
 
     private boolean isPromoted() {
@@ -128,8 +134,7 @@ class SaturatedPromotionTest {
 
     @Test
     void leaderResumesFullSpeedIfTheLearnerHangsLater() {
-        requestPromotion(leader, PATIENCE_MILLIS);
-        var unusedShare = runLoad(PERIOD_MILLIS + 2 * TIMEOUT_MILLIS);
+        engageBrake(PATIENCE_MILLIS);
         learner.applyStuck = true;
 
         assertEquals(0.5, runLoad(CatchUpBrake.HANGING_PERIODS * PERIOD_MILLIS), 0.15);
@@ -138,8 +143,7 @@ class SaturatedPromotionTest {
 
     @Test
     void leaderResumesFullSpeedWhenTheRequestEnds() {
-        requestPromotion(leader, PERIOD_MILLIS + 2 * TIMEOUT_MILLIS);
-        var unusedShare = runLoad(PERIOD_MILLIS + 2 * TIMEOUT_MILLIS);
+        engageBrake(ENGAGING_MILLIS);
         learner.applyStuck = true;
 
         assertEquals(0.5, runLoad(FutureVoters.REQUEST_TIMEOUTS * TIMEOUT_MILLIS), 0.15);
@@ -148,8 +152,7 @@ class SaturatedPromotionTest {
 
     @Test
     void leaderDoesNotRestAfterAStallInWhichTheLearnerCaughtUp() {
-        requestPromotion(leader, PATIENCE_MILLIS);
-        var unusedShare = runLoad(PERIOD_MILLIS + 2 * TIMEOUT_MILLIS);
+        engageBrake(PATIENCE_MILLIS);
         cluster.nodes.forEach(node -> node.applyStuck = node != learner);
         var unusedStall = runLoad(2 * PERIOD_MILLIS);
         cluster.nodes.forEach(node -> node.applyStuck = false);
@@ -161,8 +164,7 @@ class SaturatedPromotionTest {
 
     @Test
     void restAfterAStallLastsOnePeriodAtMost() {
-        requestPromotion(leader, PATIENCE_MILLIS);
-        var unusedShare = runLoad(PERIOD_MILLIS + 2 * TIMEOUT_MILLIS);
+        engageBrake(PATIENCE_MILLIS);
         cluster.nodes.forEach(node -> node.applyStuck = true);
         var unusedStall = runLoad(2 * PERIOD_MILLIS);
         cluster.nodes.forEach(node -> node.applyStuck = node == learner);
