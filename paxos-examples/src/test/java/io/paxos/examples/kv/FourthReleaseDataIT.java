@@ -15,7 +15,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /**
  * Starts this build on data of version 0.4.0: host logs, a split, transactions, a witness and a consistent backup.
@@ -24,8 +23,8 @@ import picocli.CommandLine;
 @Timeout(300)
 class FourthReleaseDataIT {
     private static final Path ARCHIVE = Path.of("src", "test", "resources", "compatibility", "0.4.0-groups.zip");
-    private static final String GROUPS = "--groups=2";
-    private static final List<String> HOST = List.of(GROUPS, "--cross-slot");
+    private static final String GROUPS_OPTION = "--groups=2";
+    private static final List<String> HOST_OPTIONS = List.of(GROUPS_OPTION, "--cross-slot");
 
     private static final int PLAIN_KEYS = 250;
     private static final int PLAIN_KEYS_IN_BACKUP = 200;
@@ -47,15 +46,15 @@ class FourthReleaseDataIT {
         try (Ports.Range ports = Ports.reserve(1841, 3);
                 KvCluster cluster = new KvCluster(home).withMemberPorts(ports);
                 KvClient client = new KvClient()) {
-            cluster.startWitness(2, GROUPS);
-            cluster.embed(1, HOST);
+            cluster.startWitness(2, GROUPS_OPTION);
+            cluster.embed(1, HOST_OPTIONS);
             int transfers = Integer.parseInt(client.callUntilAnswered(cluster.port(1), "GET transfers"));
             int unacknowledged = transfers - TRANSFERS_ACKNOWLEDGED;
             assertTrue(unacknowledged == 0 || unacknowledged == 1, transfers + " transfers");
             assertContent(client, cluster.port(1), PLAIN_KEYS, transfers);
             assertSessionContinues(client, cluster.port(1), 2);
 
-            cluster.embed(0, HOST);
+            cluster.embed(0, HOST_OPTIONS);
             new GroupOperator(cluster, home).await("status @1,@2", 0);
             assertContent(client, cluster.port(0), PLAIN_KEYS, transfers);
         }
@@ -64,26 +63,10 @@ class FourthReleaseDataIT {
     @Test
     void theConsistentBackupIsRestoredWithItsSplit() throws Exception {
         int port = Ports.free();
-        String address = "127.0.0.1:" + port;
-        KvServer server = CommandLine.populateCommand(
-                        new ServerCommand(),
-                        "--id=n1",
-                        "--cluster=n1=127.0.0.1:" + Ports.free(),
-                        "--cluster-name=restored",
-                        "--data=" + home.resolve("restored"),
-                        "--port=" + port,
-                        GROUPS,
-                        "--replicas=1",
-                        "--cross-slot",
-                        "--restoring")
-                .start();
+        KvServer server = RestoreTarget.start(home, port, GROUPS_OPTION, "--replicas=1", "--cross-slot", "--restoring");
         try (server;
                 KvClient client = new KvClient()) {
-            KvCluster.await(
-                    "the stopped groups",
-                    () -> CommandRun.of("status", address).out().contains("until group restore"));
-            CommandRun.of("group", "restore", "all", "--from=" + home.resolve("backups"), "--server=" + address)
-                    .assertSucceeded();
+            RestoreTarget.restoreAllGroups(home.resolve("backups"), port);
             assertContent(client, port, PLAIN_KEYS_IN_BACKUP, TRANSFERS_IN_BACKUP);
             assertSessionContinues(client, port, 1);
         }

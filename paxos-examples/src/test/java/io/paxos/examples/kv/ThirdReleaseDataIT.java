@@ -22,7 +22,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Starts this build on the stores, groups, holds and backups of the third release. Both clusters were killed. */
 @Timeout(300)
@@ -117,14 +116,9 @@ class ThirdReleaseDataIT {
     void theBackupsOfAllGroupsAreRestored() throws Exception {
         Archives.extract(ARCHIVES.resolve("ed6c8c23-groups.zip"), home);
         int port = Ports.free();
-        KvServer server = startAlone(port, "--groups=4", "--replicas=1", "--restoring");
+        KvServer server = RestoreTarget.start(home, port, "--groups=4", "--replicas=1", "--restoring");
         try (server) {
-            String address = "127.0.0.1:" + port;
-            KvCluster.await(
-                    "the stopped groups",
-                    () -> CommandRun.of("status", address).out().contains("until group restore"));
-            CommandRun.of("group", "restore", "all", "--from=" + home.resolve("backups"), "--server=" + address)
-                    .assertSucceeded();
+            RestoreTarget.restoreAllGroups(home.resolve("backups"), port);
             for (ThirdReleaseData group : GROUPS) {
                 group.assertBackupContinues(port);
             }
@@ -205,18 +199,6 @@ class ThirdReleaseDataIT {
         String from = "--from=" + home.resolve(source);
         CommandRun.of("restore", from, "--to=" + home.resolve("restored"), "--id=n1", "--cluster-name=restored")
                 .assertSucceeded();
-        return startAlone(port, "--store=disk");
-    }
-
-    private KvServer startAlone(int port, String... more) throws Exception {
-        List<String> arguments = new ArrayList<>(List.of(
-                "--id=n1",
-                "--cluster=n1=127.0.0.1:" + Ports.free(),
-                "--cluster-name=restored",
-                "--data=" + home.resolve("restored"),
-                "--port=" + port));
-        arguments.addAll(List.of(more));
-        return CommandLine.populateCommand(new ServerCommand(), arguments.toArray(String[]::new))
-                .start();
+        return RestoreTarget.start(home, port, "--store=disk");
     }
 }
