@@ -27,6 +27,9 @@ public final class GroupsBenchmark {
     private static final Duration SCALING_WARM_UP = Duration.ofSeconds(30);
     private static final List<String> SMALL_JVM = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
+    /** Each new replica first replays a log. On saturated hosts, that outlasts several timeouts. */
+    private static final int SETTLE_ATTEMPTS_MAX = 5;
+
     private GroupsBenchmark() {}
 
     public static void main(String[] arguments) throws Exception {
@@ -112,9 +115,12 @@ public final class GroupsBenchmark {
 
     /** Does not wait for the intended leaders. On saturated hosts they may lag, and then get no leadership. */
     private static void awaitMoves(HostProcesses hosts) throws IOException {
-        if (!hosts.ask(1, "settle").equals("ok")) {
-            hosts.run(1, "settle"); // Each new replica first replays a log, which can outlast one timeout.
+        for (int attempt = 1; attempt < SETTLE_ATTEMPTS_MAX; attempt++) {
+            if (hosts.ask(1, "settle").equals("ok")) {
+                return;
+            }
         }
+        hosts.run(1, "settle");
     }
 
     private static void measureFailover(Path directory) throws Exception {
