@@ -16,6 +16,9 @@ import io.paxos.protocol.Timing;
  * the leader rests for as long as both steps took. That halves the load, whatever a command costs. A rest ends early
  * after one period, or when the node has caught up. So a stall of the leader is not followed by an equally long rest.
  *
+ * <p>The node's first snapshot transfer belongs to no period, because even a fast node falls behind during it. Later
+ * transfers count, because they show that the node cannot follow the log.
+ *
  * <p>Used only by the driver's thread.
  */
 final class CatchUpBrake {
@@ -32,10 +35,17 @@ final class CatchUpBrake {
 
     private record Position(long applied, long lag, long atMillis) {}
 
+    private enum FirstTransfer {
+        NOT_BEGUN,
+        IN_PROGRESS,
+        APPLIED
+    }
+
     private final long periodMillis;
     private final long openMillis;
 
     private Position periodStart;
+    private FirstTransfer firstTransfer = FirstTransfer.NOT_BEGUN;
     private long lastApplied;
     private int doublings;
     private boolean isEngaged;
@@ -49,6 +59,14 @@ final class CatchUpBrake {
         this.lastApplied = applied;
     }
 
+    /** Notes that the node is fetching a snapshot. Call it before {@link #onReport}. */
+    void onFetching(long applied) {
+        if (firstTransfer != FirstTransfer.APPLIED) {
+            firstTransfer = FirstTransfer.IN_PROGRESS;
+            lastApplied = applied; // Progress in its old log does not end the transfer.
+        }
+    }
+
     /** Takes the node's applied slot, and the leader's commit index. */
     void onReport(long applied, long knownChosen, boolean isLagging, long nowMillis) {
         boolean hasProgress = applied > lastApplied;
@@ -56,11 +74,15 @@ final class CatchUpBrake {
         if (isEngaged && !isLagging) {
             open(nowMillis);
         }
+        var position = new Position(applied, knownChosen - applied, nowMillis);
+        if (hasProgress && firstTransfer == FirstTransfer.IN_PROGRESS) {
+            firstTransfer = FirstTransfer.APPLIED;
+            periodStart = position;
+        }
         long currentPeriodMillis = isEngaged ? periodMillis : periodMillis << doublings;
         if (!hasProgress || nowMillis - periodStart.atMillis < currentPeriodMillis) {
             return;
         }
-        var position = new Position(applied, knownChosen - applied, nowMillis);
         boolean hasGained = periodStart.lag - position.lag > GAIN_MIN * (applied - periodStart.applied);
         periodStart = position;
         if (hasGained) {

@@ -65,7 +65,7 @@ final class FutureVoters {
         long applied =
                 report != null && report.sender().equals(from) ? report.state().applied() : 0;
         boolean isCurrent = applied >= Math.max(recentlyApplied(), history.lastChangeSlot());
-        reportToBrake(from, applied, !isCurrent, history.current());
+        reportToBrake(from, progress, applied, !isCurrent, history.current());
         return isCurrent
                 ? progress
                 : new DurableProgress(
@@ -77,7 +77,8 @@ final class FutureVoters {
     }
 
     /** The brake serves one member at a time: the first lagging one that the request gives a vote. */
-    private void reportToBrake(MemberId member, long applied, boolean isLagging, Membership current) {
+    private void reportToBrake(
+            MemberId member, DurableProgress progress, long applied, boolean isLagging, Membership current) {
         if (request == null || !request.next.succeeds(current) || !request.next.isVoter(member)) {
             return;
         }
@@ -90,6 +91,9 @@ final class FutureVoters {
             return;
         }
         awaitedUntilMillis = request.atMillis + REQUEST_TIMEOUTS * timing.electionTimeoutMaxMillis();
+        if (progress.snapshotBytes() > 0) {
+            awaited.brake.onFetching(applied);
+        }
         awaited.brake.onReport(applied, feed.knownChosen(), isLagging, nowMillis);
         if (!isLagging && !awaited.brake.isEngaged()) {
             awaited = null;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.message.Frame;
+import io.paxos.message.Message.DurableProgress;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.session.client.CommandOutcome;
@@ -69,6 +71,27 @@ class SaturatedPromotionTest {
         var unusedShare = runLoad(ENGAGING_MILLIS);
     }
 
+    /** The learner reports a snapshot transfer for one period, and then applies nothing while it restores. */
+    private void imitateTransfer() {
+        for (long end = cluster.nowMillis + PERIOD_MILLIS; cluster.nowMillis < end; ) {
+            learner.applyStuck = end - cluster.nowMillis < PERIOD_MILLIS / 2; // It first applies its old log.
+            var unusedShare = runLoad(TurnedCluster.TICK_MILLIS);
+            List<Frame> frames = leader.inbox.stream().map(this::withTransfer).toList();
+            leader.inbox.clear();
+            leader.inbox.addAll(frames);
+        }
+        var unusedRestore = runLoad(PERIOD_MILLIS);
+        learner.applyStuck = false;
+    }
+
+    private Frame withTransfer(Frame frame) {
+        if (frame.sender().equals(learner.self) && frame.message() instanceof DurableProgress real) {
+            var fetching = new DurableProgress(real.knownChosen(), real.featureLevel(), real.promised(), 0, 1 << 30);
+            return new Frame(frame.founding(), frame.group(), frame.sender(), frame.boot(), fetching);
+        }
+        return frame;
+    }
+
     private boolean isPromoted() {
         return leader.driver.status().cluster().membership().isVoter(learner.self);
     }
@@ -113,6 +136,36 @@ class SaturatedPromotionTest {
 
         assertFullSpeed(2 * PERIOD_MILLIS);
         runUntilPromoted();
+    }
+
+    @Test
+    void learnerThatGainsAfterItsSnapshotTransferDoesNotSlowTheLeader() {
+        requestPromotion(leader, PATIENCE_MILLIS);
+        imitateTransfer();
+        learner.applyMillis = APPLY_MILLIS / 2;
+
+        assertFullSpeed(2 * PERIOD_MILLIS);
+        runUntilPromoted();
+    }
+
+    @Test
+    void learnerThatDoesNotGainAfterItsSnapshotTransferGetsItsVote() {
+        requestPromotion(leader, PATIENCE_MILLIS);
+        imitateTransfer();
+        var unusedShare = runLoad(ENGAGING_MILLIS);
+
+        assertEquals(0.5, runLoad(PERIOD_MILLIS), 0.15);
+        runUntilPromoted();
+    }
+
+    @Test
+    void learnerThatNeedsASecondSnapshotSlowsTheLeader() {
+        requestPromotion(leader, PATIENCE_MILLIS);
+        imitateTransfer();
+        var unusedShare = runLoad(TIMEOUT_MILLIS);
+        imitateTransfer();
+
+        assertEquals(0.5, runLoad(PERIOD_MILLIS), 0.15);
     }
 
     @Test
