@@ -95,9 +95,10 @@ class DemoIT {
             String welcome = text(out);
             assertTrue(welcome.contains("4 nodes are running") && welcome.contains("holds 6 of 8 groups"), welcome);
             assertStatusPageAnswers(welcome);
-            RedisPrograms.require("redis-cli", "/usr/bin/env", "redis-cli", "--version");
+            String redisCli = RedisPrograms.require("redis-cli", "redis-cli", "--version");
             List<String> commands = welcome.lines()
                     .filter(line -> line.matches("  (redis-cli|kill) .*"))
+                    .map(line -> line.replace("redis-cli", "'" + redisCli + "'"))
                     .toList();
             assertEquals(5, commands.size(), welcome);
             assertEquals("OK", Tools.run("sh", "-c", commands.get(0)).output());
