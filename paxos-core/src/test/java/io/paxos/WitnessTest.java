@@ -183,6 +183,17 @@ class WitnessTest implements AutoCloseable {
     }
 
     @Test
+    void aVoterStaysReadyAndServesCurrentReadsWhileTheWitnessIsFull() {
+        fill();
+
+        ReadResult<String> read = a.read(ReadLevel.LINEARIZABLE, () -> "answer").join();
+
+        assertEquals("answer", read.value());
+        cluster.await("n1 is ready", () -> a.health().isReady());
+        awaitReason(a, "is full");
+    }
+
+    @Test
     void aFullWitnessStillVotesForTheRemovalOfTheLostVoter() {
         fill();
         assertInstanceOf(MembershipOutcome.Done.class, change(a, change -> change.remove(new NodeId(2))));
