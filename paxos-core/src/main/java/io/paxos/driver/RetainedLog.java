@@ -110,6 +110,17 @@ public final class RetainedLog {
         return index;
     }
 
+    /** Returns the index at the latest snapshot. */
+    LogIndex sampled() {
+        return sampled;
+    }
+
+    /** A log that is the state must begin at a snapshot, because a new member fetches only the log after one. */
+    long possibleFloorUpTo(long slot, LogIndex atSnapshot) {
+        long snapshotSlot = atSnapshot.sampleUpTo(slot).slot();
+        return retention.isLogTheState() ? Math.min(slot, snapshotSlot) : slot;
+    }
+
     void setIndex(LogIndex current) {
         long oldFirstSlot = firstSlot();
         index = current;

@@ -294,7 +294,7 @@ public final class SnapshotCoordinator {
      * @param index the index at the saved state
      */
     public void onSaved(SnapshotId snapshot, long durableSlot, LogIndex index) {
-        if (policy.onSaved(snapshot, durableSlot, nowMillis) && log.trim(allowedFloor(), index)) {
+        if (policy.onSaved(snapshot, durableSlot, nowMillis) && log.trim(allowedFloor(index), index)) {
             core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
         }
     }
@@ -313,13 +313,15 @@ public final class SnapshotCoordinator {
     }
 
     private void trim() {
-        if (log.trim(allowedFloor())) {
+        if (log.trim(allowedFloor(log.sampled()))) {
             core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
         }
     }
 
-    private long allowedFloor() {
-        return witnessLog.limit(policy.allowedFloor(nowMillis));
+    private long allowedFloor(LogIndex sampled) {
+        long covered = policy.allowedFloor(nowMillis);
+        long limit = witnessLog.limit(covered);
+        return limit < covered && !self.isWitness() ? log.possibleFloorUpTo(limit, sampled) : limit;
     }
 
     public WitnessLog witnessLog() {
