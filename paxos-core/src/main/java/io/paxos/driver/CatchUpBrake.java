@@ -16,7 +16,7 @@ import io.paxos.protocol.Timing;
  * the leader rests for as long as both steps took. That halves the load, whatever a command costs. A rest ends early
  * after one period, or when the node has caught up. So a stall of the leader is not followed by an equally long rest.
  *
- * <p>The node's first snapshot transfer belongs to no period, because even a fast node falls behind during it. Later
+ * <p>The brake ignores the node's first snapshot transfer, because even a fast node falls behind during it. Later
  * transfers count, because they show that the node cannot follow the log.
  *
  * <p>Used only by the driver's thread.

@@ -115,7 +115,10 @@ public final class RetainedLog {
         return sampled;
     }
 
-    /** A log that is the state must begin at a snapshot, because a new member fetches only the log after one. */
+    /**
+     * Returns the highest possible floor up to the slot. Without a state machine, the floor must be a snapshot's slot.
+     * A new member fetches only the log after a snapshot.
+     */
     long possibleFloorUpTo(long slot, LogIndex atSnapshot) {
         long snapshotSlot = atSnapshot.sampleUpTo(slot).slot();
         return retention.isLogTheState() ? Math.min(slot, snapshotSlot) : slot;
