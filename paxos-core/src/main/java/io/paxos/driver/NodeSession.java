@@ -264,6 +264,9 @@ final class NodeSession {
         if (!report.results().isEmpty()) {
             open = true;
             restartRetries(nowMillis);
+        } else if (pausedUntilMillis > nowMillis) {
+            // The leader's queue moves again. A pause that grew during a stall could leave the whole cluster idle.
+            pausedUntilMillis = Math.min(pausedUntilMillis, nowMillis + backoff.firstMillis());
         }
         long gap = report.missingSequence();
         if (gap >= commands.firstUnapplied() && gap < commands.nextSequence() && gap != lastResentGap) {

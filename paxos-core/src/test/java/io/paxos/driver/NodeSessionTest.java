@@ -191,6 +191,23 @@ class NodeSessionTest {
     }
 
     @Test
+    void progressOfOtherSessionsShortensALongWait() {
+        open();
+        submit(1);
+        for (int i = 0; i < 5; i++) {
+            nowMillis += 800;
+            handOn();
+            session.onRejectedRemotely(2, RefusalReason.OVERLOADED, nowMillis);
+        }
+        session.onApplied(report(0, 0, 0), nowMillis);
+        nowMillis += RETRY_MILLIS - 1;
+        session.onApplied(report(0, 0, 0), nowMillis);
+        assertEquals(List.of(), session.nextChunk(nowMillis));
+        nowMillis++;
+        assertEquals(List.of(2L), sequences(handOn()));
+    }
+
+    @Test
     void aRefusalOfSomethingAppliedMeanwhileChangesNothing() {
         open();
         submit(2);

@@ -34,6 +34,11 @@ public final class RetryBackoff {
         return Math.max(1, delay);
     }
 
+    /** Returns the upper bound of the first delay. */
+    public long firstMillis() {
+        return firstMillis;
+    }
+
     /** Returns to the shortest delay. */
     public void reset() {
         delayMillis = firstMillis;

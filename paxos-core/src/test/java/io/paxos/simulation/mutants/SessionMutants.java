@@ -125,6 +125,11 @@ final class SessionMutants {
                                 "io.paxos.driver.NodeSessionTest#"
                                         + "afterASnapshotTheRemainingCommandsAreResentWithTheShortestDelay",
                                 "the delay exceeds the limit in one run of 30,000"),
+                Mutant.of("backoff-outlives-stall", "V4", "a refused node resends late after the leader has resumed")
+                        .in("driver/NodeSession", "nowMillis + backoff.firstMillis()", "Long.MAX_VALUE")
+                        .caughtBy(
+                                "io.paxos.driver.NodeSessionTest#progressOfOtherSessionsShortensALongWait",
+                                "the delay exceeds the limit in one run of 20,000"),
                 Mutant.of("copy-not-marked", "S20", "a node that stopped as a copy can be started again")
                         .in("driver/EffectExecutor", "workers.markAsCopy();", "")
                         .caughtBy(
