@@ -9,12 +9,15 @@ import io.paxos.protocol.Timing;
  * <pre>
  *   RELEASED ── the node applies slots, but does not gain on the leader for a period ──▶ ENGAGED
  *      ▲                                                                                   │
- *      └──────────── it does not gain even now, or hangs: the period doubles ──────────────┘
+ *      └────── it does not gain after the last halving, or hangs: the period doubles ──────┘
  * </pre>
  *
  * <p>An engaged brake lets the leader open slots for one heartbeat interval. When its state machine has applied them,
  * the leader rests for as long as both steps took. That halves the load, whatever a command costs. A rest ends early
  * after one period, or when the node has caught up. So a stall of the leader is not followed by an equally long rest.
+ *
+ * <p>Half the load can still be too much, for example if other groups saturate the node's host. So each period
+ * without a gain halves the load again, down to an eighth. A far slower node gets only the first halving.
  *
  * <p>The brake ignores the node's first snapshot transfer, because even a fast node falls behind during it. Later
  * transfers count, because they show that the node cannot follow the log.
@@ -30,10 +33,15 @@ final class CatchUpBrake {
 
     private static final int DOUBLINGS_MAX = 8;
 
+    private static final int HALVINGS_MAX = 3;
+
+    /** A node is far slower if the leader chooses more than this many slots for each one that the node applies. */
+    private static final int SLOWNESS_MAX = 4;
+
     /** The node gains if its lag shrinks by more than this fraction of the slots that it has applied. */
     private static final double GAIN_MIN = 0.25;
 
-    private record Position(long applied, long lag, long atMillis) {}
+    private record Position(long applied, long knownChosen, long atMillis) {}
 
     private enum FirstTransfer {
         NOT_BEGUN,
@@ -48,14 +56,20 @@ final class CatchUpBrake {
     private FirstTransfer firstTransfer = FirstTransfer.NOT_BEGUN;
     private long lastApplied;
     private int doublings;
-    private boolean isEngaged;
+
+    /** How often the load is halved; 0 while the brake is released. */
+    private int halvings;
+
+    /** Measured only while the brake is released, because rests make the leader's slots fewer and larger. */
+    private boolean isFarSlower;
+
     private long openedMillis;
     private long busyUntilMillis;
 
     CatchUpBrake(Timing timing, long applied, long knownChosen, long nowMillis) {
         this.periodMillis = PERIOD_TIMEOUTS * timing.electionTimeoutMaxMillis();
         this.openMillis = timing.heartbeatMillis();
-        this.periodStart = new Position(applied, knownChosen - applied, nowMillis);
+        this.periodStart = new Position(applied, knownChosen, nowMillis);
         this.lastApplied = applied;
     }
 
@@ -71,28 +85,35 @@ final class CatchUpBrake {
     void onReport(long applied, long knownChosen, boolean isLagging, long nowMillis) {
         boolean hasProgress = applied > lastApplied;
         lastApplied = applied;
-        if (isEngaged && !isLagging) {
+        if (isEngaged() && !isLagging) {
             open(nowMillis);
         }
-        var position = new Position(applied, knownChosen - applied, nowMillis);
+        var position = new Position(applied, knownChosen, nowMillis);
         if (hasProgress && firstTransfer == FirstTransfer.IN_PROGRESS) {
             firstTransfer = FirstTransfer.APPLIED;
             periodStart = position;
         }
-        long currentPeriodMillis = isEngaged ? periodMillis : periodMillis << doublings;
-        if (!hasProgress || nowMillis - periodStart.atMillis < currentPeriodMillis) {
+        long currentPeriodMillis = isEngaged() ? periodMillis : periodMillis << doublings;
+        if (hasProgress && nowMillis - periodStart.atMillis >= currentPeriodMillis) {
+            endPeriod(position, isLagging);
+        }
+    }
+
+    private void endPeriod(Position end, boolean isLagging) {
+        long chosenSlots = end.knownChosen - periodStart.knownChosen;
+        long appliedSlots = end.applied - periodStart.applied;
+        periodStart = end;
+        if (appliedSlots - chosenSlots > GAIN_MIN * appliedSlots) {
             return;
         }
-        boolean hasGained = periodStart.lag - position.lag > GAIN_MIN * (applied - periodStart.applied);
-        periodStart = position;
-        if (hasGained) {
-            return;
+        if (!isEngaged()) {
+            isFarSlower = chosenSlots > SLOWNESS_MAX * appliedSlots;
         }
-        if (isEngaged) {
+        if (isLagging && halvings < (isFarSlower ? 1 : HALVINGS_MAX)) {
+            halvings++;
+            open(end.atMillis);
+        } else if (isEngaged()) {
             giveUp();
-        } else if (isLagging) {
-            isEngaged = true;
-            open(nowMillis);
         }
     }
 
@@ -102,13 +123,14 @@ final class CatchUpBrake {
      * @param isApplying whether the leader's own state machine has work
      */
     boolean holdsSlots(boolean isApplying, long nowMillis) {
-        if (isEngaged && nowMillis - periodStart.atMillis >= HANGING_PERIODS * periodMillis) {
+        if (isEngaged() && nowMillis - periodStart.atMillis >= HANGING_PERIODS * periodMillis) {
             giveUp();
         }
-        if (!isEngaged) {
+        if (!isEngaged()) {
             return false;
         }
-        long restMillis = Math.min(busyUntilMillis - openedMillis, periodMillis);
+        long busyMillis = busyUntilMillis - openedMillis;
+        long restMillis = Math.min((busyMillis << halvings) - busyMillis, periodMillis);
         if (isApplying) {
             busyUntilMillis = Math.max(busyUntilMillis, nowMillis);
         } else if (nowMillis - busyUntilMillis >= restMillis) {
@@ -118,7 +140,7 @@ final class CatchUpBrake {
     }
 
     boolean isEngaged() {
-        return isEngaged;
+        return halvings > 0;
     }
 
     private void open(long nowMillis) {
@@ -127,7 +149,7 @@ final class CatchUpBrake {
     }
 
     private void giveUp() {
-        isEngaged = false;
+        halvings = 0;
         doublings = Math.min(DOUBLINGS_MAX, doublings + 1);
     }
 }

@@ -97,7 +97,11 @@ class SaturatedPromotionTest {
     }
 
     private void runUntilPromoted() {
-        for (long end = cluster.nowMillis + 20 * PERIOD_MILLIS; !isPromoted(); ) {
+        runUntilPromoted(20);
+    }
+
+    private void runUntilPromoted(int periodsMax) {
+        for (long end = cluster.nowMillis + periodsMax * PERIOD_MILLIS; !isPromoted(); ) {
             assertTrue(cluster.nowMillis < end, "the learner has no vote");
             var unusedShare = runLoad(TurnedCluster.TICK_MILLIS);
         }
@@ -115,6 +119,21 @@ class SaturatedPromotionTest {
         int lag = leader.entries.size() - learner.entries.size();
         long lagMax = commandsInFlight + 2 * TIMEOUT_MILLIS / APPLY_MILLIS;
         assertTrue(lag <= lagMax, "the new voter is " + lag + " commands behind");
+    }
+
+    /** Other groups saturate the learner's host, but not the leader's. */
+    @ParameterizedTest
+    @CsvSource({"1, 70", "1, 100", "4, 80", "8, 80", "8, 100", "8, 140"})
+    void learnerThatNeedsLessThanHalfTheLoadGetsItsVote(int commandsInFlight, long learnerApplyMillis) {
+        inFlightMax = commandsInFlight;
+        learner.applyMillis = learnerApplyMillis;
+        requestPromotion(leader, PATIENCE_MILLIS);
+
+        runUntilPromoted(40);
+
+        var unusedShare = runLoad(TIMEOUT_MILLIS);
+        inFlightMax = 8;
+        assertFullSpeed(PERIOD_MILLIS);
     }
 
     @Test
@@ -224,6 +243,21 @@ class SaturatedPromotionTest {
         var unusedRest = runLoad(PERIOD_MILLIS + TIMEOUT_MILLIS);
 
         assertEquals(0.5, runLoad(PERIOD_MILLIS), 0.15);
+    }
+
+    @Test
+    void learnerThatBecomesFarTooSlowReleasesTheBrakeAfterThreeHalvings() {
+        inFlightMax = 4;
+        engageBrake(PATIENCE_MILLIS);
+        learner.applyMillis = 20 * APPLY_MILLIS;
+
+        double lowestShare = 1;
+        for (int period = 0; period < 4; period++) {
+            lowestShare = Math.min(lowestShare, runLoad(PERIOD_MILLIS));
+        }
+
+        assertEquals(0.125, lowestShare, 0.06);
+        assertEquals(1, runLoad(30 * PERIOD_MILLIS), 0.1);
     }
 
     @Test
