@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -140,12 +141,20 @@ public final class LogApplier {
      * @throws ApplyFailedException if the state machine throws
      */
     public AppliedReport apply(List<Proposal> chosen) {
+        return applyUntil(chosen, () -> false);
+    }
+
+    /** Like {@link #apply}, but ends after any slot once the report is due. The report names that slot. */
+    public AppliedReport applyUntil(List<Proposal> chosen, BooleanSupplier isReportDue) {
         requireIntact();
         broken = true;
         long bytes = 0;
         for (Proposal proposal : chosen) {
             applySlot(proposal);
             bytes += proposal.value().length();
+            if (isReportDue.getAsBoolean()) {
+                break;
+            }
         }
         if (stored != null) {
             stored.commit(chain);

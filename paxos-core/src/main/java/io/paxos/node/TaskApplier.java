@@ -37,6 +37,9 @@ public final class TaskApplier {
     /** A report also ends with the slot that reaches this total size. */
     static final int BYTES_PER_REPORT = 128 << 10;
 
+    /** A report also ends with the slot that reaches this duration. Otherwise a slow node would seem to hang. */
+    static final long MILLIS_PER_REPORT = 500;
+
     /** Controls and observes a batch, on the applying thread. */
     public interface Host {
 
@@ -48,6 +51,7 @@ public final class TaskApplier {
             return false;
         }
 
+        /** The following report may end before the last of these slots. The remaining ones are then announced again. */
         default void beforeSlots(List<Proposal> slots) {}
 
         /** Precedes the delivery of the report. */
@@ -146,9 +150,9 @@ public final class TaskApplier {
         while (from < slots.size() && !host.isStopped()) {
             int to = endOfReport(slots, from);
             List<Proposal> chunk = to - from == slots.size() ? slots : slots.subList(from, to);
-            from = to;
             host.beforeSlots(chunk);
             AppliedReport report = applyOrMark(chunk);
+            from += (int) (report.slot() - chunk.get(0).slot()) + 1;
             host.afterSlots(report);
             keeper.onSlotsApplied();
             long eventBytes = logApplier.takeEventBytes();
@@ -193,7 +197,11 @@ public final class TaskApplier {
 
     private AppliedReport applyOrMark(List<Proposal> slots) {
         try {
-            return logApplier.apply(slots);
+            if (slots.size() == 1) {
+                return logApplier.apply(slots); // The common case needs no clock.
+            }
+            long dueMillis = clockMillis.getAsLong() + MILLIS_PER_REPORT;
+            return logApplier.applyUntil(slots, () -> clockMillis.getAsLong() >= dueMillis);
         } catch (StoreFailedException failed) {
             if (failed.isDivergence()) {
                 snapshots.markAsDiverged();

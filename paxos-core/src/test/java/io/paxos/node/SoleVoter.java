@@ -58,6 +58,9 @@ public final class SoleVoter implements DriverPorts, Application {
     Runnable onCapture = () -> {};
     long nowMillis;
 
+    /** The virtual time that each command takes. */
+    long applyMillis;
+
     private final SubmissionLimiter limiter = new SubmissionLimiter(100, 100_000);
 
     public SoleVoter() {
@@ -150,6 +153,7 @@ public final class SoleVoter implements DriverPorts, Application {
 
     @Override
     public byte[] apply(Entry entry) {
+        nowMillis += applyMillis;
         return entry.command();
     }
 

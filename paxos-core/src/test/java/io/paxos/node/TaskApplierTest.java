@@ -3,9 +3,12 @@ package io.paxos.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.apply.AppliedReport;
 import io.paxos.apply.ApplyTask;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class TaskApplierTest {
@@ -22,6 +25,30 @@ class TaskApplierTest {
 
         assertEquals(4, node.workers.applier().state().applied());
         assertEquals(2, node.reports.size());
+    }
+
+    /** A leader would otherwise take a slow future voter for a hanging one, and stop waiting for it. */
+    @Test
+    void slowSlotsAreReportedBeforeTheBatchEnds() throws IOException {
+        node.applyMillis = TaskApplier.MILLIS_PER_REPORT / 2;
+        List<Long> reportedSlots = new ArrayList<>();
+        var host = new TaskApplier.Host() {
+            @Override
+            public boolean isStopped() {
+                return false;
+            }
+
+            @Override
+            public void afterSlots(AppliedReport report) {
+                reportedSlots.add(report.slot());
+            }
+        };
+        List<ApplyTask> slots =
+                LongStream.rangeClosed(1, 8).mapToObj(SoleVoter::slot).toList();
+
+        node.workers.applier().run(slots, host);
+
+        assertEquals(List.of(3L, 5L, 7L, 8L), reportedSlots); // Slot 1 only opens the session.
     }
 
     /** The stop may have dropped the slots that the task must see. */

@@ -21,6 +21,11 @@ final class PlanningMutants {
                         .caughtBy(
                                 "io.paxos.driver.SaturatedPromotionTest#leaderResumesFullSpeedAfterThePromotion",
                                 "the simulated load ends before the run does"),
+                Mutant.of("slow-replica-seems-to-hang", "M10", "a slow replica reports its progress too seldom")
+                        .in("node/TaskApplier", "clockMillis.getAsLong() >= dueMillis", "false")
+                        .caughtBy(
+                                "io.paxos.node.TaskApplierTest#slowSlotsAreReportedBeforeTheBatchEnds",
+                                "no simulated time passes within a batch"),
                 Mutant.of("placement-ignores-zones", "M10", "five voters of group 0 leave one zone the majority")
                         .in(
                                 "placement/Zones",
