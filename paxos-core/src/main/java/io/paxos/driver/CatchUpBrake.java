@@ -18,6 +18,7 @@ import io.paxos.protocol.Timing;
  *
  * <p>Half the load can still be too much, for example if other groups saturate the node's host. So each period
  * without a gain halves the load again, down to an eighth. A far slower node gets only the first halving.
+ * If the clients queue seconds of work, the limit of a rest weakens the brake. Longer rests would cause timeouts.
  *
  * <p>The brake ignores the node's first snapshot transfer, because even a fast node falls behind during it. Later
  * transfers count, because they show that the node cannot follow the log.
@@ -110,8 +111,10 @@ final class CatchUpBrake {
             isFarSlower = chosenSlots > SLOWNESS_MAX * appliedSlots;
         }
         if (isLagging && halvings < (isFarSlower ? 1 : HALVINGS_MAX)) {
+            if (!isEngaged()) { // A further halving must not end the current rest.
+                open(end.atMillis);
+            }
             halvings++;
-            open(end.atMillis);
         } else if (isEngaged()) {
             giveUp();
         }

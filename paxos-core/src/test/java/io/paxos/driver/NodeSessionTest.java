@@ -208,6 +208,19 @@ class NodeSessionTest {
     }
 
     @Test
+    void progressOfOtherSessionsDoesNotResetTheBackoff() {
+        open();
+        submit(1);
+        for (int i = 0; i < 5; i++) {
+            session.onApplied(report(0, 0, 0), nowMillis);
+            nowMillis += 800;
+            handOn();
+            session.onRejectedRemotely(2, RefusalReason.OVERLOADED, nowMillis);
+        }
+        assertEquals(List.of(), session.nextChunk(nowMillis + 3 * RETRY_MILLIS));
+    }
+
+    @Test
     void aRefusalOfSomethingAppliedMeanwhileChangesNothing() {
         open();
         submit(2);

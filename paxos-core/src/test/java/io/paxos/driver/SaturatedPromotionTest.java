@@ -137,6 +137,18 @@ class SaturatedPromotionTest {
     }
 
     @Test
+    void furtherHalvingDoesNotEndALongRest() {
+        inFlightMax = 60;
+        learner.applyStuck = true;
+        var unusedShare = runLoad(3 * PERIOD_MILLIS);
+        learner.applyStuck = false;
+        learner.applyMillis = APPLY_MILLIS * 3 / 2;
+        requestPromotion(leader, PATIENCE_MILLIS);
+
+        runUntilPromoted(40);
+    }
+
+    @Test
     void leaderResumesFullSpeedAfterThePromotion() {
         requestPromotion(leader, PATIENCE_MILLIS);
         runUntilPromoted();

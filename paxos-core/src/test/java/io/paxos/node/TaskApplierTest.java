@@ -51,6 +51,19 @@ class TaskApplierTest {
         assertEquals(List.of(3L, 5L, 7L, 8L), reportedSlots); // Slot 1 only opens the session.
     }
 
+    /** Unreported bytes would stay in the driver's backlog permanently. */
+    @Test
+    void earlyReportCountsExactlyItsSlots() {
+        var slots = LongStream.rangeClosed(1, 2)
+                .mapToObj(slot ->
+                        ((ApplyTask.Slots) SoleVoter.slot(slot)).chosen().get(0))
+                .toList();
+
+        AppliedReport report = node.workers.applier().state().applyUntil(slots, () -> true);
+
+        assertEquals(slots.get(0).value().length(), report.bytes());
+    }
+
     /** The stop may have dropped the slots that the task must see. */
     @Test
     void noTaskRunsAfterAStop() throws IOException {
