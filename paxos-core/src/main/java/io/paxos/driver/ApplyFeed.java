@@ -59,6 +59,7 @@ final class ApplyFeed {
     /** Every slot up to here is known chosen. */
     private long knownChosen;
 
+    private long chosenBytes;
     private long applied;
     private long backlogBytes;
     private boolean reading;
@@ -95,6 +96,7 @@ final class ApplyFeed {
                         "slot " + proposal.slot() + " was reported chosen after slot " + knownChosen);
             }
             knownChosen++;
+            chosenBytes += proposal.value().length();
             if (proposal.slot() == nextMissing() && !reading && !suspended && hasCapacityFor(proposal)) {
                 offer(proposal, toApply);
                 forgetTail();
@@ -269,6 +271,11 @@ final class ApplyFeed {
 
     long knownChosen() {
         return knownChosen;
+    }
+
+    /** Returns the commit index, with the size of all values that were chosen during this run. */
+    SlotSizes.LogEnd logEnd() {
+        return new SlotSizes.LogEnd(knownChosen, chosenBytes);
     }
 
     /** Whether all known-chosen slots have been fed, or wait for the gate. */

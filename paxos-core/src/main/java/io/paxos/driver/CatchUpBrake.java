@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.driver.SlotSizes.LogEnd;
 import io.paxos.protocol.Timing;
 
 /**
@@ -20,6 +21,9 @@ import io.paxos.protocol.Timing;
  * without a gain halves the load again, down to an eighth. A far slower node gets only the first halving.
  * If the clients queue seconds of work, the limit of a rest weakens the brake. Longer rests would cause timeouts.
  *
+ * <p>The gain is measured in bytes, because rests make the slots fewer and larger. After the third halving, any gain
+ * keeps the brake engaged.
+ *
  * <p>The brake ignores the node's first snapshot transfer, because even a fast node falls behind during it. Later
  * transfers count, because they show that the node cannot follow the log.
  *
@@ -36,13 +40,16 @@ final class CatchUpBrake {
 
     private static final int HALVINGS_MAX = 3;
 
-    /** A node is far slower if the leader chooses more than this many slots for each one that the node applies. */
+    /** A node is far slower if the leader chooses more than this many bytes for each one that the node applies. */
     private static final int SLOWNESS_MAX = 4;
 
-    /** The node gains if its lag shrinks by more than this fraction of the slots that it has applied. */
+    /** The node gains if its lag shrinks by more than this fraction of the bytes that it has applied. */
     private static final double GAIN_MIN = 0.25;
 
-    private record Position(long applied, long knownChosen, long atMillis) {}
+    /** After the third halving, a period has at least this many slots. One large slot could otherwise hide a gain. */
+    private static final int VERDICT_SLOTS_MIN = 16;
+
+    private record Position(long applied, LogEnd chosen, long atMillis) {}
 
     private enum FirstTransfer {
         NOT_BEGUN,
@@ -54,23 +61,26 @@ final class CatchUpBrake {
     private final long openMillis;
 
     private Position periodStart;
+    private SlotSizes sizes;
     private FirstTransfer firstTransfer = FirstTransfer.NOT_BEGUN;
     private long lastApplied;
+    private long progressMillis;
     private int doublings;
 
     /** How often the load is halved; 0 while the brake is released. */
     private int halvings;
 
-    /** Measured only while the brake is released, because rests make the leader's slots fewer and larger. */
+    /** Measured only while the brake is released, because the leader then has its full speed. */
     private boolean isFarSlower;
 
     private long openedMillis;
     private long busyUntilMillis;
 
-    CatchUpBrake(Timing timing, long applied, long knownChosen, long nowMillis) {
+    CatchUpBrake(Timing timing, long applied, LogEnd chosen, long nowMillis) {
         this.periodMillis = PERIOD_TIMEOUTS * timing.electionTimeoutMaxMillis();
         this.openMillis = timing.heartbeatMillis();
-        this.periodStart = new Position(applied, knownChosen, nowMillis);
+        this.periodStart = new Position(applied, chosen, nowMillis);
+        this.sizes = new SlotSizes(applied, chosen);
         this.lastApplied = applied;
     }
 
@@ -83,16 +93,20 @@ final class CatchUpBrake {
     }
 
     /** Takes the node's applied slot, and the leader's commit index. */
-    void onReport(long applied, long knownChosen, boolean isLagging, long nowMillis) {
+    void onReport(long applied, LogEnd chosen, boolean isLagging, long nowMillis) {
         boolean hasProgress = applied > lastApplied;
         lastApplied = applied;
+        if (hasProgress) {
+            progressMillis = nowMillis;
+        }
         if (isEngaged() && !isLagging) {
             open(nowMillis);
         }
-        var position = new Position(applied, knownChosen, nowMillis);
+        var position = new Position(applied, chosen, nowMillis);
         if (hasProgress && firstTransfer == FirstTransfer.IN_PROGRESS) {
             firstTransfer = FirstTransfer.APPLIED;
             periodStart = position;
+            sizes = new SlotSizes(applied, chosen);
         }
         long currentPeriodMillis = isEngaged() ? periodMillis : periodMillis << doublings;
         if (hasProgress && nowMillis - periodStart.atMillis >= currentPeriodMillis) {
@@ -101,14 +115,21 @@ final class CatchUpBrake {
     }
 
     private void endPeriod(Position end, boolean isLagging) {
-        long chosenSlots = end.knownChosen - periodStart.knownChosen;
+        long chosenSlots = end.chosen.slot() - periodStart.chosen.slot();
         long appliedSlots = end.applied - periodStart.applied;
+        boolean isLastChance = isLagging && halvings == HALVINGS_MAX;
+        if (isLastChance && Math.max(chosenSlots, appliedSlots) < VERDICT_SLOTS_MIN) {
+            return;
+        }
+        sizes.add(end.chosen);
+        double appliedBytes = sizes.takeBytesUpTo(end.applied);
+        long chosenBytes = end.chosen.bytes() - periodStart.chosen.bytes();
         periodStart = end;
-        if (appliedSlots - chosenSlots > GAIN_MIN * appliedSlots) {
+        if (appliedBytes - chosenBytes > (isLastChance ? 0 : GAIN_MIN * appliedBytes)) {
             return;
         }
         if (!isEngaged()) {
-            isFarSlower = chosenSlots > SLOWNESS_MAX * appliedSlots;
+            isFarSlower = chosenBytes > SLOWNESS_MAX * appliedBytes;
         }
         if (isLagging && halvings < (isFarSlower ? 1 : HALVINGS_MAX)) {
             if (!isEngaged()) { // A further halving must not end the current rest.
@@ -126,7 +147,7 @@ final class CatchUpBrake {
      * @param isApplying whether the leader's own state machine has work
      */
     boolean holdsSlots(boolean isApplying, long nowMillis) {
-        if (isEngaged() && nowMillis - periodStart.atMillis >= HANGING_PERIODS * periodMillis) {
+        if (isEngaged() && nowMillis - progressMillis >= HANGING_PERIODS * periodMillis) {
             giveUp();
         }
         if (!isEngaged()) {

@@ -84,7 +84,7 @@ final class FutureVoters {
         }
         long nowMillis = clock.iterationMillis();
         if (awaited == null && isLagging) {
-            var brake = new CatchUpBrake(timing, applied, feed.knownChosen(), nowMillis);
+            var brake = new CatchUpBrake(timing, applied, feed.logEnd(), nowMillis);
             awaited = new Awaited(member, brake);
         }
         if (awaited == null || !awaited.member.equals(member)) {
@@ -94,7 +94,7 @@ final class FutureVoters {
         if (progress.snapshotBytes() > 0) {
             awaited.brake.onFetching(applied);
         }
-        awaited.brake.onReport(applied, feed.knownChosen(), isLagging, nowMillis);
+        awaited.brake.onReport(applied, feed.logEnd(), isLagging, nowMillis);
         if (!isLagging && !awaited.brake.isEngaged()) {
             awaited = null;
         }

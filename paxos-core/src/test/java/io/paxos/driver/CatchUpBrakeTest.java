@@ -4,6 +4,7 @@ package io.paxos.driver;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.driver.SlotSizes.LogEnd;
 import io.paxos.protocol.Timing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,12 +13,58 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CatchUpBrakeTest {
     private static final long PERIOD_MILLIS = CatchUpBrake.PERIOD_TIMEOUTS * Timing.DEFAULT.electionTimeoutMaxMillis();
 
-    private final CatchUpBrake brake = new CatchUpBrake(Timing.DEFAULT, 0, 1_000, 0);
-    private long periods;
+    private LogEnd chosen = new LogEnd(1_000, 0);
+    private final CatchUpBrake brake = new CatchUpBrake(Timing.DEFAULT, 0, chosen, 0);
+    private long applied;
+    private long nowMillis;
 
     private void endPeriod(int slowness, boolean isLagging) {
-        periods++;
-        brake.onReport(10 * periods, 1_000 + 10 * periods * slowness, isLagging, periods * PERIOD_MILLIS);
+        report(20, 20 * slowness, 100, isLagging);
+    }
+
+    private void report(int appliedSlots, int chosenSlots, long bytesPerSlot, boolean isLagging) {
+        applied += appliedSlots;
+        chosen = new LogEnd(chosen.slot() + chosenSlots, chosen.bytes() + chosenSlots * bytesPerSlot);
+        nowMillis += PERIOD_MILLIS;
+        brake.onReport(applied, chosen, isLagging, nowMillis);
+    }
+
+    private void halveThreeTimes() {
+        for (int i = 0; i < 3; i++) {
+            endPeriod(1, true);
+        }
+    }
+
+    @Test
+    void furtherHalvingDoesNotEndARest() {
+        endPeriod(1, true);
+        assertTrue(brake.holdsSlots(true, nowMillis + PERIOD_MILLIS - 1));
+        endPeriod(1, true);
+        assertTrue(brake.holdsSlots(false, nowMillis));
+    }
+
+    @Test
+    void fewerButLargerSlotsAreNoGain() {
+        halveThreeTimes();
+        report(20, 2, 1_000, true);
+        assertFalse(brake.isEngaged());
+    }
+
+    @Test
+    void anyGainSufficesAfterTheThirdHalving() {
+        halveThreeTimes();
+        report(20, 19, 100, true);
+        assertTrue(brake.isEngaged());
+    }
+
+    @Test
+    void lastPeriodWaitsForSixteenSlotsWhileTheNodeMakesProgress() {
+        halveThreeTimes();
+        for (int i = 0; i < 16; i++) {
+            assertTrue(brake.holdsSlots(true, nowMillis));
+            report(1, 1, 100, true);
+        }
+        assertFalse(brake.isEngaged());
     }
 
     @ParameterizedTest

@@ -136,13 +136,14 @@ class SaturatedPromotionTest {
         assertFullSpeed(PERIOD_MILLIS);
     }
 
-    @Test
-    void furtherHalvingDoesNotEndALongRest() {
-        inFlightMax = 60;
+    @ParameterizedTest
+    @CsvSource({"60, 60", "90, 60", "30, 100"})
+    void slowerLearnerGetsItsVoteAlthoughClientsQueueSecondsOfWork(int commandsInFlight, long learnerApplyMillis) {
+        inFlightMax = commandsInFlight;
         learner.applyStuck = true;
         var unusedShare = runLoad(3 * PERIOD_MILLIS);
         learner.applyStuck = false;
-        learner.applyMillis = APPLY_MILLIS * 3 / 2;
+        learner.applyMillis = learnerApplyMillis;
         requestPromotion(leader, PATIENCE_MILLIS);
 
         runUntilPromoted(40);
