@@ -388,7 +388,9 @@ final class ReadScheduler {
                 waiting,
                 ReadFailure.of(
                         ReadFailure.Kind.TIMED_OUT,
-                        "the state machine did not reach slot " + slot + " within the deadline"),
+                        slot == 0
+                                ? "the state machine was busy until the deadline"
+                                : "the state machine did not reach slot " + slot + " within the deadline"),
                 nowMillis));
         parked.values().removeIf(List::isEmpty);
         timed.forEach((micros, waiting) -> expire(

@@ -243,7 +243,8 @@ public final class PaxosClientBuilder {
 
     /**
      * Sets how long the client waits for an answer before it retries. A read moves to another node after one timeout,
-     * and a command after two. The timeout should be longer than an election. Range: 10 ms to 1 hour. Default: 1 s.
+     * and a command after two. Each further wait of a read is twice as long. The timeout should be longer than an
+     * election. Range: 10 ms to 1 hour. Default: 1 s.
      */
     public PaxosClientBuilder answerTimeout(Duration timeout) {
         return answerMillis(SettingRange.requireMillis("answerTimeout", timeout, Duration.ofMillis(10), HOUR));

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** A read without a final answer. The I/O thread owns it. Once it has its answer, {@link #run} completes its future. */
 final class PendingRead implements Call, Runnable {
     private static final Optional<Duration> ZERO_AGE = Optional.of(Duration.ZERO);
+    private static final int DOUBLINGS_MAX = 6;
 
     /** The placeholder that {@link #lastAnswer()} returns until a node has answered. */
     static final ReadAnswer UNANSWERED = refusal(ReadStatus.NO_LEADER, "no node answered in time");
@@ -37,6 +38,7 @@ final class PendingRead implements Call, Runnable {
     private boolean sent;
     private int node = NodeSelector.NONE;
     private long dueMillis;
+    private int doublings;
     private int lastFailedNode = NodeSelector.NONE;
     private ReadAnswer lastAnswer = UNANSWERED;
     private long notBeforeMillis = Long.MIN_VALUE;
@@ -102,9 +104,14 @@ final class PendingRead implements Call, Runnable {
         return node;
     }
 
-    /** Returns the earliest time at which the node can answer the last attempt. */
-    long dueMillis() {
-        return dueMillis;
+    /** Returns when the last attempt times out. */
+    long timesOutAtMillis(int answerMillis) {
+        return dueMillis + ((long) answerMillis << doublings);
+    }
+
+    /** Doubles the wait of later attempts. Otherwise a busy node would answer only attempts that have timed out. */
+    void onTimeout() {
+        doublings = Math.min(DOUBLINGS_MAX, doublings + 1);
     }
 
     /** Records that the last attempt failed. The answer is null if the node sent none. */

@@ -81,7 +81,7 @@ final class RemoteReads {
     /**
      * Creates an instance without nodes.
      *
-     * @param answerMillis how long a read waits for an answer before it goes to another node
+     * @param answerMillis how long a read first waits for an answer before it goes to another node
      * @param pauseMillis the pause before a refused read is retried
      */
     RemoteReads(Port port, RetryBudget budget, int answerMillis, int pauseMillis) {
@@ -225,7 +225,7 @@ final class RemoteReads {
     void tick(long nowMillis) {
         if (!inFlight.isEmpty()) {
             requeue(
-                    read -> read.dueMillis() <= nowMillis - answerMillis || read.deadlineMillis() <= nowMillis,
+                    read -> read.timesOutAtMillis(answerMillis) <= nowMillis || read.deadlineMillis() <= nowMillis,
                     nowMillis);
         }
         Iterator<PendingRead> each = waiting.iterator();
@@ -242,6 +242,9 @@ final class RemoteReads {
     private void requeue(Predicate<PendingRead> filter, long nowMillis) {
         inFlight.removeIf(filter, read -> {
             nodes.get(read.node()).readsInFlight--;
+            if (read.timesOutAtMillis(answerMillis) <= nowMillis) {
+                read.onTimeout();
+            }
             read.onAttemptFailed(null, nowMillis);
             waiting.add(read);
         });

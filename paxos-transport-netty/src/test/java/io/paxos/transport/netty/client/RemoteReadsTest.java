@@ -231,6 +231,18 @@ class RemoteReadsTest {
     }
 
     @Test
+    void readThatTakesLongerThanTheTimeoutSucceedsAtALaterAttempt() {
+        give(ReadLevel.LOCAL, 1, 0);
+        reads.tick(300);
+        reads.flush(300);
+        reads.tick(899);
+        reads.flush(899);
+        answer(2, ReadStatus.ANSWERED, 899);
+        assertSent("1: 1 to 1 in 1000", "2: 1 to 2 in 700");
+        assertTold("1 ANSWERED");
+    }
+
+    @Test
     void abandonCompletesEveryRead() {
         give(ReadLevel.LOCAL, 1, 0);
         reads.closed(0, 0);
