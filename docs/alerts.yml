@@ -130,6 +130,14 @@ groups:
           summary: "The state machine on {{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }} does not return"
           description: Take a thread dump, and fix the state machine. A restart applies the same command again.
 
+      - alert: PaxosApplyFallsBehind
+        expr: paxos_slots_applied < paxos_slots_chosen offset 1m
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The state machine on {{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }} is over a minute behind"
+          description: Current reads on this node time out. Write less, or give the node a faster machine.
+
       - alert: PaxosSlowForcedWrites
         expr: histogram_quantile(0.99, rate(paxos_journal_force_seconds_bucket[5m])) > 0.1
         for: 5m

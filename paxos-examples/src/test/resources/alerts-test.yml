@@ -185,3 +185,15 @@ tests:
               description: &repair Start all other members, so that they can send the values. Then check the disk.
           - exp_labels: {severity: critical, cluster: a, node: n2}
             exp_annotations: {summary: n2 of a has lost 4 slots to damage, description: *repair}
+  - interval: 1m
+    input_series:
+      - {series: 'paxos_slots_chosen{node="n1"}', values: 100+100x20}
+      - {series: 'paxos_slots_applied{node="n1"}', values: 10+100x20}
+      - {series: 'paxos_slots_chosen{node="n2"}', values: 100+100x20}
+      - {series: 'paxos_slots_applied{node="n2"}', values: 100+40x20}
+      - {series: 'paxos_slots_chosen{node="n3"}', values: 100+0x20}
+      - {series: 'paxos_slots_applied{node="n3"}', values: 100+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
+        eval_time: 15m30s
+        exp_samples: [{labels: '{alertname="PaxosApplyFallsBehind",node="n2"}', value: 1}]
