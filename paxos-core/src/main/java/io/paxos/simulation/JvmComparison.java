@@ -56,7 +56,9 @@ final class JvmComparison {
         this.first = firstJvm.get(0);
         this.comparesSnapshots = comparesSnapshots;
         this.localDifference = localOutputs.differenceInBehavior(first.outputs());
-        if (localDifference == null) {
+        // The caller's hash orders count as covered only if they change none of the compared outputs.
+        if (localDifference == null
+                && (!comparesSnapshots || localOutputs.difference(first.outputs(), Source.SNAPSHOT) == null)) {
             allJvms.orders.addAll(OtherJvmMain.probeOrders());
         }
         add(JvmEnvironment.BASELINE, firstJvm);

@@ -54,6 +54,18 @@ class JvmComparisonTest {
         assertNotNull(comparison.snapshotDifference());
     }
 
+    /** All new JVMs happen to have the opposite order of the caller's. */
+    @Test
+    void searchContinuesIfOnlyTheCallersSnapshotHasAnotherOrder() {
+        List<ReplayResult> callers = start(JvmEnvironment.BASELINE, (environment, number) -> "ab");
+        List<ReplayResult> reversed = start(JvmEnvironment.BASELINE, (environment, number) -> "ba");
+        JvmComparison comparison = new JvmComparison(callers.get(0).outputs(), reversed, true);
+        comparison.add(JvmEnvironment.TURKISH, reversed);
+        comparison.add(JvmEnvironment.THAI, reversed);
+
+        assertEquals(JvmEnvironment.BASELINE, comparison.nextEnvironment());
+    }
+
     private JvmComparison compare(BiFunction<JvmEnvironment, Integer, String> snapshots) {
         List<ReplayResult> first = start(JvmEnvironment.BASELINE, snapshots);
         JvmComparison comparison = new JvmComparison(first.get(0).outputs(), first, true);
