@@ -144,7 +144,7 @@ public final class LogApplier {
         return applyUntil(chosen, () -> false);
     }
 
-    /** Like {@link #apply}, but ends after any slot once the report is due. The report names that slot. */
+    /** Like {@link #apply}, but stops early if the report is due after a slot. The report names that slot. */
     public AppliedReport applyUntil(List<Proposal> chosen, BooleanSupplier isReportDue) {
         requireIntact();
         broken = true;

@@ -33,7 +33,7 @@ final class CatchUpBrake {
     /** The shortest period, in election timeouts. A period ends with a report that shows progress. */
     static final int PERIOD_TIMEOUTS = 10;
 
-    /** After this many periods without progress, the node counts as hanging. A slow node seldom reports progress. */
+    /** After this many periods without progress, the node counts as hanging. One slot can take several periods. */
     static final int HANGING_PERIODS = 6;
 
     private static final int DOUBLINGS_MAX = 8;

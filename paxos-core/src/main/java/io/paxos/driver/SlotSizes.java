@@ -14,7 +14,7 @@ final class SlotSizes {
 
     private record Stretch(long lastSlot, double bytesPerSlot) {}
 
-    /** The stretches that have slots which are not yet taken. */
+    /** The ranges between samples, oldest first. {@link #takeBytesUpTo} removes those that it has passed. */
     private final ArrayDeque<Stretch> stretches = new ArrayDeque<>();
 
     private LogEnd lastSample;
@@ -34,7 +34,7 @@ final class SlotSizes {
         }
     }
 
-    /** Returns the size of the slots since the previous call, up to this one. Slots without a sample have one byte. */
+    /** Returns the size of the slots since the previous call, up to this slot. An unknown size counts as one byte. */
     double takeBytesUpTo(long slot) {
         double bytes = 0;
         while (takenSlot < slot) {
