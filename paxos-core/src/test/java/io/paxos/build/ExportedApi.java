@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 /**
  * Compares the public and protected signatures of a module's exported packages with those of each release.
  *
- * <p>Each signature is one line of the form {@code TYPE: DECLARATION}. Additions are compatible, except for an abstract
- * method in a released type that users can implement.
+ * <p>Each signature is one line of the form {@code TYPE: DECLARATION}. Additions are compatible, with two
+ * exceptions: an abstract method in a released type that users can implement, and a component of a released record.
  */
 public final class ExportedApi {
 
@@ -133,6 +133,12 @@ public final class ExportedApi {
             for (Class<?> each = type; each.getSuperclass() != Object.class; each = each.getSuperclass()) {
                 lines.add("extends " + each.getGenericSuperclass().getTypeName());
             }
+        }
+        if (type.isRecord()) {
+            // One line for all components, because a further one breaks record patterns and changes a JSON form.
+            lines.add(Stream.of(type.getRecordComponents())
+                    .map(component -> component.getGenericType().getTypeName() + " " + component.getName())
+                    .collect(Collectors.joining(", ", "components (", ")")));
         }
         for (Type implemented : type.getGenericInterfaces()) {
             lines.add("implements " + implemented.getTypeName());

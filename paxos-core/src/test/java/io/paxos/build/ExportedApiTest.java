@@ -56,6 +56,15 @@ class ExportedApiTest {
         }
     }
 
+    public record Point(int x) {}
+
+    /** Keeps every method and constructor of {@link Point}. */
+    public record WithComponent(int x, int y) {
+        public WithComponent(int x) {
+            this(x, 0);
+        }
+    }
+
     @Test
     void theReleasedApiIsIntact() throws Exception {
         ExportedApi.assertCompatibleWithRelease(
@@ -105,6 +114,13 @@ class ExportedApiTest {
         assertEquals(
                 List.of("removed or changed: T: abstract java.util.List<String> names()"),
                 problemsOf(WithChangedResult.class));
+    }
+
+    @Test
+    void aNewComponentOfARecordIsReportedAlthoughTheOldConstructorRemains() {
+        assertEquals(
+                List.of("removed or changed: T: components (int x)"),
+                ExportedApi.incompatibilities(renamed(Point.class), renamed(WithComponent.class)));
     }
 
     private static List<String> problemsOf(Class<?> successor) {

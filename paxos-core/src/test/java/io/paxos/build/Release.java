@@ -8,7 +8,9 @@ public enum Release {
     /** Adds membership changes and backups. */
     SECOND("ff973116"),
     /** Adds stores on disk, log readers and groups. */
-    THIRD("ed6c8c23");
+    THIRD("ed6c8c23"),
+    /** Version 0.4.0. Adds the host log, splits, messages, transactions, commit time and witnesses. */
+    FOURTH("06647cb7");
 
     private final String commit;
 
