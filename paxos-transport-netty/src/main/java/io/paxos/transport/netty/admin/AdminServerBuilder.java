@@ -112,14 +112,10 @@ public final class AdminServerBuilder {
 
     /**
      * Serves the application's own Prometheus text as {@code /metrics}, such as {@code registry::scrape} of Micrometer.
-     * Bind {@code PaxosMetrics} to that registry. Default: the node's metrics, which need no library.
-     *
-     * @throws IllegalStateException at a second call, because two texts could define the same metric
+     * Bind {@code PaxosMetrics} to that registry. A second call replaces the first. Default: the node's metrics, which
+     * need no library.
      */
     public AdminServerBuilder metrics(Supplier<String> prometheusText) {
-        if (metrics != null) {
-            throw new IllegalStateException("metrics: a text is already set; join the texts in one supplier");
-        }
         metrics = Objects.requireNonNull(prometheusText, "metrics");
         return this;
     }

@@ -110,15 +110,22 @@ class AdminServerTest {
     }
 
     @Test
-    void allSuppliersOfFieldsAppearAndASecondOneOfMetricsIsRefused() {
+    void allSuppliersOfFieldsAppear() {
         fields = Map.of("first_supplier", 1);
         await("/info", 200, "first_supplier:1");
         await("/info", 200, "second_supplier:2");
-        AdminServerBuilder builder = AdminServer.on("127.0.0.1", port).metrics(() -> "");
-        assertEquals(
-                "metrics: a text is already set; join the texts in one supplier",
-                assertThrows(IllegalStateException.class, () -> builder.metrics(() -> ""))
-                        .getMessage());
+    }
+
+    @Test
+    void aSecondSupplierOfMetricsReplacesTheFirst() throws IOException {
+        int other = Ports.free();
+        AdminServer overridden = AdminServer.on("127.0.0.1", other)
+                .metrics(() -> "first 1\n")
+                .metrics(() -> "second 2\n")
+                .start();
+        try (overridden) {
+            assertEquals("second 2\n", HttpAnswer.get(other, "/metrics").body());
+        }
     }
 
     @Test
