@@ -8,6 +8,7 @@ import io.paxos.backup.RestoreWriter;
 import io.paxos.backup.RestoredSlots;
 import io.paxos.host.HostIdentity;
 import io.paxos.model.ClusterId;
+import io.paxos.model.CommitTimes;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 import io.paxos.runtime.WallClock;
@@ -79,7 +80,20 @@ public final class Backup {
     /** Like {@link #copy(Path, Path, BackupListener)}, with options. */
     public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener, BackupOption... options)
             throws IOException {
-        return infoOf(writerOf(nodeDirectory, listener, options).writeToFile(PathCheck.locate(nodeDirectory), target));
+        return infoOf(writerOf(nodeDirectory, listener, WallClock.epochMicros(), options)
+                .writeToFile(PathCheck.locate(nodeDirectory), target));
+    }
+
+    /** Copies the directory of a running node, with the date that the node confirms. */
+    static BackupInfo copy(PaxosNode node, Path target, BackupListener listener) throws IOException {
+        Path directory = node.configuration().directory();
+        return infoOf(
+                writerOf(directory, listener, epochMicrosOf(node)).writeToFile(PathCheck.locate(directory), target));
+    }
+
+    /** Returns the confirmed time of day. Backups and restores must also work without one. */
+    static long epochMicrosOf(PaxosNode node) {
+        return node.timeOfDay().map(CommitTimes::toMicros).orElseGet(WallClock::epochMicros);
     }
 
     /**
@@ -95,7 +109,8 @@ public final class Backup {
     public static BackupInfo copy(
             Path nodeDirectory, OutputStream target, BackupListener listener, BackupOption... options)
             throws IOException {
-        return infoOf(writerOf(nodeDirectory, listener, options).writeToStream(target));
+        return infoOf(writerOf(nodeDirectory, listener, WallClock.epochMicros(), options)
+                .writeToStream(target));
     }
 
     /**
@@ -239,8 +254,8 @@ public final class Backup {
         return reportOf(slots);
     }
 
-    private static BackupWriter writerOf(Path nodeDirectory, BackupListener listener, BackupOption... options)
-            throws IOException {
+    private static BackupWriter writerOf(
+            Path nodeDirectory, BackupListener listener, long epochMicros, BackupOption... options) throws IOException {
         if (!Files.isDirectory(PathCheck.resolve(nodeDirectory))) {
             throw new IOException(nodeDirectory + " is not a directory");
         }
@@ -248,7 +263,7 @@ public final class Backup {
         return new BackupWriter(
                 new FileStorage(nodeDirectory),
                 new ListenerObserver(listener),
-                WallClock.epochMicros() / 1_000,
+                epochMicros / 1_000,
                 List.of(options).contains(BackupOption.ALLOW_STALE));
     }
 

@@ -46,7 +46,7 @@ final class NodeBackup {
         String obstacle = takeSnapshot(slot);
         BackupInfo info;
         try {
-            info = Backup.copy(node.configuration().directory(), file, listener);
+            info = Backup.copy(node, file, listener);
         } catch (IOException failed) {
             throw obstacle.isEmpty() ? failed : new IOException(IoFailures.describe(failed) + obstacle, failed);
         }

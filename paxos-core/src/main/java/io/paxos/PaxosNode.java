@@ -3,6 +3,7 @@ package io.paxos;
 
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.model.ClusterId;
+import io.paxos.model.CommitTimes;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
@@ -606,6 +607,18 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     /** Returns the counters of the transport by name. */
     public Map<String, Long> transportCounters() {
         return configuration.transport().counterValues();
+    }
+
+    /**
+     * Returns the time of day that a majority of the voters confirms, even if this machine's clock is wrong. Use it to
+     * turn a date into a duration. Never blocks. Unlike a commit time, it can decrease.
+     *
+     * @return empty while no majority confirms a time. Without {@link NodeBuilder#commitTime}, members compare no
+     *     clocks, and the result is this machine's time
+     */
+    public Optional<Instant> timeOfDay() {
+        long micros = runtime.commitClock().timeOfDayMicros();
+        return micros <= 0 ? Optional.empty() : Optional.of(CommitTimes.toInstant(micros));
     }
 
     /** Returns the usable space of the data directory at the last periodic check, or empty if that failed. */

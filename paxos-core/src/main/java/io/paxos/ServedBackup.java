@@ -5,7 +5,6 @@ import io.paxos.backup.BackupWriter;
 import io.paxos.backup.ChunkPipe;
 import io.paxos.callback.BackgroundCall;
 import io.paxos.runtime.RelayThread;
-import io.paxos.runtime.WallClock;
 import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.time.Duration;
@@ -130,7 +129,7 @@ final class ServedBackup {
         var writer = new BackupWriter(
                 new FileStorage(node.configuration().directory()),
                 new Backup.ListenerObserver(new BackupListener() {}),
-                WallClock.epochMicros() / 1_000,
+                Backup.epochMicrosOf(node) / 1_000,
                 false);
         try {
             var unused = writer.endingAt(slot).writeToStream(out);

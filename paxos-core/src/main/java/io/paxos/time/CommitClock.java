@@ -150,6 +150,23 @@ public final class CommitClock {
         return Math.min(monotonicMicros, known.atMicros + EXTRAPOLATION_MICROS_MAX) + known.offsetMicros;
     }
 
+    /**
+     * Returns the time of day for decisions that a wrong clock must not falsify, or 0 while no majority confirms one.
+     * Without commit time, members compare no clocks, so this machine's clock counts.
+     */
+    public long timeOfDayMicros() {
+        Verdict known = verdict;
+        long ownMicros = source.epochMicros();
+        if (known == null) {
+            return seenMicros > 0 || (isWanted && isHolding()) ? 0 : ownMicros;
+        }
+        if (isOwnConfirmed(ownMicros)) {
+            return ownMicros;
+        }
+        long monotonicMicros = source.monotonicMicros();
+        return monotonicMicros - known.atMicros <= EXTRAPOLATION_MICROS_MAX ? monotonicMicros + known.offsetMicros : 0;
+    }
+
     private long bestGuessMicros() {
         return verdict == null ? source.epochMicros() : confirmedMicros();
     }

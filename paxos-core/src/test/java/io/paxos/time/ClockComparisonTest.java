@@ -87,6 +87,29 @@ class ClockComparisonTest {
         assertEquals(List.of(), first.clock.problems());
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {HOUR, -HOUR})
+    void theTimeOfDayIsTheMajoritysOrUnknown(long jump) {
+        Member first = start(3, WANTED);
+        assertEquals(0, first.clock.timeOfDayMicros());
+        compare(0);
+        assertEquals(START + now, first.clock.timeOfDayMicros());
+
+        first.skew = jump;
+        assertEquals(START + now, first.clock.timeOfDayMicros());
+        compare(0);
+        now += SECOND;
+        assertEquals(START + now, first.clock.timeOfDayMicros());
+
+        now += 3 * SECOND;
+        assertEquals(0, first.clock.timeOfDayMicros());
+    }
+
+    @Test
+    void withoutCommitTimeTheTimeOfDayIsTheMachines() {
+        assertEquals(START, start(3, TimeSettings.OFF).clock.timeOfDayMicros());
+    }
+
     @Test
     void aMemberThatNeverAnswersKeepsCommitTimeOffButNotTheCommands() {
         Member first = start(3, WANTED);

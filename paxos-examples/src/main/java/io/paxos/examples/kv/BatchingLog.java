@@ -4,10 +4,12 @@ package io.paxos.examples.kv;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.NodeId;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -188,6 +190,11 @@ final class BatchingLog implements KvLog {
     @Override
     public boolean mayDelay(Operation operation) {
         return target.mayDelay(operation);
+    }
+
+    @Override
+    public Optional<Instant> timeOfDay() {
+        return target.timeOfDay();
     }
 
     @Override

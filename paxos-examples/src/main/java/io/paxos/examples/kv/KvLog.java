@@ -5,6 +5,8 @@ import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.admin.member.MemberReply;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -34,6 +36,11 @@ interface KvLog {
      * @param gate decides whether the read runs; the future completes with the gate's result
      */
     CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate);
+
+    /** See {@link io.paxos.PaxosNode#timeOfDay}. */
+    default Optional<Instant> timeOfDay() {
+        return Optional.empty();
+    }
 
     /** Returns a view that only this event loop may use. It may pass the loop's requests to the node in batches. */
     default KvLog viewFor(Executor eventLoop) {

@@ -16,12 +16,14 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -353,6 +355,12 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
             answered += reply.length > 0 && reply != LogErrors.KEY_MOVED ? 1 : 0;
         }
         return answered;
+    }
+
+    @Override
+    public Optional<Instant> timeOfDay() {
+        Running current = running;
+        return current == null ? Optional.empty() : current.node.timeOfDay();
     }
 
     @Override

@@ -23,7 +23,7 @@ final class NodeRequests {
     NodeRequests(KvLog shared, Channel channel) {
         this.log = shared.viewFor(channel.eventLoop());
         this.channel = channel;
-        this.writes = new UnixTimeWrites(log, System::currentTimeMillis);
+        this.writes = new UnixTimeWrites(log);
     }
 
     static @Nullable KvCommand commandOf(Action action) {

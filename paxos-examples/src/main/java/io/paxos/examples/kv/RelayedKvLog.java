@@ -4,7 +4,9 @@ package io.paxos.examples.kv;
 import io.paxos.ReadLevel;
 import io.paxos.model.NodeId;
 import io.paxos.transaction.Transaction;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +68,11 @@ sealed class RelayedKvLog implements KvLog permits RelayedListings {
             transaction.add(key, encoded);
         }
         return transaction.commit().thenApply(divided::replyTo);
+    }
+
+    @Override
+    public Optional<Instant> timeOfDay() {
+        return routes.replicas().host.placementNode().timeOfDay();
     }
 
     @Override

@@ -3,12 +3,16 @@ package io.paxos.examples.kv;
 
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.examples.kv.resp.RespReply;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -23,25 +27,33 @@ import java.util.function.Supplier;
  *   holding ── the read fails ──▶ passing                   all held writes get its error, and have no effect
  * </pre>
  *
+ * <p>The conversion uses the {@linkplain KvLog#timeOfDay confirmed time}. Without one, the held writes fail too.
+ *
  * <p>All state belongs to the connection's event loop.
  */
 final class UnixTimeWrites {
 
+    private static final byte[] UNCONFIRMED_CLOCK = RespReply.error(
+            "TRYAGAIN not applied: no majority of the voters confirms this node's clock, which a Unix time needs");
+
+    /** The first comparison of the clocks takes about one round trip. */
+    private static final long CLOCK_WAIT_MILLIS = 50;
+
+    private static final int CLOCK_WAITS_MAX = 10;
+
     /** A write that waits. {@code refusal} turns the error of the read into the write's reply. */
     private record Held(
-            Supplier<CompletableFuture<byte[]>> write,
+            LongFunction<CompletableFuture<byte[]>> write,
             Function<byte[], byte[]> refusal,
             CompletableFuture<byte[]> reply) {}
 
     private final KvLog log;
-    private final LongSupplier unixMillis;
 
     /** The requests that a connection has in flight bound its size. */
     private List<Held> held = new ArrayList<>();
 
-    UnixTimeWrites(KvLog log, LongSupplier unixMillis) {
+    UnixTimeWrites(KvLog log) {
         this.log = log;
-        this.unixMillis = unixMillis;
     }
 
     /** Works like {@link KvLog#submit}. */
@@ -49,7 +61,8 @@ final class UnixTimeWrites {
         if (held.isEmpty() && !UnixTimes.occurIn(command)) {
             return log.submit(command);
         }
-        return hold(command, () -> log.submit(convert(command)), error -> error, eventLoop);
+        return hold(
+                command, nowMillis -> log.submit(UnixTimes.toLifetimes(command, nowMillis)), error -> error, eventLoop);
     }
 
     /** Works like {@link KvLog#submitOnce}. */
@@ -60,8 +73,8 @@ final class UnixTimeWrites {
         // Other errors would promise that the command had no effect, but an earlier attempt may have been applied.
         return hold(
                 once.command(),
-                () -> log.submitOnce(
-                        new OnceCommand(once.user(), once.client(), once.sequence(), convert(once.command()))),
+                nowMillis -> log.submitOnce(new OnceCommand(
+                        once.user(), once.client(), once.sequence(), UnixTimes.toLifetimes(once.command(), nowMillis))),
                 error -> ErrorCode.of(error) == ErrorCode.TRYAGAIN ? error : OnceErrors.unknown(once),
                 eventLoop);
     }
@@ -70,13 +83,9 @@ final class UnixTimeWrites {
         return !held.isEmpty();
     }
 
-    private KvCommand convert(KvCommand command) {
-        return UnixTimes.toLifetimes(command, unixMillis.getAsLong());
-    }
-
     private CompletableFuture<byte[]> hold(
             KvCommand command,
-            Supplier<CompletableFuture<byte[]>> write,
+            LongFunction<CompletableFuture<byte[]>> write,
             Function<byte[], byte[]> refusal,
             Executor eventLoop) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
@@ -84,6 +93,7 @@ final class UnixTimeWrites {
         if (held.size() == 1) {
             var unused = start(() -> probeLog(command.keys().get(0)))
                     .exceptionally(LogErrors::replyToRead)
+                    .thenCompose(probeReply -> awaitClock(probeReply, CLOCK_WAITS_MAX))
                     .thenAcceptAsync(this::release, eventLoop);
         }
         return reply;
@@ -97,15 +107,27 @@ final class UnixTimeWrites {
                         : CompletableFuture.completedFuture(reply));
     }
 
+    private CompletableFuture<byte[]> awaitClock(byte[] probeReply, int waits) {
+        return waits == 0 || isError(probeReply) || log.timeOfDay().isPresent()
+                ? CompletableFuture.completedFuture(probeReply)
+                : new CompletableFuture<byte[]>()
+                        .completeOnTimeout(probeReply, CLOCK_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                        .thenCompose(same -> awaitClock(same, waits - 1));
+    }
+
     private void release(byte[] probeReply) {
+        Optional<Instant> now = log.timeOfDay();
         List<Held> writes = held;
         held = new ArrayList<>();
         for (Held each : writes) {
             if (isError(probeReply)) {
                 each.reply.complete(each.refusal.apply(probeReply));
+            } else if (now.isEmpty()) {
+                each.reply.complete(each.refusal.apply(UNCONFIRMED_CLOCK));
             } else {
-                var unused =
-                        start(each.write).exceptionally(LogErrors::replyToWrite).thenAccept(each.reply::complete);
+                var unused = start(() -> each.write.apply(now.get().toEpochMilli()))
+                        .exceptionally(LogErrors::replyToWrite)
+                        .thenAccept(each.reply::complete);
             }
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.NodeBuilder;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.examples.cli.ClusterOption;
@@ -16,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A key-value node in this JVM, with a real log and a real Redis port. */
 final class InProcessKvNode implements AutoCloseable {
@@ -37,10 +39,15 @@ final class InProcessKvNode implements AutoCloseable {
     }
 
     InProcessKvNode(Path home, int id, int members, Transport transport, Duration timeout) throws IOException {
+        this(home, id, members, transport, timeout, builder -> {});
+    }
+
+    InProcessKvNode(Path home, int id, int members, Transport transport, Duration timeout, Consumer<NodeBuilder> more)
+            throws IOException {
         ClusterOption cluster = ClusterOption.parse(String.join(
                 ",",
                 List.of("n1=localhost:1", "n2=localhost:2", "n3=localhost:3").subList(0, members)));
-        node = PaxosNode.builder()
+        NodeBuilder builder = PaxosNode.builder()
                 .cluster("kv")
                 .node(new NodeId(id))
                 .voters(cluster.voters())
@@ -48,8 +55,9 @@ final class InProcessKvNode implements AutoCloseable {
                 .formatIfEmpty(true)
                 .transport(new FencedTransport(transport, machine.keyspace()))
                 .stateMachine(machine)
-                .submitTimeout(timeout)
-                .start();
+                .submitTimeout(timeout);
+        more.accept(builder);
+        node = builder.start();
         once = new OnceSessions(
                 node.clients(),
                 () -> node.read(ReadLevel.LINEARIZABLE, () -> ""),

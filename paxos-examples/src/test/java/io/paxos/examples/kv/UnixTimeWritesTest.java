@@ -9,9 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,7 +26,8 @@ class UnixTimeWritesTest {
     private final List<KvCommand> logged = new ArrayList<>();
     private long nowMillis = 10_000;
     private boolean needsUpgrade;
-    private final UnixTimeWrites writes = new UnixTimeWrites(new WaitingLog(), () -> nowMillis);
+    private boolean isClockConfirmed = true;
+    private final UnixTimeWrites writes = new UnixTimeWrites(new WaitingLog());
 
     @Test
     void electionDoesNotMoveDeadlinesAndKeepsTheOrderOfWrites() {
@@ -82,6 +85,15 @@ class UnixTimeWritesTest {
         assertLogged();
     }
 
+    @Test
+    void unixTimeIsRefusedWhileNoMajorityConfirmsTheClock() {
+        isClockConfirmed = false;
+        leader.complete(RespReply.integer(0));
+        var refused = writes.submit(parse("SET k v EXAT 15"), Runnable::run);
+        assertTrue(OptionParser.text(refused.join()).startsWith("-TRYAGAIN not applied: no majority"));
+        assertLogged();
+    }
+
     private void submit(KvCommand command) {
         var unused = writes.submit(command, Runnable::run);
     }
@@ -104,6 +116,11 @@ class UnixTimeWritesTest {
             }
             logged.add(command);
             return CompletableFuture.completedFuture(RespReply.status("OK"));
+        }
+
+        @Override
+        public Optional<Instant> timeOfDay() {
+            return isClockConfirmed ? Optional.of(Instant.ofEpochMilli(nowMillis)) : Optional.empty();
         }
 
         @Override
