@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.hostlog;
 
+import io.paxos.model.Incarnation;
 import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
 import java.io.Closeable;
@@ -123,9 +124,15 @@ public final class HostLog implements Closeable {
         };
     }
 
-    /** Adds a replica. Its share has no {@linkplain #capacityOf capacity} until that is durable. */
-    public synchronized LogShare join(long incarnation) {
+    /**
+     * Adds a replica. Its share has no {@linkplain #capacityOf capacity} until that is durable.
+     *
+     * @param lastRecord the last record that the replica's own segment holds durably
+     */
+    public synchronized LogShare join(Incarnation owner, long lastRecord) {
+        long incarnation = owner.bits();
         LogShare share = new LogShare(incarnation);
+        share.lastRecord = lastRecord;
         if (shares.putIfAbsent(incarnation, share) != null) {
             throw new IllegalStateException("incarnation " + incarnation + " joins the host log twice");
         }

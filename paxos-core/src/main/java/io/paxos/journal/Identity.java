@@ -135,8 +135,9 @@ record Identity(
         if (needsHostLog) {
             throw new JournalException(
                     JournalException.Kind.PROMISE_LOST,
-                    "journal directory " + directory + ": needs its host log, which is missing or damaged."
-                            + " It may lack its last promises and votes");
+                    "journal directory " + directory + ": needs its host log, which is missing or damaged, or is an"
+                            + " older copy. It may lack its last promises and votes. Never restore a host log from a"
+                            + " backup: a recent copy can pass this check, and lose acknowledged writes");
         }
     }
 

@@ -178,13 +178,13 @@ final class SegmentAppender {
         return lastRecord;
     }
 
-    /** Stores the flag, and a proof of all forced records. Returns false if space is short. */
-    boolean trySetNeedsHostLog(boolean isNeeded) throws IOException {
+    /** Stores the flag, and a proof of the records up to this forced one. Returns false if space is short. */
+    boolean trySetNeedsHostLog(boolean isNeeded, long record) throws IOException {
         allocator.beginBatch();
         if (!allocator.tryReserveIdentity()) {
             return false;
         }
-        directory.writeIdentity(directory.identity().withHostLog(isNeeded, forcedRecord));
+        directory.writeIdentity(directory.identity().withHostLog(isNeeded, record));
         unforced.shrink();
         return true;
     }
@@ -273,7 +273,11 @@ final class SegmentAppender {
         publishForced(newWriter);
         provenRecord = forcedRecord;
         if (identity.activated()) {
-            directory.writeIdentity(directory.identity().withSegment(lastSegment, summary.watermarkAt(forcedRecord)));
+            // All records are forced. The new proof replaces the record of a join, so the flag must end with it.
+            directory.writeIdentity(directory
+                    .identity()
+                    .withSegment(lastSegment, summary.watermarkAt(forcedRecord))
+                    .withHostLog(false, forcedRecord));
         }
         return newWriter;
     }

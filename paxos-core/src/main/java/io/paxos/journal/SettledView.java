@@ -27,7 +27,7 @@ final class SettledView extends ReadOnlyStorage {
     /**
      * Reads the host log next to the directory, if that needs it.
      *
-     * @return the identity after settling. It still needs the host log if that lacks the replica
+     * @return the identity after settling. It still needs the host log if that lacks the replica, or is older
      */
     Identity load(Identity stored) throws IOException {
         Identity identity = stored;
@@ -36,7 +36,7 @@ final class SettledView extends ReadOnlyStorage {
             ReplicaEntry entry = log == null
                     ? null
                     : HostLogScan.of(log).entryOf(identity.self().incarnation().bits());
-            if (entry != null) {
+            if (entry != null && !EntryChecks.isOutdated(entry, identity, this)) {
                 pieces = entry.pieces();
                 return identity.withHostLog(false, entry.lastRecord());
             }

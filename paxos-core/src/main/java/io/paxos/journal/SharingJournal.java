@@ -22,9 +22,12 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   alone ── busy ──▶ joined ── the log has stored that ──▶ flagged in its identity: stages records
  *     ▲                                                        │
- *     └── leave the log ◀── clear the flag ◀── force ◀── idle or closed
+ *     └── leave the log ◀── clear the flag ◀── force ◀── idle, closed, or a new segment
  * </pre>
  * Staged records count as unforced in the segment. So the directory alone always holds a valid, but shorter, log.
+ *
+ * <p>The log and the flagged identity both store the last record before the join. Each join has a higher one than all
+ * earlier entries, so {@link EntryChecks#isOutdated} recognizes an older copy of the log.
  */
 final class SharingJournal implements Journal {
     private final SegmentedJournal own;
@@ -39,6 +42,7 @@ final class SharingJournal implements Journal {
 
     // Guarded by the lock.
     private @Nullable LogShare share;
+    private long joinRecord;
     private boolean isCrowded;
     private long crowdedMillis;
     private int crowdedAppends;
@@ -170,16 +174,32 @@ final class SharingJournal implements Journal {
         if (isIdleAt(log.nowMillis())) {
             leave();
         } else if (share == null) {
-            boolean isBusy = crowdedAppends == log.options().joinAfterAppends();
-            share = isBusy && directory.identity().activated() ? log.join(incarnation) : null;
+            joinIfBusy();
+        } else if (!isFlagged() && joinRecord <= directory.identity().forced().record()) {
+            leave(); // A new segment has begun.
+            joinIfBusy();
         } else if (!isFlagged() && log.capacityOf(share) > 0) {
-            var unused = own.appender().trySetNeedsHostLog(true);
+            var unused = own.appender().trySetNeedsHostLog(true, joinRecord);
+        }
+    }
+
+    private void joinIfBusy() {
+        Identity identity = directory.identity();
+        long lastRecord = own.appender().lastRecord();
+        if (crowdedAppends == log.options().joinAfterAppends()
+                && identity.activated()
+                && lastRecord > identity.forced().record()) {
+            joinRecord = lastRecord;
+            share = log.join(identity.self().incarnation(), lastRecord);
         }
     }
 
     private void leave() throws IOException {
         forceStaged();
-        if (share != null && (!isFlagged() || own.appender().trySetNeedsHostLog(false))) {
+        if (share != null
+                && (!isFlagged()
+                        || own.appender()
+                                .trySetNeedsHostLog(false, own.appender().lastRecord()))) {
             log.leave(incarnation);
             share = null;
         }

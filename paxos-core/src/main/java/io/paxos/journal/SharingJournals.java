@@ -49,6 +49,7 @@ public final class SharingJournals {
         try (JournalDirectory directory = JournalDirectory.open(
                 storage, identity.cluster(), identity.self().node())) {
             settle(directory);
+            directory.identity().requireSettled(storage);
         }
     }
 
@@ -58,11 +59,15 @@ public final class SharingJournals {
         if (entry == null) {
             return; // The recovery refuses a directory that needs one.
         }
-        if (identity.needsHostLog()) {
+        if (!identity.needsHostLog()) {
+            directory.storage().force(); // The last process may have died before the cleared flag was durable.
+            if (entry.lastRecord() > identity.forced().record()) {
+                // With this proof, the recovery notices a directory that is older than the log.
+                directory.writeIdentity(identity.withHostLog(false, entry.lastRecord()));
+            }
+        } else if (!EntryChecks.isOutdated(entry, identity, directory.storage())) {
             replay(entry, directory.storage(), identity.lastSegment());
             directory.writeIdentity(identity.withHostLog(false, entry.lastRecord()));
-        } else {
-            directory.storage().force(); // The last process may have died before the cleared flag was durable.
         }
         log.leave(entry.incarnation());
     }

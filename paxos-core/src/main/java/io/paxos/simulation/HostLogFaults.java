@@ -4,15 +4,20 @@ package io.paxos.simulation;
 import io.paxos.hostlog.HostLog;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 
-/** Fails the writes and forces of host logs, and damages the log of the victim after a crash. */
+/** Fails the writes and forces of host logs, and damages the victim's log or restores an older copy of it. */
 final class HostLogFaults {
     private static final int CALLS_AHEAD_MAX = 4;
     private static final int PAUSE_MICROS_MAX = 1_500_000;
 
     private final HostCluster cluster;
     private final SplittableRandom random;
+
+    /** The victim's log at an earlier crash. */
+    private Map<String, byte[]> olderLog = Map.of();
 
     HostLogFaults(HostCluster cluster) {
         this.cluster = cluster;
@@ -24,6 +29,7 @@ final class HostLogFaults {
         repeat(FaultClass.WRITE_FAILS, () -> randomLog().failWrite(1 + random.nextInt(CALLS_AHEAD_MAX)));
         repeat(FaultClass.BIT_FLIPS, this::damage);
         repeat(FaultClass.LOST_SECTORS, this::damage);
+        repeat(FaultClass.WIPED_DIRECTORY, this::copyOrRestore);
     }
 
     private void repeat(FaultClass kind, Runnable fault) {
@@ -42,28 +48,60 @@ final class HostLogFaults {
                 .logDirectory();
     }
 
-    private void damage() {
-        SimulatedHost host = cluster.victim().isNone() ? null : cluster.host(cluster.victim());
-        SimulatedHostProcess process = host == null ? null : host.process();
-        if (host == null || process == null) {
-            return;
+    /** Returns the groups that the log of the running victim lists. */
+    private List<SimulatedCluster> groupsInVictimsLog() {
+        SimulatedHostProcess process = cluster.victim().isNone()
+                ? null
+                : cluster.host(cluster.victim()).process();
+        if (process == null) {
+            return List.of();
         }
         HostLog log = process.core().journals().log();
-        List<SimulatedCluster> affected = cluster.checks().groups().stream()
+        return cluster.checks().groups().stream()
                 .map(SimulatedGroup::cluster)
-                .filter(group ->
-                        log.entryOf(group.node(host.id()).member().incarnation().bits()) != null)
+                .filter(group -> log.entryOf(
+                                group.node(process.id()).member().incarnation().bits())
+                        != null)
                 .toList();
-        if (affected.isEmpty() || !affected.stream().allMatch(group -> group.canLose(group.node(host.id())))) {
+    }
+
+    private void damage() {
+        harm(groupsInVictimsLog(), TraceEvent.Harm.BIT_FLIPPED, log -> log.damageHostLog(random));
+    }
+
+    /** Each replica restarts between the two steps, because no check can detect a copy from its current join. */
+    private void copyOrRestore() {
+        List<SimulatedCluster> listed = groupsInVictimsLog();
+        if (listed.isEmpty()
+                || !listed.stream()
+                        .allMatch(group -> group.node(cluster.victim()).isUp())) {
             return;
         }
+        if (olderLog.isEmpty()) {
+            SimulatedHost host = cluster.host(cluster.victim());
+            host.placementNode().crash(true);
+            olderLog = host.storage().logDirectory().copy();
+            host.placementNode().tryToStart();
+        } else {
+            harm(listed, TraceEvent.Harm.SECTOR_LOST, log -> {
+                log.rollBack(olderLog);
+                olderLog = Map.of();
+                return " is an older copy";
+            });
+        }
+    }
+
+    /** @param fault changes the log after a crash, and describes the change */
+    private void harm(List<SimulatedCluster> affected, TraceEvent.Harm harm, Function<SimulatedDisk, String> fault) {
+        if (affected.isEmpty() || !affected.stream().allMatch(group -> group.canLose(group.node(cluster.victim())))) {
+            return;
+        }
+        SimulatedHost host = cluster.host(cluster.victim());
         host.placementNode().crash(true);
-        String where = "the host log" + host.storage().logDirectory().damageHostLog(random);
+        String where = "the host log" + fault.apply(host.storage().logDirectory());
         for (SimulatedCluster group : affected) {
             group.node(host.id()).markDamaged();
-            group.recorder()
-                    .record(new TraceEvent.DiskFault(
-                            cluster.nowMicros(), host.id(), TraceEvent.Harm.BIT_FLIPPED, where));
+            group.recorder().record(new TraceEvent.DiskFault(cluster.nowMicros(), host.id(), harm, where));
             group.node(host.id()).losePermanently();
         }
         host.placementNode().tryToStart();

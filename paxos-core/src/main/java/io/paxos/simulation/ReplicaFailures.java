@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.hostlog.HostLogScan;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.HostView;
 import io.paxos.simulation.trace.TraceEvent;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -184,7 +187,11 @@ final class ReplicaFailures {
                 () -> replica.process() != null && replica.process().status().ready())) {
             return;
         }
-        host.crash(true);
+        replica.close();
+        if (!clock.await(1, () -> !isInHostLog(replica))) {
+            return; // A newer entry would also refuse the copy.
+        }
+        host.crash(false);
         replica.markDamaged();
         replica.disk().rollBack(copy);
         var fault = new TraceEvent.DiskFault(cluster.nowMicros(), host.id(), TraceEvent.Harm.ROLLED_BACK, "a replica");
@@ -200,6 +207,16 @@ final class ReplicaFailures {
                 host.id() + " runs with a copied replica");
         host.tryToStart();
         require("CopiesStopTheirHost", 0, () -> !host.isUp(), host.id() + " starts again with a copied replica");
+    }
+
+    private boolean isInHostLog(SimulatedNode replica) {
+        try {
+            HostLogScan log =
+                    HostLogScan.of(cluster.host(replica.id()).storage().logDirectory());
+            return replica.isUp() || log.entryOf(replica.member().incarnation().bits()) != null;
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     private void require(String property, int electionTimeouts, BooleanSupplier condition, String violation) {

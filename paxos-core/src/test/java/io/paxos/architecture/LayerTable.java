@@ -58,7 +58,7 @@ final class LayerTable {
         MAY_USE.put("time", Set.of("model", "message"));
         MAY_USE.put("figures", Set.of("message"));
         MAY_USE.put("storage", Set.of());
-        MAY_USE.put("hostlog", Set.of("storage"));
+        MAY_USE.put("hostlog", Set.of("model", "storage"));
         MAY_USE.put("journal", Set.of("model", "storage", "hostlog"));
         MAY_USE.put("snapshot", Set.of("model", "storage"));
         MAY_USE.put("split", Set.of("model"));

@@ -13,9 +13,12 @@ import io.paxos.journal.JournalInspection;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.DurableRecord;
+import io.paxos.model.Incarnation;
 import io.paxos.model.SlotRange;
+import io.paxos.storage.Crc32c;
 import io.paxos.storage.StorageIo;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -150,6 +153,101 @@ class HostLogScenesTest {
         assertPromiseLost(a::open);
     }
 
+    private void voteUntilShared(HostLogRig.Voter... voters) throws IOException {
+        for (int round = 0; round < 8; round++) {
+            for (HostLogRig.Voter voter : voters) {
+                voter.vote(10);
+            }
+            rig.writeBatch();
+        }
+        batchOf(voters);
+    }
+
+    private void restartWithLog(Map<String, byte[]> files) throws IOException {
+        rig.crash(true);
+        rig.logDisk.rollBack(files);
+        rig.openLog();
+    }
+
+    @Test
+    void logFromBeforeARestartIsRefusedUntilTheNewestReturns() throws IOException {
+        Map<String, byte[]> older = rig.logDisk.copy();
+        restartWithLog(older);
+        a.open();
+        b.open();
+        voteUntilShared(a, b);
+        Map<String, byte[]> newest = rig.logDisk.copy();
+
+        restartWithLog(older);
+        assertEquals(JournalInspection.Verdict.REFUSED, verdictOf(a));
+        assertTrue(new SurvivingLog(a.disk, bytes -> {}).isEndUnknown());
+        assertPromiseLost(a::open);
+        assertPromiseLost(() -> rig.journals.settle(b.disk));
+        c.openAndCheck();
+
+        restartWithLog(newest);
+        a.openAndCheck();
+        b.openAndCheck();
+    }
+
+    @Test
+    void logFromBeforeAnIdlePeriodIsRefused() throws IOException {
+        Map<String, byte[]> older = rig.logDisk.copy();
+        rig.advance(HostLogRig.LEAVE_MILLIS);
+        a.journal.prepare();
+        voteUntilShared(a, b);
+        restartWithLog(older);
+        assertPromiseLost(a::open);
+    }
+
+    @Test
+    void logFromBeforeANewSegmentIsRefused() throws IOException {
+        Map<String, byte[]> older = rig.logDisk.copy();
+        assertFalse(a.vote(64 << 10));
+        voteUntilShared(a, b);
+        restartWithLog(older);
+        assertPromiseLost(a::open);
+    }
+
+    @Test
+    void directoryThatIsOlderThanTheLogIsRefused() throws IOException {
+        a.journal.close();
+        Map<String, byte[]> older = a.disk.copy();
+        a.open();
+        voteUntilShared(a, b);
+        rig.crash(true);
+        a.disk.rollBack(older);
+        rig.openLog();
+        assertThrows(JournalException.class, a::open);
+    }
+
+    /** Crashes, and gives the replica's identity the flag of the host log. */
+    private void restartWithFlag(HostLogRig.Voter voter) throws IOException {
+        rig.crash(true);
+        Map<String, byte[]> files = voter.disk.copy();
+        ByteBuffer identity = ByteBuffer.wrap(files.get("identity"));
+        int end = identity.capacity() - Integer.BYTES;
+        identity.put(11, (byte) (identity.get(11) | 16)).putInt(end, Crc32c.of(identity, 0, end));
+        voter.disk.rollBack(files);
+        rig.openLog();
+    }
+
+    @Test
+    void replicaThatAnEarlierReleaseJoinedWithoutARecordOpens() throws IOException {
+        a.journal.close();
+        rig.log.join(new Incarnation(1), 0);
+        rig.writeBatch();
+        restartWithFlag(a);
+        a.openAndCheck();
+    }
+
+    @Test
+    void replicaThatAnEarlierReleaseKeptFlaggedInANewSegmentOpens() throws IOException {
+        assertFalse(a.vote(64 << 10));
+        restartWithFlag(a);
+        a.openAndCheck();
+    }
+
     @Test
     void shortenedFileIsDetected() throws IOException {
         rig.crash(true);
@@ -242,7 +340,7 @@ class HostLogScenesTest {
         rig.openLog();
         assertPromiseLost(a::open);
         rig.logDisk.rollBack(files);
-        rig.log.join(99);
+        rig.log.join(new Incarnation(99), 1);
         rig.writeBatch();
         rig.crash(true);
         rig.openLog();

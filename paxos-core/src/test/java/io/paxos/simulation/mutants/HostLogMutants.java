@@ -11,6 +11,7 @@ final class HostLogMutants {
     private static final String SCAN = "hostlog/HostLogScan";
     private static final String JOURNAL = "journal/SharingJournal";
     private static final String JOURNALS = "journal/SharingJournals";
+    private static final String CHECKS = "journal/EntryChecks";
     private static final String SCENES = "io.paxos.simulation.HostLogScenesTest#";
     private static final String CRASHES =
             "io.paxos.simulation.HostLogCrashTest#acknowledgedVotesSurviveCrashesAndFailures";
@@ -35,8 +36,13 @@ final class HostLogMutants {
                                 "a file of the host log is reused before the segments are forced")
                         .in(LOG, "map(LogShare::whole)", "map(LogShare::takeChanges)"),
                 Mutant.of("host-log-not-replayed", "S24", "a start clears the flag, and ignores the host log")
-                        .in(JOURNALS, "replay(entry, directory.storage(), identity.lastSegment());", "")
-                        .in(JOURNALS, "(false, entry.lastRecord())", "(false, 0)"),
+                        .in(
+                                JOURNALS,
+                                "replay(entry, directory.storage(), identity.lastSegment());"
+                                        + " directory.writeIdentity(identity.withHostLog(false, entry.lastRecord()));",
+                                "directory.writeIdentity(identity.withHostLog(false, 0));"),
+                Mutant.of("older-host-log-trusted", "S20", "a replica accepts a host log from before its last join")
+                        .in(CHECKS, "entry.lastRecord() != 0", "false"),
                 Mutant.of("replay-ignores-incarnation", "S18", "a replica replays its neighbour's entries")
                         .in(
                                 LOG,
@@ -65,8 +71,6 @@ final class HostLogMutants {
                                 "journal/SegmentAppender",
                                 "flushAndForce(); SegmentWriter newWriter",
                                 "unforced.forced(lastSegment); SegmentWriter newWriter"),
-                Mutant.of("replay-ignores-segment", "S9", "old pieces are written into a newer segment")
-                        .in(JOURNALS, "piece.segment() == lastSegment", "true"),
                 Mutant.of("replay-not-forced", "S16", "the flag is cleared before the replay is durable")
                         .in(JOURNALS, "file.force();", ""),
                 Mutant.of("flag-set-before-join", "S16", "a directory needs a host log that does not list it yet")
@@ -92,6 +96,14 @@ final class HostLogMutants {
                         .caughtBy(
                                 SCENES + "settlingAfterAFailedForceWritesThePiecesAgain",
                                 "a start copies a small segment anyway"),
+                Mutant.of("replay-ignores-segment", "S9", "old pieces are written into a newer segment")
+                        .in(JOURNALS, "piece.segment() == lastSegment", "true")
+                        .caughtBy(
+                                SCENES + "replicaThatAnEarlierReleaseKeptFlaggedInANewSegmentOpens",
+                                "a new segment clears the flag"),
+                Mutant.of("flag-outlives-segment", "S20", "a new segment hides the record of the last join")
+                        .in("journal/SegmentAppender", ".withHostLog(false, forcedRecord)", "")
+                        .caughtBy(SCENES + "logFromBeforeANewSegmentIsRefused", "runs copy a log only at a restart"),
                 Mutant.of("unread-host-log-replaced", "S24", "a checkpoint replaces a log that arrived after the start")
                         .in(FILES, "if (hasUnknownFile())", "if (false)")
                         .caughtBy(SCENES + "checkpointKeepsALogThatReturnedAfterTheStart", "no run mounts a disk late"),
