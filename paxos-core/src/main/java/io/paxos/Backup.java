@@ -26,7 +26,6 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the state of a node into a file, and makes a new cluster from such a file or from a surviving directory.
@@ -169,6 +168,9 @@ public final class Backup {
      * not use the same new positions. The new log therefore continues at a slot (log index) derived from the current
      * time. The clock must be correct.
      *
+     * <p>Agreed time advances by the age of the source, so that expired leases stay expired. That age is unknown for a
+     * plain snapshot, for a backup without a date, and for a directory without commit time.
+     *
      * @param source a backup file, or the directory of a stopped node
      * @param newDirectory a missing or empty directory
      * @param cluster the name of the new cluster
@@ -185,17 +187,38 @@ public final class Backup {
     public static RestoreReport restore(
             Path source, Path newDirectory, ClusterId cluster, NodeId node, BackupListener listener)
             throws IOException {
-        return restore(source, newDirectory, cluster, node, listener, null);
+        return restore(source, newDirectory, cluster, node, listener, new RestoreOption[0]);
     }
 
-    /** @param groupSetup configures the writer for the restore of a group; null for a cluster */
-    static RestoreReport restore(
+    /** Like {@link #restore(Path, Path, ClusterId, NodeId, BackupListener)}, with options. */
+    public static RestoreReport restore(
             Path source,
             Path newDirectory,
             ClusterId cluster,
             NodeId node,
             BackupListener listener,
-            @Nullable Consumer<RestoreWriter> groupSetup)
+            RestoreOption... options)
+            throws IOException {
+        List<RestoreOption> chosen = List.of(options);
+        return restoreAt(WallClock.epochMicros(), source, newDirectory, cluster, node, listener, writer -> {
+            if (chosen.contains(RestoreOption.KEEP_AGREED_TIME)) {
+                writer.keepAgreedTime();
+            }
+            if (chosen.contains(RestoreOption.RESET_COMMIT_TIME)) {
+                writer.resetCommitTime(0);
+            }
+        });
+    }
+
+    /** @param setup configures the writer */
+    static RestoreReport restoreAt(
+            long epochMicros,
+            Path source,
+            Path newDirectory,
+            ClusterId cluster,
+            NodeId node,
+            BackupListener listener,
+            Consumer<RestoreWriter> setup)
             throws IOException {
         Path target = PathCheck.resolve(newDirectory);
         if (Files.exists(target) && !Files.isDirectory(target)) {
@@ -206,11 +229,9 @@ public final class Backup {
                 cluster,
                 node,
                 new SecureRandom(),
-                WallClock.epochMicros(),
+                epochMicros,
                 new ListenerObserver(listener));
-        if (groupSetup != null) {
-            groupSetup.accept(writer);
-        }
+        setup.accept(writer);
         if (Files.isDirectory(PathCheck.resolve(source))) {
             requireOneLog(source, "Name the directory of one replica, which is in its subdirectory groups");
             DirectoryTree stores = DirectoryProbes.hasStore(source) ? DirectoryProbes.storesIn(source) : null;

@@ -192,7 +192,10 @@ record GroupRestore(
         Path staged = replicas().pathOf(stagedName());
         GroupRecord known = Objects.requireNonNull(host.placement().groups().get(group));
         requireHashSlots(known.hashSlots());
-        RestoreReport report = Backup.restore(source, staged, nameOfGroup().toClusterId(), self(), listener, writer -> {
+        long nowMicros = Backup.epochMicrosOf(host.placementNode);
+        ClusterId name = nameOfGroup().toClusterId();
+        RestoreReport report = Backup.restoreAt(nowMicros, source, staged, name, self(), listener, writer -> {
+            writer.resetCommitTime(host.core.commitClock().seenMicros()); // A future time would spread to all groups.
             writer.restoreAsGroup(this::checkSource);
             Optional.ofNullable(known.range()).ifPresent(writer::restrictTo);
         });

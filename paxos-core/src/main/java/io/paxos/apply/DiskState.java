@@ -6,6 +6,7 @@ import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SnapshotId;
+import io.paxos.snapshot.CommitTimeSection;
 import io.paxos.snapshot.OfferedCheckpoints;
 import io.paxos.snapshot.ReceivedStores;
 import io.paxos.snapshot.SnapshotMeta;
@@ -17,10 +18,11 @@ import io.paxos.split.GroupRange;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -291,17 +293,21 @@ public final class DiskState {
     }
 
     /**
-     * The store holds the tables. For the tools that check backups, an archive repeats the range, and marks the use of
-     * the exchange with empty tables.
+     * The store holds the tables. For the tools that check backups, an archive repeats the range and the commit time.
+     * It marks the use of the exchange with empty tables.
      */
-    private static byte[] sectionsOf(StoreBase base) {
+    private static byte[] sectionsOf(StoreBase base) throws IOException {
         GroupRange range = GroupRange.ofTables(base.tables());
         byte[] first = range == null ? new byte[0] : range.encodeSection();
         byte[] second = ExchangeTables.hasSection(base.tables()) ? new ExchangeTables(0).encodeSection() : new byte[0];
-        return ByteBuffer.allocate(first.length + second.length)
-                .put(first)
-                .put(second)
-                .array();
+        var sections = new ByteArrayOutputStream();
+        sections.write(first);
+        sections.write(second);
+        if (base.tables().length > 0) {
+            CommitTimeSection.write(
+                    ReplicatedTables.decode(base.tables()).commitMicros, new DataOutputStream(sections));
+        }
+        return sections.toByteArray();
     }
 
     /**

@@ -24,6 +24,7 @@ import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionResult.Status;
 import io.paxos.session.SessionTable;
+import io.paxos.snapshot.CommitTimeReset;
 import io.paxos.snapshot.OldLogFilter;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotReader;
@@ -87,6 +88,9 @@ public final class LogApplier {
 
     /** Set while the state changes. It stays set after an exception, so that nothing more is applied. */
     private boolean broken;
+
+    /** Set while an old cluster's log is applied. The clock learns only its last time, which may be a reset. */
+    private boolean isInOldLog;
 
     private List<StateDigest> digests = new ArrayList<>();
 
@@ -260,7 +264,9 @@ public final class LogApplier {
         // takes the same maximum, so the cluster's clock (agreed time) never decreases.
         agreedTimeMillis = Math.max(agreedTimeMillis, batch.agreedTimeMillis());
         tables.commitMicros = CommitTimes.after(tables.commitMicros, proposal.value());
-        clock.observe(tables.commitMicros); // No result may leave this process before it has seen the time.
+        if (!isInOldLog) {
+            clock.observe(tables.commitMicros); // No result may leave this process before it has seen the time.
+        }
         long executedBefore = commands.executedCommands;
         commands.use(tables, chain, logIndex, stored);
         if (isWitness) {
@@ -478,6 +484,7 @@ public final class LogApplier {
 
     private void continueAfter(long slot, long snapshotChain) {
         applied = slot;
+        isInOldLog = false;
         chain = new StateHashChain(snapshotChain, slot % digestEverySlots == 0);
         logIndex = new LogIndexBuilder(LogIndex.startingAfter(slot, agreedTimeMillis));
         clock.observe(tables.commitMicros);
@@ -536,6 +543,7 @@ public final class LogApplier {
     void beginOldCluster(byte[] encoded, long timeMillis) throws IOException {
         requireIntact();
         broken = true;
+        isInOldLog = true;
         stored = null;
         tables = encoded.length == 0 ? new ReplicatedTables() : ReplicatedTables.decodeWithoutMembers(encoded);
         agreedTimeMillis = timeMillis;
@@ -552,7 +560,12 @@ public final class LogApplier {
     void applyOldLog(SnapshotReader reader, long afterSlot, Consumer<Proposal> onApplied) throws IOException {
         try {
             reader.readLog(new OldLogFilter(afterSlot, old -> {
-                replayUnreported(withoutMembers(old.value()), old.slot(), null);
+                CommitTimeReset reset = CommitTimeReset.decode(old.value());
+                if (reset == null) {
+                    replayUnreported(withoutMembers(old.value()), old.slot(), null);
+                } else {
+                    tables.commitMicros = Math.min(tables.commitMicros, reset.micros());
+                }
                 onApplied.accept(old);
             }));
         } catch (ApplyFailedException | RangeKeeper.MissingKeysException failed) {

@@ -4,12 +4,12 @@ package io.paxos.apply;
 import io.paxos.exchange.ExchangeTables;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
-import io.paxos.model.CommitTimes;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionTable;
+import io.paxos.snapshot.CommitTimeSection;
 import io.paxos.split.GroupRange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 final class ReplicatedTables {
     /** A buffer that fits at once avoids copies of up to 32 MiB of results. */
     private static final int ENTRY_BYTES_ESTIMATE = 128;
-
-    /** Precedes the commit time. Earlier releases refuse it as an unknown session table. */
-    private static final int COMMIT_TIME_MARKER = -8;
 
     final SessionTable sessions;
     final NodeProcesses processes;
@@ -77,7 +74,7 @@ final class ReplicatedTables {
         try {
             range = GroupRange.ofTables(encoded);
             exchange = ExchangeTables.readSection(sections.position(range == null ? 0 : GroupRange.SECTION_BYTES));
-            commitMicros = readCommitTime(sections);
+            commitMicros = CommitTimeSection.read(sections);
         } catch (CorruptValueException | MalformedFrameException malformed) {
             throw new IOException(malformed.getMessage(), malformed);
         }
@@ -92,24 +89,6 @@ final class ReplicatedTables {
         return tables;
     }
 
-    private static long readCommitTime(ByteBuffer in) throws IOException {
-        if (in.remaining() < Integer.BYTES + Long.BYTES || in.getInt(in.position()) != COMMIT_TIME_MARKER) {
-            return 0;
-        }
-        long micros = in.position(in.position() + Integer.BYTES).getLong();
-        if (micros < 1 || micros > CommitTimes.MICROS_MAX) {
-            throw new IOException("the tables claim the commit time " + micros);
-        }
-        return micros;
-    }
-
-    private void writeCommitTime(DataOutputStream out) throws IOException {
-        if (commitMicros > 0) {
-            out.writeInt(COMMIT_TIME_MARKER);
-            out.writeLong(commitMicros);
-        }
-    }
-
     /**
      * Encodes the tables with which a child begins. It inherits the sessions of clients, so that it detects their
      * repeated commands. Its members are new, and would mistake an inherited session for a later boot of themselves.
@@ -122,7 +101,7 @@ final class ReplicatedTables {
             if (exchange != null) {
                 out.write(exchange.forChild().encodeSection());
             }
-            writeCommitTime(out);
+            CommitTimeSection.write(commitMicros, out);
             sessions.writeClientsTo(out);
         } catch (IOException impossible) {
             throw new IllegalStateException("a table in memory could not be written", impossible);
@@ -141,7 +120,7 @@ final class ReplicatedTables {
             if (exchange != null) {
                 out.write(exchange.encodeSection());
             }
-            writeCommitTime(out);
+            CommitTimeSection.write(commitMicros, out);
             if (members != null) {
                 MemberTableCodec.write(members, out);
             }

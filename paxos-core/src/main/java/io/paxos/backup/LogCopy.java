@@ -31,6 +31,7 @@ import java.util.function.LongConsumer;
 final class LogCopy {
     private final SurvivingLog log;
     private final SnapshotCopy copy;
+    private final OldTimes times;
     private final BackupObserver observer;
     private final RestoredClock clock;
     private final boolean isStateInStore;
@@ -46,9 +47,10 @@ final class LogCopy {
     private long bytes;
 
     /** @param state the state that the copy already holds */
-    LogCopy(SurvivingLog log, SnapshotCopy copy, OldState state, BackupObserver observer) {
+    LogCopy(SurvivingLog log, SnapshotCopy copy, OldState state, OldTimes times, BackupObserver observer) {
         this.log = log;
         this.copy = copy;
+        this.times = times;
         this.observer = observer;
         this.clock = new RestoredClock(state.agreedTimeMillis());
         this.isStateInStore = state.isStore();
@@ -112,6 +114,7 @@ final class LogCopy {
 
     private void append(Proposal original, Value restored) throws IOException {
         copy.appendSlot(original.slot(), restored);
+        times.onLogEntry(restored);
         highestCopied = Ballot.max(highestCopied, original.ballot());
         bytes += restored.length();
         last = original.slot();

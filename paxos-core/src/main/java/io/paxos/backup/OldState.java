@@ -27,12 +27,12 @@ record OldState(
         FoundingId storeFounding,
         boolean isStore,
         Content content) {
-    static final OldState NONE = new OldState(0, 0, 0, 0, FoundingId.NONE, false, (copy, progress) -> {});
+    static final OldState NONE = new OldState(0, 0, 0, 0, FoundingId.NONE, false, (copy, times, progress) -> {});
 
     @FunctionalInterface
     interface Content {
-        /** Writes the state, and reports the number of bytes so far. */
-        void copyTo(SnapshotCopy copy, LongConsumer progress) throws IOException;
+        /** Writes the state, and reports its times and the number of bytes so far. */
+        void copyTo(SnapshotCopy copy, OldTimes times, LongConsumer progress) throws IOException;
     }
 
     static OldState of(SnapshotSource snapshot) {
@@ -44,7 +44,10 @@ record OldState(
                 snapshot.bytes(),
                 meta.storeFounding(),
                 false,
-                snapshot::copyTo);
+                (copy, times, progress) -> {
+                    snapshot.copyTo(copy, progress);
+                    times.read(snapshot);
+                });
     }
 
     /**
@@ -61,6 +64,6 @@ record OldState(
                 bytes,
                 founding,
                 true,
-                (copy, progress) -> copy.appendArchive(stores, directory, progress));
+                (copy, times, progress) -> copy.appendArchive(stores, directory, progress));
     }
 }

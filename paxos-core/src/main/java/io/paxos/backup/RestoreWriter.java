@@ -56,6 +56,7 @@ public final class RestoreWriter {
     private final FoundingId foundingId;
     private final long epochMicros;
     private final BackupObserver observer;
+    private final RestoreTiming timing;
     private @Nullable Consumer<ClusterId> groupCheck;
     private @Nullable GroupRange range;
 
@@ -74,6 +75,7 @@ public final class RestoreWriter {
         this.foundingId = new FoundingId(random.nextLong(), random.nextLong() | 1);
         this.epochMicros = epochMicros;
         this.observer = observer;
+        this.timing = new RestoreTiming(epochMicros, observer);
     }
 
     /** Restores a backup, or a single snapshot file. */
@@ -87,6 +89,7 @@ public final class RestoreWriter {
         } else {
             checkOldName(oldCluster);
         }
+        timing.useBackupDate(backup.meta().backupEpochMillis());
         return write(
                 backup.meta().membership(),
                 OldState.of(backup),
@@ -106,6 +109,7 @@ public final class RestoreWriter {
         Founding oldFounding = foundingOf(source);
         DivergenceMarker.requireAbsent(source);
         RestoreDirectory.requireEmpty(target);
+        timing.useFileDates(source);
         List<Long> snapshots = SnapshotSource.slotsIn(source);
         FileStatus newest = snapshots.isEmpty() ? null : source.status(SnapshotSource.fileOf(snapshots.get(0)));
         long logBytes = SurvivingLog.bytesIn(source);
@@ -203,11 +207,27 @@ public final class RestoreWriter {
      */
     public void restoreAsGroup(Consumer<ClusterId> check) {
         groupCheck = check;
+        timing.isGroup = true;
     }
 
     /** Limits the restored group to its present hash slots. Otherwise an old backup would serve a child's keys. */
     public void restrictTo(GroupRange present) {
         range = new GroupRange(present.version(), present.owned(), 0, true);
+    }
+
+    /** Lets agreed time continue where the source ends, whatever its age. */
+    public void keepAgreedTime() {
+        timing.keepsAgreedTime = true;
+    }
+
+    /**
+     * Lowers a commit time that lies in the future.
+     *
+     * @param clusterMicros the present commit time of the cluster that a group joins, or 0
+     */
+    public void resetCommitTime(long clusterMicros) {
+        timing.resetsCommitTime = true;
+        timing.clusterMicros = clusterMicros;
     }
 
     private void checkOldName(ClusterId oldCluster) {
@@ -239,13 +259,16 @@ public final class RestoreWriter {
         try (RestoreDirectory directory = RestoreDirectory.begin(target);
                 OutputStream out = new StorageOutputStream(target.create(name))) {
             SnapshotCopy copy = new SnapshotCopy(meta, out, target + "/" + name);
-            state.content().copyTo(copy, progress);
+            OldTimes times = new OldTimes();
+            state.content().copyTo(copy, times, progress);
             RestoredSlots slots = new RestoredSlots(state.slot(), state.slot(), state.slot(), floor + 1);
             if (log != null) {
-                slots = new LogCopy(log, copy, state, observer)
+                slots = new LogCopy(log, copy, state, times, observer)
                         .run(floor + 1, bytes -> progress.accept(state.bytes() + bytes));
                 checkLog(log, slots);
             }
+            // The slot before the floor belongs to the range.
+            timing.append(times, meta.isArchive(), copy, floor - 1 - RestoreTiming.SLOTS);
             if (range != null) {
                 var step = new Command(Command.Kind.RANGE_STEP, SessionId.NONE, 0, 0, 0, range.encode());
                 copy.appendSlot(floor - 1, new Batch(0, 0, 0, List.of(step)).encode());
@@ -263,7 +286,7 @@ public final class RestoreWriter {
      * faster than any log.
      */
     private long slotAbove(long highestKnown) {
-        if (epochMicros > Math.max(highestKnown, FALLBACK_GAP_SLOTS)) {
+        if (epochMicros > Math.max(highestKnown + 1 + RestoreTiming.SLOTS, FALLBACK_GAP_SLOTS)) {
             return epochMicros;
         }
         observer.warning("the clock is wrong, or was wrong at an earlier restore;"

@@ -243,7 +243,11 @@ public final class CommitClock {
         long leadMicros = seenMicros - confirmedMicros();
         return isFarAhead(seenMicros, confirmedMicros())
                 ? List.of("commit time is " + leadMicros / 1_000 + " ms ahead of the clocks, because most of them were"
-                        + " wrong; it waits for them")
+                        + " wrong; it waits for them"
+                        + (errorMicros > 0
+                                ? ". Commands wait too, until you remove clockErrorMax or --clock-error-max"
+                                : "")
+                        + ". To reset it, restore the data as a new cluster, with --reset-commit-time for one log")
                 : List.of();
     }
 }

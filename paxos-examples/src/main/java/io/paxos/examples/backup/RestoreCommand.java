@@ -2,6 +2,7 @@
 package io.paxos.examples.backup;
 
 import io.paxos.Backup;
+import io.paxos.RestoreOption;
 import io.paxos.RestoreReport;
 import io.paxos.backup.BackupCollection;
 import io.paxos.backup.BackupFile;
@@ -11,11 +12,15 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
 import io.paxos.runtime.HostFiles;
+import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -55,6 +60,16 @@ public final class RestoreCommand implements Callable<Integer> {
             description = "The name of the new cluster. Choose one that was never used.")
     private String clusterName = "";
 
+    @Option(
+            names = "--keep-agreed-time",
+            description = "Give keys and leases the lifetime that they had left, even if they have expired since.")
+    private boolean keepsAgreedTime;
+
+    @Option(
+            names = "--reset-commit-time",
+            description = "Lower a commit time that wrong clocks have moved to the future. No member can then run 0.4.")
+    private boolean resetsCommitTime;
+
     @Mixin
     HelpOption help = new HelpOption();
 
@@ -70,7 +85,7 @@ public final class RestoreCommand implements Callable<Integer> {
         RestoreReport report;
         try {
             requireOneLog();
-            report = Backup.restore(source, target, new ClusterId(clusterName), NodeId.parse(id), console);
+            report = Backup.restore(source, target, new ClusterId(clusterName), NodeId.parse(id), console, options());
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(spec.commandLine(), String.valueOf(invalid.getMessage()), invalid);
         } catch (IOException failed) {
@@ -84,12 +99,47 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         console.printResult("Commands after slot " + report.lastSlot() + " are lost. New positions begin at slot "
                 + report.firstNewSlot() + ".");
+        console.printResult(describeLifetimes());
         groupOfSource()
                 .ifPresent(name -> console.printResult("The new cluster has one log, with only group " + name.group()
                         + " of " + name.cluster() + ". To return that group to its cluster, use 'group restore'."));
         console.printResult("Restore only once: each restore makes a separate cluster.");
         console.printResult("Start the other nodes empty with --join, and add them with 'member add'.");
         return 0;
+    }
+
+    private RestoreOption[] options() {
+        List<RestoreOption> options = new ArrayList<>();
+        if (keepsAgreedTime) {
+            options.add(RestoreOption.KEEP_AGREED_TIME);
+        }
+        if (resetsCommitTime) {
+            options.add(RestoreOption.RESET_COMMIT_TIME);
+        }
+        return options.toArray(RestoreOption[]::new);
+    }
+
+    private String describeLifetimes() {
+        String continued = "keys and leases get the lifetime that they had left, even if they have expired since.";
+        if (keepsAgreedTime) {
+            return "With --keep-agreed-time, " + continued;
+        }
+        if (Files.isDirectory(source)) {
+            return "Unless the old cluster had commit time, " + continued;
+        }
+        long dateMillis = headerOfBackup().map(SnapshotMeta::backupEpochMillis).orElse(0L);
+        return dateMillis == 0
+                ? "The source has no date, so " + continued
+                : "The time since the backup of " + Instant.ofEpochMilli(dateMillis)
+                        + " counts, so expired keys and leases stay expired.";
+    }
+
+    private Optional<SnapshotMeta> headerOfBackup() {
+        try (SnapshotSource backup = BackupFile.open(source)) {
+            return Optional.of(backup.meta());
+        } catch (IOException unreadable) {
+            return Optional.empty(); // The restore has succeeded, and the source was only needed for a note.
+        }
     }
 
     private void requireOneLog() throws IOException {
@@ -108,9 +158,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 return GroupName.parse(
                         SurvivingLog.ownerOf(new FileStorage(source, false)).cluster());
             }
-            try (SnapshotSource backup = BackupFile.open(source)) {
-                return Optional.ofNullable(backup.meta().cluster()).flatMap(GroupName::parse);
-            }
+            return headerOfBackup().map(SnapshotMeta::cluster).flatMap(GroupName::parse);
         } catch (IOException unreadable) {
             return Optional.empty(); // The restore has succeeded, and the source was only needed for a note.
         }

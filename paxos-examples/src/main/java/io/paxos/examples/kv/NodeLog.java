@@ -297,9 +297,30 @@ final class NodeLog implements BatchingLog.Target, AutoCloseable {
         if (current == null) {
             return CompletableFuture.completedFuture(Collections.nCopies(reads.size(), LogErrors.LOADING));
         }
+        if (level.equals(ReadLevel.LOCAL) || !(isLoading() || hasOverdueKeys(current))) {
+            return readNow(current, reads, level, false);
+        }
+        return readNow(current, reads, level, true)
+                .thenCompose(replies -> replies.isEmpty()
+                        ? tick(current.node)
+                                .exceptionally(LogErrors::replyToWrite)
+                                .thenCompose(any -> readNow(current, reads, level, false))
+                        : CompletableFuture.completedFuture(replies));
+    }
+
+    /** A restore advances agreed time without a command. The store follows only with the next one. */
+    private boolean hasOverdueKeys(Running current) {
+        return stateMachine.keyspace().nextDeadlineMillis()
+                < current.node.clients().agreedTimeMillis() - ExpiryTicker.IDLE_MILLIS_MAX;
+    }
+
+    /** @param needsTick whether overdue keys prevent the reads. The result is then empty */
+    private CompletableFuture<List<byte[]>> readNow(
+            Running current, List<Read> reads, ReadLevel level, boolean needsTick) {
         boolean linearizable = level.equals(ReadLevel.LINEARIZABLE);
         LongAdder counter = readCounts.of(level);
-        Supplier<List<byte[]>> reader = () -> readStore(reads, current);
+        Supplier<List<byte[]>> reader =
+                () -> needsTick && hasOverdueKeys(current) ? List.of() : readStore(reads, current);
         boolean awaitsLoad = level.equals(ReadLevel.LOCAL) && isLoading();
         CompletableFuture<ReadResult<List<byte[]>>> result =
                 awaitsLoad && current.node.status().knownChosen() == 0

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.Backup;
 import io.paxos.BackupListener;
 import io.paxos.SkewedClock;
+import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import java.io.IOException;
@@ -42,6 +43,28 @@ class KeyLifetimesTest {
     private static void assertTenMinutesLeft(InProcessKvNode node, String key) {
         long seconds = Long.parseLong(node.ask("TTL " + key).substring(1));
         assertTrue(seconds > 500 && seconds <= 602, key + " has " + seconds + " s left");
+    }
+
+    @Test
+    void theFirstReadAfterARestoreMissesTheKeysThatHaveExpiredSinceTheBackup() throws Exception {
+        Path backup = home.resolve("backup");
+        try (InProcessKvNode yesterday = start(1, 1, Duration.ofDays(-1))) {
+            assertEquals("+OK | +OK", yesterday.ask("SET token v EX 3600", "SET lasting v EX " + (86_400 + 600)));
+            yesterday.node.backup(backup);
+        }
+        Path next = home.resolve("next");
+        Backup.restore(backup, next.resolve("n1"), new ClusterId("restored"), new NodeId(1));
+
+        try (InProcessKvNode today = new InProcessKvNode(
+                next,
+                1,
+                1,
+                new InProcessNetwork().transport(new NodeId(1)),
+                InProcessKvNode.TIMEOUT,
+                node -> node.cluster("restored"))) {
+            assertEquals("$-1 | :1", today.ask("GET token", "DBSIZE"));
+            assertTenMinutesLeft(today, "lasting");
+        }
     }
 
     @Test

@@ -316,6 +316,7 @@ final class ClientLoop implements NodeConnection.Owner {
         LOG.warn("{}: starting a new session, because {}", settings.name(), change);
         cluster.changeTo(name);
         links.forEach(other -> other.disconnect(change));
+        settings.time().forget();
         calls.onClusterReplaced(change);
     }
 

@@ -17,6 +17,11 @@ final class SeenTime {
         }
     }
 
+    /** Forgets the time of a replaced cluster, because a restore may have reset it. */
+    void forget() {
+        latest = new Report(0, 0);
+    }
+
     /** Returns the time, or 0. The client passes it on, so that its next command gets a higher one. */
     long micros() {
         return latest.micros;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.Accounts;
 import io.paxos.JointRead;
 import io.paxos.LogPage;
+import io.paxos.Outcome;
 import io.paxos.PaxosHost;
 import io.paxos.ReadAtTimeException;
 import io.paxos.ReadLevel;
@@ -17,7 +18,9 @@ import io.paxos.SkewedClock;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
+import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
+import io.paxos.transport.netty.Ports;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,6 +54,36 @@ class ClientCommitTimeTest {
                 .gateways(host.clients())
                 .logReads(true)
                 .start();
+    }
+
+    @Test
+    void aClientForgetsTheTimeOfAReplacedCluster() throws IOException {
+        SkewedClock clock = new SkewedClock();
+        clock.setSkew(Duration.ofDays(365));
+        int port = Ports.free();
+        try (PaxosClient client = PaxosClient.builder()
+                .timeout(TIMEOUT)
+                .address("127.0.0.1", port)
+                .connect()) {
+            for (String name : List.of("future", "present")) {
+                try (var cluster = TestCluster.builder(TimedAccounts::new)
+                                .voters(1)
+                                .configure(node ->
+                                        clock.installIn(node.cluster(name).commitTime(true)))
+                                .start();
+                        var endpoint = NettyClientEndpoint.on("127.0.0.1", port)
+                                .gateway(cluster.leader().clients())
+                                .start()) {
+                    assertEquals(port, endpoint.localAddress().getPort());
+                    cluster.await(
+                            "the client writes",
+                            () -> client.execute(Accounts.add(ANN, 1)).join() instanceof Outcome.Done);
+                    Instant last = times.get(times.size() - 1);
+                    assertEquals(0, Duration.between(last, client.presentTime()).toHours());
+                }
+                clock.setSkew(Duration.ZERO);
+            }
+        }
     }
 
     @Test

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+/** An option of {@link Backup#restore}. */
+public enum RestoreOption {
+    /**
+     * Lets agreed time continue where the source ends. Keys, leases and sessions then get the lifetime that they had
+     * left, even if they have expired since. Use it to inspect old data, or if the date of the backup is wrong.
+     */
+    KEEP_AGREED_TIME,
+
+    /**
+     * Lowers a commit time that lies more than 10 seconds in the future to this machine's time. New entries then have
+     * lower commit times than old ones. All members of the new cluster need release 0.5 or later.
+     */
+    RESET_COMMIT_TIME
+}

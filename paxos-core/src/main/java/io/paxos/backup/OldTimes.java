@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.backup;
+
+import io.paxos.exchange.ExchangeTables;
+import io.paxos.model.Batch;
+import io.paxos.model.CommitTimes;
+import io.paxos.model.Value;
+import io.paxos.snapshot.CommitTimeReset;
+import io.paxos.snapshot.CommitTimeSection;
+import io.paxos.snapshot.LogGap;
+import io.paxos.snapshot.SnapshotReader;
+import io.paxos.snapshot.SnapshotSource;
+import io.paxos.split.GroupRange;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** Finds the agreed time and the commit time at the end of the data that a restore copies. Either is 0 if unknown. */
+final class OldTimes {
+    private long agreedMillis;
+    private long commitMicros;
+
+    /** Reads the tables, and the log of a backup. Call it before {@link #onLogEntry}. */
+    void read(SnapshotSource snapshot) throws IOException {
+        agreedMillis = snapshot.meta().agreedTimeMillis();
+        SnapshotReader reader = snapshot.reader(bytes -> {});
+        try {
+            byte[] tables = reader.sessions();
+            ByteBuffer sections = ByteBuffer.wrap(tables);
+            sections.position(GroupRange.ofTables(tables) == null ? 0 : GroupRange.SECTION_BYTES);
+            var unusedExchange = ExchangeTables.readSection(sections);
+            commitMicros = CommitTimeSection.read(sections);
+            if (snapshot.meta().isRestored()) {
+                var unusedBytes = reader.readToEnd();
+                reader.readLog(entry -> onLogEntry(entry.value()));
+            }
+        } catch (RuntimeException unknown) { // each codec has its own exception
+            throw new IOException(
+                    "the source is malformed, or a later release wrote it: " + unknown.getMessage(), unknown);
+        }
+    }
+
+    void onLogEntry(Value value) {
+        CommitTimeReset reset = CommitTimeReset.decode(value);
+        if (reset != null) {
+            commitMicros = Math.min(commitMicros, reset.micros());
+        } else if (LogGap.decode(value) == null) {
+            agreedMillis = Math.max(agreedMillis, Batch.agreedTimeMillisOf(value));
+            commitMicros = CommitTimes.after(commitMicros, value);
+        }
+    }
+
+    long agreedMillis() {
+        return agreedMillis;
+    }
+
+    long commitMicros() {
+        return commitMicros;
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.snapshot;
+
+import io.paxos.model.CommitTimes;
+import io.paxos.model.Internal;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** The commit time in the tables of a snapshot. Internal: applications must not depend on this class. */
+@Internal
+public final class CommitTimeSection {
+    /** Precedes the commit time. Earlier releases refuse it as an unknown session table. */
+    private static final int MARKER = -8;
+
+    private CommitTimeSection() {}
+
+    /** Reads the section at the buffer's position. Returns 0 if there is none. */
+    public static long read(ByteBuffer in) throws IOException {
+        if (in.remaining() < Integer.BYTES + Long.BYTES || in.getInt(in.position()) != MARKER) {
+            return 0;
+        }
+        long micros = in.position(in.position() + Integer.BYTES).getLong();
+        if (micros < 1 || micros > CommitTimes.MICROS_MAX) {
+            throw new IOException("the tables claim the commit time " + micros);
+        }
+        return micros;
+    }
+
+    /** Writes nothing for the time 0. */
+    public static void write(long micros, DataOutput out) throws IOException {
+        if (micros > 0) {
+            out.writeInt(MARKER);
+            out.writeLong(micros);
+        }
+    }
+}
