@@ -16,7 +16,8 @@ final class HashSlotLog extends RoutedLog {
 
     private static final long RETRY_MILLIS = 20;
 
-    private final int hashSlot;
+    final int hashSlot;
+
     private final int firstOwner;
     private final Supplier<ClusterLayout> layout;
 
@@ -28,19 +29,19 @@ final class HashSlotLog extends RoutedLog {
         this.layout = layout;
     }
 
-    private RelayedLog owner() {
+    RelayedLog owner() {
         return relay.log(
                 layout.get().groupOfHashSlot(hashSlot).map(GroupLayout::number).orElse(firstOwner));
     }
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        return owner().submit(hashSlot, command, timeout);
+        return owner().submit(this, command, timeout);
     }
 
     @Override
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
-        return owner().execute(hashSlot, command, timeout);
+        return owner().execute(this, command, timeout);
     }
 
     @Override

@@ -6,8 +6,10 @@ import io.paxos.driver.SubmissionLimiter;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
+import io.paxos.model.Position;
 import io.paxos.placement.GroupRecord;
 import io.paxos.relay.RelaySettings;
+import io.paxos.runtime.RelayThread;
 import io.paxos.session.client.ClientRefusals;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.split.GroupRange;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,9 @@ final class RelayedLog extends RoutedLog {
     private final SubmissionLimiter calls;
     private final int bytesMax;
     private final OutcomeMapper mapper;
+
+    /** The highest slot of a result that this host's callers have received. */
+    private final AtomicLong writtenSlot = new AtomicLong();
 
     /** Null until the first use. Guarded by this object. */
     private @Nullable RelayedReader reader;
@@ -69,13 +75,13 @@ final class RelayedLog extends RoutedLog {
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        return submit(NO_HASH_SLOT, command, timeout);
+        return submit(null, command, timeout);
     }
 
-    /** @param hashSlot see {@link HostRelay#submit} */
-    CompletableFuture<byte[]> submit(int hashSlot, byte[] command, Duration timeout) {
+    /** @param keys the command follows this hash slot through splits; null if it must stay in the group */
+    CompletableFuture<byte[]> submit(@Nullable HashSlotLog keys, byte[] command, Duration timeout) {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
-        send(hashSlot, command, timeout, outcome -> {
+        send(keys, command, timeout, outcome -> {
             if (outcome instanceof CommandOutcome.Refused refused && refused.move() != null) {
                 result.completeExceptionally(mapper.exceptionOf(refused, true));
                 return;
@@ -89,17 +95,31 @@ final class RelayedLog extends RoutedLog {
         return result;
     }
 
-    private void send(int hashSlot, byte[] command, Duration timeout, Consumer<CommandOutcome> completion) {
+    private void send(
+            @Nullable HashSlotLog keys, byte[] command, Duration timeout, Consumer<CommandOutcome> completion) {
         long timeoutMillis = millisOf(timeout);
         if (command.length > bytesMax - Command.OVERHEAD_BYTES) {
             completion.accept(ClientRefusals.tooLarge(command.length, bytesMax - Command.OVERHEAD_BYTES));
             return;
         }
-        GroupRange excluding = hashSlot == NO_HASH_SLOT ? rangeThatExcludes(command) : null;
+        GroupRange excluding = keys == null ? rangeThatExcludes(command) : null;
         if (excluding != null) {
             completion.accept(new CommandOutcome.Move(excluding, true).toRefusal());
         } else {
-            relay.submit(group, hashSlot, commands, command.clone(), timeoutMillis, completion);
+            int hashSlot = keys == null ? NO_HASH_SLOT : keys.hashSlot;
+            relay.submit(group, hashSlot, commands, command.clone(), timeoutMillis, outcome -> {
+                (keys == null ? this : keys.owner()).recordSlotOf(outcome);
+                completion.accept(outcome);
+            });
+        }
+    }
+
+    private void recordSlotOf(CommandOutcome outcome) {
+        Position position = outcome instanceof CommandOutcome.Applied applied
+                ? applied.position()
+                : outcome instanceof CommandOutcome.ResultGone gone ? gone.position() : null;
+        if (position != null && position.slot() > writtenSlot.get()) {
+            writtenSlot.accumulateAndGet(position.slot(), Math::max);
         }
     }
 
@@ -124,12 +144,12 @@ final class RelayedLog extends RoutedLog {
 
     @Override
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
-        return execute(NO_HASH_SLOT, command, timeout);
+        return execute(null, command, timeout);
     }
 
-    CompletableFuture<Outcome> execute(int hashSlot, byte[] command, Duration timeout) {
+    CompletableFuture<Outcome> execute(@Nullable HashSlotLog keys, byte[] command, Duration timeout) {
         CompletableFuture<Outcome> result = new CompletableFuture<>();
-        send(hashSlot, command, timeout, outcome -> result.complete(outcomeOf(outcome)));
+        send(keys, command, timeout, outcome -> result.complete(outcomeOf(outcome)));
         return result;
     }
 
@@ -147,9 +167,45 @@ final class RelayedLog extends RoutedLog {
         return relay.call(new HostRelay.Destination(group, founding, host, calls), call, millisOf(timeout));
     }
 
+    /**
+     * A weak read sees this host's completed commands, as it does on a single node. The relay may ask another replica
+     * than the one that has applied them. If that answer is too old, the read is repeated linearizably.
+     */
     @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
+        boolean isWeak = level.kind() == ReadLevel.Kind.LOCAL || level.ageMillisMax() > 0;
+        long slotMin = isWeak ? writtenSlot.get() : 0;
+        if (slotMin == 0) {
+            return queryAny(level, query, timeout);
+        }
+        byte[] copy = query.clone();
+        long deadlineMillis = RelayThread.nowMillis() + millisOf(timeout);
+        CompletableFuture<ReadResult<byte[]>> answer = new CompletableFuture<>();
+        onAnswer(queryAny(level, copy, timeout), answer, result -> {
+            if (result.slot() >= slotMin) {
+                answer.complete(result);
+            } else {
+                Duration left = Duration.ofMillis(Math.max(1, deadlineMillis - RelayThread.nowMillis()));
+                onAnswer(queryAny(ReadLevel.LINEARIZABLE, copy, left), answer, answer::complete);
+            }
+        });
+        return answer;
+    }
+
+    private CompletableFuture<ReadResult<byte[]>> queryAny(ReadLevel level, byte[] query, Duration timeout) {
         return call(FoundingId.NONE, NodeId.NONE, ReplicaCall.query(level, query), timeout);
+    }
+
+    /** A failure of the call fails the caller's future, and the end of that future ends the call. */
+    private static <T> void onAnswer(CompletableFuture<T> call, CompletableFuture<T> caller, Consumer<T> action) {
+        var unused = caller.whenComplete((result, thrown) -> call.cancel(false));
+        var unusedToo = call.whenComplete((result, thrown) -> {
+            if (thrown == null) {
+                action.accept(result);
+            } else {
+                caller.completeExceptionally(thrown);
+            }
+        });
     }
 
     @Override

@@ -100,6 +100,29 @@ class RelayedLogTest {
         }
     }
 
+    /** The session stays with the leader, while one silent read sends the later ones to a follower. */
+    @Test
+    void weakReadsSeeTheHostsOwnCommandsOnAnotherReplica() {
+        try (var cluster = start(node -> {})) {
+            ReplicatedLog log = cluster.host(4).forKey("any");
+            submit(log, "");
+            CompletableFuture<Void> resume = new CompletableFuture<>();
+            var unused = cluster.leader(1).node().read(ReadLevel.LOCAL, resume::join);
+            try {
+                log.query(ReadLevel.atLeast(1), new byte[0]).join();
+            } finally {
+                resume.complete(null);
+            }
+
+            for (int round = 0; round < 40; round++) {
+                ReadLevel level = round % 2 == 0 ? ReadLevel.LOCAL : ReadLevel.notOlderThan(Duration.ofHours(1));
+                long count = submit(log, "");
+                assertEquals(
+                        count, Echo.countOf(log.query(level, new byte[0]).join().value()));
+            }
+        }
+    }
+
     @Test
     void aHostThatKnowsNoGroupsYetRefusesKeysAsTransient() {
         try (var cluster = TestHostCluster.<Echo>builder(group -> new Echo())

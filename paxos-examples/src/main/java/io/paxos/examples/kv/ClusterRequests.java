@@ -172,7 +172,7 @@ final class ClusterRequests {
     private CompletableFuture<byte[]> dispatch(
             Action action, ReadLevel level, UserRight right, KvLog.ReadGate gate, NodeRequests host) {
         if (action instanceof Action.Flush) {
-            return flush(scopeOf(right));
+            return flush(scopeOf(right)).thenApply(reply -> recordReply(action, level, null, reply));
         }
         int slot = KeySlots.of(action);
         if (crossSlot != null && slot == KeySlots.SEVERAL) {
@@ -192,7 +192,7 @@ final class ClusterRequests {
     }
 
     private CompletableFuture<byte[]> route(
-            Action action, int slot, ReadLevel level, KvLog.ReadGate gate, boolean isAlone) {
+            Action action, int slot, ReadLevel requested, KvLog.ReadGate gate, boolean isAlone) {
         SlotMap map = routes.map();
         int ranges = map == null ? 0 : map.ranges().size();
         routedRanges = isAlone || routedRanges == 0 ? ranges : routedRanges;
@@ -205,8 +205,9 @@ final class ClusterRequests {
             return CompletableFuture.completedFuture(CrossSlotRequests.AFTER_UNKNOWN);
         }
         if (relay != null && relay.choosesRelay(replica != null, isAlone)) {
-            return relay.relay(action, level, gate);
+            return relay.relay(action, relay.ownWrites.levelFor(requested, slot, null), gate);
         }
+        ReadLevel level = relay == null ? requested : relay.ownWrites.levelFor(requested, slot, replica);
         if (replica == null && map != null && (relay != null || routes.awaitsChild(map, map.rangeOf(slot)))) {
             return CompletableFuture.completedFuture(LogErrors.KEY_MOVED);
         }
@@ -221,8 +222,14 @@ final class ClusterRequests {
                     || (action instanceof Action.Once && reply[0] == '-' && !replica.serves(slot))) {
                 return LogErrors.KEY_MOVED;
             }
-            return mayRepeat(action, reply) ? afterFailure(action, slot, reply) : reply;
+            return mayRepeat(action, reply)
+                    ? afterFailure(action, slot, reply)
+                    : recordReply(action, level, replica, reply);
         });
+    }
+
+    private byte[] recordReply(Action action, ReadLevel level, @Nullable KvReplica replica, byte[] reply) {
+        return crossSlot == null ? reply : crossSlot.ownWrites.onReply(action, level, replica, reply);
     }
 
     private ListingScope scopeOf(UserRight right) {

@@ -28,6 +28,8 @@ final class CrossSlotRequests {
 
     private record SlotLane(Object kind, int slot) {}
 
+    final OwnWrites ownWrites = new OwnWrites();
+
     private final ClusterRoutes routes;
     private final NodeRequests relayed;
 
@@ -86,7 +88,9 @@ final class CrossSlotRequests {
     CompletableFuture<byte[]> relay(Action action, ReadLevel level, KvLog.ReadGate gate) {
         return routes.map() == null
                 ? ListingScope.refuse(ClusterRoutes.STARTING)
-                : relayed.send(action, level, gate).exceptionally(LogErrors::replyToWrite);
+                : relayed.send(action, level, gate)
+                        .exceptionally(LogErrors::replyToWrite)
+                        .thenApply(reply -> ownWrites.onReply(action, level, null, reply));
     }
 
     /** Records the reply to a write, and returns it. Any thread may call it. */

@@ -77,6 +77,21 @@ class CrossSlotTest {
     }
 
     @Test
+    void theOwnReplicaCatchesUpOnceBeforeItAnswersWeakReadsOfATransactionsKeys() throws IOException {
+        long before = localReads();
+        try (RespSocket client = hosts.connect(1)) {
+            assertEquals("+OK | +OK | $1 a", client.ask(expand("READONLY", "MSET @1 a @2 b", "GET @1")));
+            assertEquals(before, localReads());
+            assertEquals("$1 a | $1 b", client.ask(expand("GET @1", "GET @2")));
+            assertEquals(before + 1, localReads());
+        }
+    }
+
+    private static long localReads() {
+        return Long.parseLong(ask("INFO").replaceFirst("(?s).*reads_local:(\\d+).*", "$1"));
+    }
+
+    @Test
     void commandsWithSeveralKeysAnswerAsOnOneLog() {
         assertEquals(
                 "+OK | *4 $1 c $1 a $-1 $1 d | :3 | :2 | :1 | :0",
