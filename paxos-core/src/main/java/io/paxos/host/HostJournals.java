@@ -8,12 +8,14 @@ import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.journal.SharingJournals;
 import io.paxos.journal.SurvivingLog;
+import io.paxos.model.ClusterId;
 import io.paxos.model.Founding;
 import io.paxos.model.Incarnation;
 import io.paxos.node.NodeStart;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /** Keeps the logs of a host's replicas. Threads may work on different replicas at once. */
 public final class HostJournals {
@@ -40,7 +42,17 @@ public final class HostJournals {
 
     /** Reads the identity of a log, which may be open. */
     JournalInspection.Owner ownerOf(Storage directory) throws IOException {
-        return SurvivingLog.ownerOf(directory);
+        return journals.register(directory);
+    }
+
+    /** Records a kept directory, which may still need the host log. */
+    void registerKept(Storage directory) {
+        journals.registerIfReadable(directory);
+    }
+
+    /** Draws an incarnation that is new on this host. Never waits for the disk. */
+    Incarnation drawIncarnation(ClusterId group, RandomGenerator random, boolean isWitness) {
+        return journals.drawIncarnation(group, random, isWitness);
     }
 
     /** Stores and activates the founding in a closed log that it names. */

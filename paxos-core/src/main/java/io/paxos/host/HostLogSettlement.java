@@ -31,11 +31,14 @@ public final class HostLogSettlement {
         List<String> problems = new ArrayList<>();
         SharingJournals journals = new SharingJournals(log);
         try (log) {
-            for (String name : directories) {
+            List<String> replicas = directories.stream()
+                    .filter(name ->
+                            ReplicaDirectory.named(name).isPresent() || name.endsWith(ReplicaDirectories.KEPT_SUFFIX))
+                    .toList();
+            replicas.forEach(name -> journals.registerIfReadable(storage.directory(name)));
+            for (String name : replicas) {
                 try {
-                    if (ReplicaDirectory.named(name).isPresent() || name.endsWith(ReplicaDirectories.KEPT_SUFFIX)) {
-                        journals.settle(storage.directory(name));
-                    }
+                    journals.settle(storage.directory(name));
                 } catch (IOException failed) {
                     problems.add(name + ": " + IoFailures.describe(failed));
                 }

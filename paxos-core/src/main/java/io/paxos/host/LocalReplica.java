@@ -272,7 +272,8 @@ final class LocalReplica {
         boolean joins = logOf(placement) != null;
         if (step == ReplicaStep.FORMAT && mayCreate && (mayCatchUp || !joins) && hasTurn()) {
             int hashSlotGroups = Objects.requireNonNull(placement.settings()).groups();
-            Incarnation incarnation = Incarnation.draw(random, placement.isWitness(self));
+            Incarnation incarnation =
+                    work.directories().drawIncarnation(group, hashSlotGroups, random, placement.isWitness(self));
             isIncoming = joins;
             progressMillis = nowMillis;
             begin(() -> work.format(wanted, hashSlotGroups, incarnation));

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,8 @@ public final class ReplicaDirectories {
         for (String name : storage.list()) {
             if (LEFTOVER.matcher(name).matches()) {
                 storage.delete(name);
+            } else if (name.endsWith(KEPT_SUFFIX)) {
+                journals.registerKept(storage.directory(name));
             }
             ReplicaDirectory directory =
                     ReplicaDirectory.named(name).map(this::read).orElse(null);
@@ -114,6 +117,11 @@ public final class ReplicaDirectories {
             return new ReplicaDirectory(
                     directory.group(), directory.assignment(), null, ReplicaWork.describe(unreadable));
         }
+    }
+
+    /** Draws the incarnation for {@link #format}. Never waits for the disk. */
+    Incarnation drawIncarnation(int group, int hashSlotGroups, RandomGenerator random, boolean isWitness) {
+        return journals.drawIncarnation(new GroupName(cluster, group, hashSlotGroups).toClusterId(), random, isWitness);
     }
 
     /**

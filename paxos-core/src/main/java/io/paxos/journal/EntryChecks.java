@@ -2,9 +2,13 @@
 package io.paxos.journal;
 
 import io.paxos.hostlog.ReplicaEntry;
+import io.paxos.model.Founding;
+import io.paxos.model.MembershipHistory;
 import io.paxos.storage.Storage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.util.stream.Stream;
 
 /** Decides whether an entry of the host log fits the directory that has its incarnation. */
 final class EntryChecks {
@@ -29,5 +33,21 @@ final class EntryChecks {
         } catch (JournalException | NoSuchFileException damaged) {
             return false;
         }
+    }
+
+    /**
+     * Returns whether the entry provably comes from this directory, although another one has the same incarnation. Each
+     * record states the promise in force. The owner of that ballot votes in only one group, unless it is a witness.
+     */
+    static boolean isFromGroupOf(ReplicaEntry entry, Identity identity) {
+        Founding founding = identity.founding();
+        MembershipHistory history = identity.history();
+        return entry.pieces().stream()
+                .filter(piece -> piece.bytes().length >= RecordHeader.BYTES)
+                .flatMap(piece -> Stream.ofNullable(RecordHeader.decode(ByteBuffer.wrap(piece.bytes()))))
+                .map(header -> header.promised().owner())
+                .filter(leader -> !leader.isWitness() && !leader.equals(identity.self()))
+                .anyMatch(leader -> (founding != null && founding.membership().isVoter(leader))
+                        || (history != null && history.hasVoter(leader)));
     }
 }

@@ -33,6 +33,7 @@ final class SharingJournal implements Journal {
     private final SegmentedJournal own;
     private final JournalDirectory directory;
     private final HostLog log;
+    private final IncarnationTable incarnations;
     private final long incarnation;
 
     /** Lets a reader write the staged records. */
@@ -47,10 +48,11 @@ final class SharingJournal implements Journal {
     private long crowdedMillis;
     private int crowdedAppends;
 
-    SharingJournal(SegmentedJournal own, JournalDirectory directory, HostLog log) {
+    SharingJournal(SegmentedJournal own, JournalDirectory directory, HostLog log, IncarnationTable incarnations) {
         this.own = own;
         this.directory = directory;
         this.log = log;
+        this.incarnations = incarnations;
         this.incarnation = directory.identity().self().incarnation().bits();
     }
 
@@ -188,7 +190,8 @@ final class SharingJournal implements Journal {
         long lastRecord = own.appender().lastRecord();
         if (crowdedAppends == log.options().joinAfterAppends()
                 && identity.activated()
-                && lastRecord > identity.forced().record()) {
+                && lastRecord > identity.forced().record()
+                && !incarnations.isAmbiguous(identity.self().incarnation())) {
             joinRecord = lastRecord;
             share = log.join(identity.self().incarnation(), lastRecord);
         }

@@ -5,6 +5,7 @@ import io.paxos.hostlog.HostLog;
 import io.paxos.hostlog.ReplicaEntry;
 import io.paxos.hostlog.SegmentPiece;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import io.paxos.storage.Storage;
@@ -12,6 +13,7 @@ import io.paxos.storage.StorageFile;
 import io.paxos.storage.StorageIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.random.RandomGenerator;
 
 /**
  * Opens and settles the journals that share a {@link HostLog}. To <em>settle</em> a directory is to move its records
@@ -21,9 +23,35 @@ import java.nio.ByteBuffer;
 public final class SharingJournals {
     private final HostLog log;
     private final WriteBuffers buffers = new WriteBuffers();
+    private final IncarnationTable incarnations = new IncarnationTable();
 
     public SharingJournals(HostLog log) {
         this.log = log;
+    }
+
+    /** Reads the identity of a directory, which may be open. Call it for all directories before the first settles. */
+    public JournalInspection.Owner register(Storage storage) throws IOException {
+        JournalInspection.Owner owner = SurvivingLog.ownerOf(storage);
+        incarnations.add(owner.member().incarnation(), owner.cluster());
+        return owner;
+    }
+
+    /** Like {@link #register}, but skips a directory whose identity is unreadable. */
+    public void registerIfReadable(Storage storage) {
+        try {
+            var unused = register(storage);
+        } catch (IOException unreadable) {
+            // Such a directory cannot use the log.
+        }
+    }
+
+    /** Draws an incarnation that no registered directory has. The log also lists directories that were moved away. */
+    public Incarnation drawIncarnation(ClusterId group, RandomGenerator random, boolean isWitness) {
+        Incarnation drawn;
+        do {
+            drawn = Incarnation.draw(random, isWitness);
+        } while (log.entryOf(drawn.bits()) != null || !incarnations.tryReserve(drawn, group));
+        return drawn;
     }
 
     /** Settles the directory, and then opens it like {@link SegmentedJournal#open}. */
@@ -32,7 +60,8 @@ public final class SharingJournals {
         JournalDirectory directory = JournalDirectory.open(storage, cluster, node);
         try {
             settle(directory);
-            return new SharingJournal(new SegmentedJournal(directory, options, coveredSlot, buffers), directory, log);
+            return new SharingJournal(
+                    new SegmentedJournal(directory, options, coveredSlot, buffers), directory, log, incarnations);
         } catch (Throwable failed) {
             directory.close();
             throw failed;
@@ -59,9 +88,16 @@ public final class SharingJournals {
         if (entry == null) {
             return; // The recovery refuses a directory that needs one.
         }
+        if (incarnations.isAmbiguous(identity.self().incarnation()) && !EntryChecks.isFromGroupOf(entry, identity)) {
+            if (entry.pieces().isEmpty()) {
+                log.leave(entry.incarnation()); // No directory can ever prove that it owns this entry.
+            }
+            return;
+        }
         if (!identity.needsHostLog()) {
             directory.storage().force(); // The last process may have died before the cleared flag was durable.
-            if (entry.lastRecord() > identity.forced().record()) {
+            boolean isOwn = !identity.self().isWitness() || EntryChecks.isFromGroupOf(entry, identity);
+            if (isOwn && entry.lastRecord() > identity.forced().record()) {
                 // With this proof, the recovery notices a directory that is older than the log.
                 directory.writeIdentity(identity.withHostLog(false, entry.lastRecord()));
             }

@@ -12,6 +12,7 @@ import static io.paxos.placement.Placements.reports;
 import static io.paxos.placement.Placements.settled;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.paxos.model.ClusterId;
@@ -101,6 +102,19 @@ class LocalReplicaTest {
         placement = plan(placement, planner -> planner.stopGroup(1));
         runSteps(1);
         assertEquals(List.of("1-1.2.kept", "1-1.kept"), files.list());
+    }
+
+    @Test
+    void newReplicaNeverGetsTheIncarnationOfAnExistingOrKeptOne() throws IOException {
+        runSteps(1);
+        Incarnation first = replica.directory().owner().member().incarnation();
+        for (String name : List.of("1-1", "1-1.kept")) {
+            Files.move(files.pathOf("1-1"), files.pathOf(name));
+            var restarted = new ReplicaDirectories(files, HostParts.newJournals(files), new ClusterId("c"), n(1));
+            restarted.open();
+            assertNotEquals(first, restarted.drawIncarnation(2, 2, new SplittableRandom(1), false));
+        }
+        assertNotEquals(first, directories.drawIncarnation(2, 2, new SplittableRandom(1), false));
     }
 
     @Test

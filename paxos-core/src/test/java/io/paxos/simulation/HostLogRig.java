@@ -10,6 +10,7 @@ import io.paxos.journal.Journal;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SharingJournals;
 import io.paxos.model.Ballot;
+import io.paxos.model.ClusterId;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
@@ -37,7 +38,6 @@ final class HostLogRig implements HostLog.Platform {
     static final long LEAVE_MILLIS = 1_000;
 
     private static final NodeId SELF = new NodeId(1);
-    private static final MemberId PEER = new MemberId(new NodeId(2), new Incarnation(9));
 
     final SimulatedDisk logDisk;
     final List<Voter> voters = new ArrayList<>();
@@ -117,15 +117,23 @@ final class HostLogRig implements HostLog.Platform {
 
         long lastSlot;
 
+        private final MemberId peer;
+
         private Voter(int number) throws IOException {
+            this(number, new Incarnation(number));
+        }
+
+        /** Creates and opens the replica of another group. */
+        Voter(int number, Incarnation incarnation) throws IOException {
+            peer = new MemberId(new NodeId(2), new Incarnation(100 + number));
             disk = new SimulatedDisk("replica " + number, random.split());
             disk.placeNextTo(logDisk);
-            start = new NodeStart(disk, SimulatedCluster.NAME, SELF);
-            var self = new MemberId(SELF, new Incarnation(number));
+            start = new NodeStart(disk, new ClusterId("group-" + number), SELF);
+            var self = new MemberId(SELF, incarnation);
             start.prepare(NodeStart.Intent.FOUND, self.incarnation());
             start.adopt(new Founding(
                     new FoundingId(1, number),
-                    new Membership(1, List.of(self, PEER), List.of(), new QuorumSystem.Majority(), 1_024)));
+                    new Membership(1, List.of(self, peer), List.of(), new QuorumSystem.Majority(), 1_024)));
             open();
         }
 
@@ -151,7 +159,7 @@ final class HostLogRig implements HostLog.Platform {
         boolean vote(int bytes) throws IOException {
             byte[] value = new byte[bytes];
             random.nextBytes(value);
-            var vote = new Proposal(++lastSlot, new Ballot(1, PEER), Value.of(value));
+            var vote = new Proposal(++lastSlot, new Ballot(1, peer), Value.of(value));
             return write(new DurableRecord.Accepted(vote), () -> acknowledged.put(vote.slot(), vote));
         }
 

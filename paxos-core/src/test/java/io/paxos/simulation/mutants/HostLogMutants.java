@@ -15,6 +15,8 @@ final class HostLogMutants {
     private static final String SCENES = "io.paxos.simulation.HostLogScenesTest#";
     private static final String CRASHES =
             "io.paxos.simulation.HostLogCrashTest#acknowledgedVotesSurviveCrashesAndFailures";
+    private static final String EQUAL = "io.paxos.simulation.EqualIncarnationsTest#";
+    private static final String COLLISION = "random bits do not collide in a run";
     private static final String DAMAGE = "few runs damage the batch with a replica's last vote";
 
     private HostLogMutants() {}
@@ -104,6 +106,12 @@ final class HostLogMutants {
                 Mutant.of("flag-outlives-segment", "S20", "a new segment hides the record of the last join")
                         .in("journal/SegmentAppender", ".withHostLog(false, forcedRecord)", "")
                         .caughtBy(SCENES + "logFromBeforeANewSegmentIsRefused", "runs copy a log only at a restart"),
+                Mutant.of("incarnation-drawn-twice", "S18", "two replicas of a witness get the same incarnation")
+                        .in(JOURNALS, "|| !incarnations.tryReserve(drawn, group)", "")
+                        .caughtBy(EQUAL + "drawSkipsEarlierDrawsAndExistingDirectories", COLLISION),
+                Mutant.of("ambiguous-entry-used", "S18", "a replica uses the entry of another one with its incarnation")
+                        .in(JOURNALS, "!EntryChecks.isFromGroupOf(entry, identity)", "false")
+                        .caughtBy(EQUAL + "replicaThatHasLostItsEntryDoesNotTakeTheOtherOne", COLLISION),
                 Mutant.of("unread-host-log-replaced", "S24", "a checkpoint replaces a log that arrived after the start")
                         .in(FILES, "if (hasUnknownFile())", "if (false)")
                         .caughtBy(SCENES + "checkpointKeepsALogThatReturnedAfterTheStart", "no run mounts a disk late"),

@@ -36,7 +36,7 @@ final class HostMutants {
                 Mutant.of("replica-reuses-incarnation", "S18", "a new replica has the identity of a deleted one")
                         .in(
                                 "host/LocalReplica",
-                                "Incarnation.draw(random, placement.isWitness(self))",
+                                "work.directories().drawIncarnation(group, hashSlotGroups, random, placement.isWitness(self))",
                                 "new Incarnation(1_000L * group + self.number())"),
                 Mutant.of("move-based-on-own-version", "M10", "a leader with an old target promotes a dropped replica")
                         .in(
