@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
-import static io.paxos.sqlite.TableHashes.quote;
+import static io.paxos.sqlite.SqlText.quote;
 
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
@@ -120,8 +120,8 @@ final class KeyColumns {
     private Map<String, String> columnsIn(SqlConnection connection) throws SQLException {
         connection.defineOnce(HASH_SLOT, new HashSlotFunction());
         Map<String, String> columns = new LinkedHashMap<>();
-        for (SqliteRow row : connection.rows(TableHashes.TABLES)) {
-            String table = row.text("name");
+        for (StoredTable stored : StoredTable.allIn(connection)) {
+            String table = stored.name();
             String column = declared.get(table);
             if (column == null) {
                 throw new SQLException("the table " + table + " has no key column; declare one, or an empty name");

@@ -79,9 +79,9 @@ public abstract class KeyedSqliteStateMachine<C, R, Q, A> extends SqliteStateMac
     @Override
     final Runnable beginCommand(C command) {
         Set<Integer> writable = hashSlotsOf(command);
-        long lastChange = database().lastChange();
+        database().clearWrittenKeys();
         return () -> {
-            String misplaced = database().findMisplacedRow(lastChange, writable);
+            String misplaced = database().findMisplacedRow(writable);
             if (misplaced != null) {
                 throw new EmittedEvents.LimitException(
                         misplaced + ", which no key of the command has; return its key from keysOf, and give related"

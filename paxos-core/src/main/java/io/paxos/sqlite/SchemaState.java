@@ -21,6 +21,7 @@ final class SchemaState {
     private final Schema schema;
     private final KeyColumns keys;
     private TableHashes tables;
+    private WrittenKeys writtenKeys;
     private volatile int version;
     private long scriptsHash;
     private long rowsHash;
@@ -42,10 +43,15 @@ final class SchemaState {
         }
         version = isSaved ? (int) stored.get(0).number("version") : 1;
         scriptsHash = schema.hash(version);
-        tables = new TableHashes(writer, keys);
+        tables = new TableHashes(writer);
         rowsHash = isSaved ? stored.get(0).number("digest") : tables.scan();
-        tables.createTriggers();
+        writtenKeys = createTriggers(tables);
         save();
+    }
+
+    private WrittenKeys createTriggers(TableHashes hashes) throws SQLException {
+        hashes.createTriggers();
+        return new WrittenKeys(writer, hashes.tables(), keys);
     }
 
     private static void requireKnown(SqliteRow stored, Schema schema) throws IOException {
@@ -63,8 +69,7 @@ final class SchemaState {
     /** Returns whether the rows match the stored digest. */
     static boolean isIntact(SqlConnection connection) throws SQLException {
         List<SqliteRow> stored = connection.rows(SELECT);
-        return stored.size() == 1
-                && stored.get(0).number("digest") == new TableHashes(connection, KeyColumns.NONE).scan();
+        return stored.size() == 1 && stored.get(0).number("digest") == new TableHashes(connection).scan();
     }
 
     private static void run(SqlConnection writer, List<SqlText> statements) throws SQLException {
@@ -95,8 +100,15 @@ final class SchemaState {
                 .toList();
     }
 
-    TableHashes tables() {
-        return tables;
+    WrittenKeys writtenKeys() {
+        return writtenKeys;
+    }
+
+    /** Replaces the stored digest with that of the rows. */
+    void rehash() throws SQLException {
+        rowsHash = tables.scan();
+        isSaved = false;
+        save();
     }
 
     int version() {
@@ -123,11 +135,12 @@ final class SchemaState {
     void migrate(int target) throws SQLException {
         List<SqlText> statements = schema.statements(version, target);
         if (!statements.isEmpty()) {
-            tables.dropTriggers(); // They would prevent the removal of a column.
+            writer.dropTemporaryObjects(); // The triggers would prevent the removal of a column.
             run(writer, statements);
-            TableHashes migrated = new TableHashes(writer, keys);
-            migrated.createTriggers();
+            TableHashes migrated = new TableHashes(writer);
+            WrittenKeys migratedKeys = createTriggers(migrated);
             rowsHash = migrated.scan();
+            writtenKeys = migratedKeys;
             tables = migrated;
         }
         version = target;

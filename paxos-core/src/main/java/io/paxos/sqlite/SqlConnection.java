@@ -66,6 +66,14 @@ final class SqlConnection implements AutoCloseable {
         }
     }
 
+    /** Drops the temporary triggers and tables. Only this library creates any. */
+    void dropTemporaryObjects() throws SQLException {
+        for (SqliteRow object :
+                rows("SELECT type, name FROM temp.sqlite_schema WHERE name GLOB 'paxos_*' ORDER BY type DESC")) {
+            run("DROP " + object.text("type") + " temp." + object.text("name"));
+        }
+    }
+
     void begin() throws SQLException {
         connection.setAutoCommit(false);
     }

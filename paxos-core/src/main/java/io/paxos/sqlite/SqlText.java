@@ -83,6 +83,10 @@ record SqlText(String text, String keywords) {
         return statements.get(0);
     }
 
+    static String quote(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
     SqlText requireQuery() {
         require(beginsWith(QUERY), "outside a command, a statement must begin with SELECT, WITH or VALUES");
         return this;

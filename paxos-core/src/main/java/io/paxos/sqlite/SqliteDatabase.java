@@ -5,6 +5,7 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.store.UnusableMark;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
@@ -23,6 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class SqliteDatabase {
     private static final int WAL_RETAINED_BYTES = 4 << 20;
+
+    /** An operator creates this file to accept the rows once. The members still compare their new digests. */
+    private static final String REHASH_FILE = "rehash";
+
+    private static final String WRONG_ROWS = UnusableMark.WRONG_ROWS
+            + " (if all members report this, version 0.4.0 has stored a wrong digest: keep the stores, and rename the"
+            + " file unusable to rehash in each)";
 
     private static final int SQLITE_ERROR = 1;
     private static final int SQLITE_BUSY = 5;
@@ -85,12 +93,28 @@ final class SqliteDatabase {
         dataVersion = dataVersionOf(writer);
         writer.run("CREATE TABLE IF NOT EXISTS paxos(key INTEGER PRIMARY KEY, value BLOB NOT NULL)");
         state = new SchemaState(writer, schema, keys);
-        if (verifiesRows && !SchemaState.isIntact(writer)) {
-            throw UnusableMark.write(directory, UnusableMark.WRONG_ROWS);
+        boolean rehashes = Files.exists(directory.resolve(REHASH_FILE));
+        if (rehashes) {
+            state.rehash();
+        } else if (verifiesRows && !SchemaState.isIntact(writer)) {
+            throw UnusableMark.write(directory, WRONG_ROWS);
         }
         commitAndLock();
         // Opened now, so that flush also reports the write errors that SQLite has met since.
         wal = FileChannel.open(directory.resolve(SqlConnection.FILE + "-wal"), StandardOpenOption.WRITE);
+        if (rehashes) {
+            endRehash();
+        }
+    }
+
+    private void endRehash() throws IOException {
+        try {
+            wal.force(true);
+            Files.delete(directory.resolve(REHASH_FILE));
+        } catch (IOException failed) {
+            SqlConnection.closeAfter(failed, wal);
+            throw failed;
+        }
     }
 
     /** Runs a statement of a command. See {@link SqlConnection#visit}. */
@@ -141,16 +165,18 @@ final class SqliteDatabase {
         control("RELEASE paxos_migration");
     }
 
-    /** See {@link TableHashes#lastChange}. */
-    long lastChange() {
-        return forLibrary(() -> state.tables().lastChange());
+    /** See {@link WrittenKeys#clear}. */
+    void clearWrittenKeys() {
+        forLibrary(() -> {
+            state.writtenKeys().clear();
+            return state;
+        });
     }
 
-    /** See {@link TableHashes#findMisplacedRow}. */
+    /** See {@link WrittenKeys#findMisplacedRow}. */
     @Nullable
-    String findMisplacedRow(long lastChange, Set<Integer> writable) {
-        return forLibrary(() -> state.tables().findMisplacedRow(lastChange, writable))
-                .orElse(null);
+    String findMisplacedRow(Set<Integer> writable) {
+        return forLibrary(() -> state.writtenKeys().findMisplacedRow(writable)).orElse(null);
     }
 
     long digest() {
@@ -270,7 +296,7 @@ final class SqliteDatabase {
         }
         try (SqlConnection copy = new SqlConnection(emptyDirectory)) {
             if (!"ok".equals(copy.run("PRAGMA integrity_check(1)")) || !SchemaState.isIntact(copy)) {
-                IOException verdict = UnusableMark.write(directory, UnusableMark.WRONG_ROWS);
+                IOException verdict = UnusableMark.write(directory, WRONG_ROWS);
                 fail(verdict);
                 throw verdict;
             }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Statements</b> within a command see all earlier writes. Elsewhere, as in {@link #answer} or
  * {@code PaxosNode.read}, they can only select, and see the last commit. An argument is a {@code String}, {@code Long},
  * {@code Integer}, {@code Double}, {@code Boolean}, enum, {@code byte[]} or null. Foreign keys are enforced, and
- * triggers are recursive. A {@code BEFORE} trigger must not change the row that fires it, or the digest becomes wrong.
+ * triggers are recursive.
  *
  * <p><b>Errors of the data</b> are equal on all nodes. A statement throws them as {@link SqliteDataException}. Unless
  * the command catches it, the command is undone, and {@link #onDataError} supplies its result. Events beyond

@@ -4,166 +4,177 @@ package io.paxos.sqlite;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import io.paxos.model.HashSlots;
 import io.paxos.store.RowHash;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Sums the hashes of the rows in the application's tables, for one version of the schema.
+ * Sums the hashes of the rows in the application's ordinary tables, for one version of the schema.
  *
- * <p>Temporary triggers copy each old and new row into a temporary table. So the sum follows cascades and the
- * application's triggers, and a rollback also discards the copies. The triggers exist only in one connection, and miss
- * the writes of other processes. A {@link #scan} therefore reveals those.
+ * <p>Before a row changes, a temporary trigger copies it into a temporary table, or notes that its identity is unused.
+ * The first entry for an identity is the old row, and the table itself holds the new one. A rollback also discards the
+ * entries. The triggers exist only in one connection, and miss the writes of other processes. A {@link #scan} therefore
+ * reveals those.
  *
- * <p>Each copy also holds the bytes of its key column, so the copies show which hash slots a command has written.
+ * <p>Only the identity comes from {@code OLD} and {@code NEW}. Their other values are out of date if a trigger or a
+ * foreign key has changed the row meanwhile. An {@code AFTER} trigger is even skipped if a cascade ends with
+ * {@code FAIL}. Only an insertion can rely on one, because SQLite runs temporary triggers first.
  */
 final class TableHashes {
+    private final SqlConnection connection;
+    private final List<StoredTable> tables;
+    private final List<String> changeQueries;
 
-    /** Omits virtual tables, whose content is usually derived, and the tables of SQLite and of this library. */
-    static final String TABLES = "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'table'"
-            + " AND name NOT GLOB 'sqlite_*' AND name NOT IN ('paxos', 'paxos_state') ORDER BY name";
+    /** The sum of the tables without an identity, at the last {@link #takeChange}. */
+    private long unwatchedSum;
 
-    /**
-     * @param columns quoted names, without the generated columns
-     * @param keyColumn a quoted name; null if the rows belong to no hash slot
-     */
-    private record HashedTable(
-            String name, List<String> columns, @Nullable String keyColumn) {
-        String keyIn(String source) {
-            return keyColumn == null ? "NULL" : "CAST(" + source + keyColumn + " AS BLOB)";
-        }
+    TableHashes(SqlConnection connection) throws SQLException {
+        this.connection = connection;
+        this.tables = StoredTable.allIn(connection);
+        this.changeQueries =
+                IntStream.range(0, tables.size()).mapToObj(this::changeQuery).toList();
     }
 
-    private final SqlConnection connection;
-    private final List<HashedTable> tables = new ArrayList<>();
-
-    TableHashes(SqlConnection connection, KeyColumns keys) throws SQLException {
-        this.connection = connection;
-        for (SqliteRow table : connection.rows(TABLES)) {
-            String name = table.text("name");
-            List<String> columns = connection.rows("SELECT name FROM pragma_table_info(?) ORDER BY cid", name).stream()
-                    .map(column -> quote(column.text("name")))
-                    .toList();
-            tables.add(new HashedTable(name, columns, keys.columnOf(name, connection)));
-        }
+    List<StoredTable> tables() {
+        return tables;
     }
 
     /** Reads all rows, and returns their sum. */
     long scan() throws SQLException {
-        long[] sum = {0};
-        for (HashedTable table : tables) {
-            String query = "SELECT " + String.join(", ", table.columns) + " FROM main." + quote(table.name);
-            connection.visit(query, row -> sum[0] += hash(table, row, 0));
+        long sum = 0;
+        for (StoredTable table : tables) {
+            sum += scan(table);
         }
-        return sum[0];
+        return sum;
     }
 
+    private long scan(StoredTable table) throws SQLException {
+        return sum(table, "SELECT 1, " + String.join(", ", table.columns()) + " FROM " + table.qualifiedName());
+    }
+
+    private long scanUnwatched() throws SQLException {
+        long sum = 0;
+        for (StoredTable table : tables) {
+            sum += table.identity().isEmpty() ? scan(table) : 0;
+        }
+        return sum;
+    }
+
+    /** Adds a temporary table and triggers, which {@link SqlConnection#dropTemporaryObjects} removes. */
     void createTriggers() throws SQLException {
-        int width =
-                tables.stream().mapToInt(table -> table.columns.size()).max().orElse(0);
-        connection.run("CREATE TEMP TABLE paxos_change(" + changeColumns(width) + ")");
+        int width = tables.stream().mapToInt(table -> table.columns().size()).reduce(1, Math::max);
+        connection.run("CREATE TEMP TABLE paxos_change(origin, is_row, id, " + copyColumns(width) + ")");
         for (int i = 0; i < tables.size(); i++) {
-            createTrigger(i, "INSERT", copy(i, 1, "NEW."));
-            createTrigger(i, "DELETE", copy(i, -1, "OLD."));
-            createTrigger(i, "UPDATE", copy(i, -1, "OLD.") + copy(i, 1, "NEW."));
-        }
-    }
-
-    private void createTrigger(int table, String event, String body) throws SQLException {
-        connection.run("CREATE TEMP TRIGGER paxos_" + event + table + " AFTER " + event + " ON main."
-                + quote(tables.get(table).name) + " BEGIN " + body + " END");
-    }
-
-    private String copy(int table, int sign, String source) {
-        List<String> columns = tables.get(table).columns;
-        return "INSERT INTO paxos_change(" + changeColumns(columns.size()) + ") VALUES(" + sign + ", " + table + ", "
-                + tables.get(table).keyIn(source) + ", "
-                + columns.stream().map(column -> source + column).collect(joining(", ")) + ");";
-    }
-
-    private static String changeColumns(int width) {
-        return "sign, origin, row_key"
-                + IntStream.range(0, width).mapToObj(i -> ", c" + i).collect(joining());
-    }
-
-    /** Call {@link #takeChange} first. */
-    void dropTriggers() throws SQLException {
-        for (int i = 0; i < tables.size(); i++) {
-            for (String event : List.of("INSERT", "DELETE", "UPDATE")) {
-                connection.run("DROP TRIGGER temp.paxos_" + event + i);
+            StoredTable table = tables.get(i);
+            if (table.identity().isEmpty()) {
+                // SQLite checks some foreign keys differently without a trigger, and older members have these.
+                for (String event : List.of("INSERT", "DELETE", "UPDATE")) {
+                    createTrigger(i, "AFTER", event, "SELECT 1;");
+                }
+            } else {
+                String moves = "NOT ifnull(" + matches(table, "OLD.", column -> "NEW." + column) + ", 0)";
+                String update = copy(i, "OLD.", "1") + copy(i, "NEW.", moves) + noteUnused(i, moves);
+                createTrigger(i, "BEFORE", "DELETE", copy(i, "OLD.", "1"));
+                createTrigger(i, "BEFORE", "UPDATE", update);
+                createTrigger(i, "AFTER", "INSERT", noteUnused(i, "1"));
+                // ON CONFLICT REPLACE can set a key to its default after the BEFORE triggers.
+                createTrigger(i, "AFTER", "UPDATE", noteUnused(i, moves));
             }
         }
-        connection.run("DROP TABLE temp.paxos_change");
+        unwatchedSum = scanUnwatched();
+    }
+
+    private void createTrigger(int table, String time, String event, String body) throws SQLException {
+        connection.run("CREATE TEMP TRIGGER paxos_" + time + event + table + " " + time + " " + event + " ON "
+                + tables.get(table).qualifiedName() + " BEGIN " + body + " END");
+    }
+
+    /** Copies the current row that has the identity of {@code OLD} or {@code NEW}, if there is one. */
+    private String copy(int origin, String source, String condition) {
+        StoredTable table = tables.get(origin);
+        return "INSERT INTO paxos_change(origin, is_row, id, "
+                + copyColumns(table.columns().size()) + ") SELECT " + origin + ", 1, paxos_row."
+                + table.identity().get(0).name() + ", " + currentColumns(table) + " FROM " + table.qualifiedName()
+                + " AS paxos_row WHERE " + condition + " AND " + matches(table, "paxos_row.", column -> source + column)
+                + ";";
+    }
+
+    private String noteUnused(int origin, String condition) {
+        StoredTable table = tables.get(origin);
+        return "INSERT INTO paxos_change(origin, is_row, "
+                + table.identity().stream()
+                        .map(part -> copyOf(table, part.name()))
+                        .collect(joining(", "))
+                + ") SELECT " + origin + ", 0, "
+                + table.identity().stream().map(part -> "NEW." + part.name()).collect(joining(", ")) + " WHERE "
+                + condition + ";";
+    }
+
+    /** Selects the old rows with the sign -1, and the new rows with the sign 1. */
+    private String changeQuery(int origin) {
+        StoredTable table = tables.get(origin);
+        String identity = table.identity().stream()
+                .map(part -> copyOf(table, part.name()) + part.collate())
+                .collect(joining(", "));
+        String entries = " FROM paxos_first CROSS JOIN temp.paxos_change AS entry ON entry.rowid = paxos_first.number";
+        return "WITH paxos_first(number) AS (SELECT min(rowid) FROM temp.paxos_change WHERE origin = " + origin
+                + " GROUP BY " + identity + ") SELECT -1, "
+                + copyColumns(table.columns().size()) + entries
+                + " WHERE is_row UNION ALL SELECT 1, " + currentColumns(table)
+                + entries + " CROSS JOIN " + table.qualifiedName()
+                + " AS paxos_row ON " + matches(table, "paxos_row.", column -> "entry." + copyOf(table, column));
+    }
+
+    private static String matches(StoredTable table, String row, UnaryOperator<String> valueOfColumn) {
+        return table.identity().stream()
+                .map(part -> row + part.name() + " = " + valueOfColumn.apply(part.name()) + part.collate())
+                .collect(joining(" AND "));
+    }
+
+    /** Returns the column of the temporary table that holds a part of the identity. */
+    private static String copyOf(StoredTable table, String column) {
+        int index = table.columns().indexOf(column);
+        return index < 0 ? "id" : "c" + index;
+    }
+
+    private static String copyColumns(int width) {
+        return IntStream.range(0, width).mapToObj(i -> "c" + i).collect(joining(", "));
+    }
+
+    private static String currentColumns(StoredTable table) {
+        return table.columns().stream().map(column -> "paxos_row." + column).collect(joining(", "));
     }
 
     /** Returns the change of the sum since the last call. Call it only between commands. */
     long takeChange() throws SQLException {
-        long[] change = {0};
-        long rows = connection.visit("SELECT * FROM temp.paxos_change", row -> {
-            HashedTable table = tables.get(Math.toIntExact(row.typed(1, Long.class)));
-            change[0] += row.typed(0, Long.class) * hash(table, row, 3);
-        });
-        if (rows > 0) {
+        long unwatched = scanUnwatched();
+        long change = unwatched - unwatchedSum;
+        unwatchedSum = unwatched;
+        List<SqliteRow> origins = connection.rows("SELECT DISTINCT origin FROM temp.paxos_change");
+        for (SqliteRow row : origins) {
+            int origin = Math.toIntExact(row.number("origin"));
+            change += sum(tables.get(origin), changeQueries.get(origin));
+        }
+        if (!origins.isEmpty()) {
             connection.run("DELETE FROM temp.paxos_change");
         }
-        return change[0];
+        return change;
     }
 
-    /** Returns the number of the latest copy. It is valid until the next {@link #takeChange}. */
-    long lastChange() throws SQLException {
-        return (Long) Objects.requireNonNull(connection.run("SELECT ifnull(max(rowid), 0) FROM temp.paxos_change"));
-    }
-
-    /**
-     * Describes a row that was written after the {@link #lastChange}, outside the writable hash slots.
-     *
-     * @param writable if empty, the hash slots that held rows, because only those certainly belong to the group
-     */
-    Optional<String> findMisplacedRow(long lastChange, Set<Integer> writable) throws SQLException {
-        TreeMap<Integer, Long> addedRows = new TreeMap<>();
-        connection.visit(
-                "SELECT row_key, sign FROM temp.paxos_change WHERE rowid > ? AND row_key IS NOT NULL",
-                row -> addedRows.merge(hashSlotIn(row), row.typed(1, Long.class), Long::sum),
-                lastChange);
-        addedRows.keySet().removeAll(writable);
-        if (writable.isEmpty()) {
-            removeOccupied(addedRows);
-        }
-        return addedRows.keySet().stream().findFirst().map(hashSlot -> "a row has the hash slot " + hashSlot);
-    }
-
-    /** Keeps only the hash slots whose rows were all added. */
-    private void removeOccupied(Map<Integer, Long> addedRows) throws SQLException {
-        addedRows.values().removeIf(count -> count <= 0);
-        for (HashedTable table : tables) {
-            if (table.keyColumn != null && !addedRows.isEmpty()) {
-                connection.visit(
-                        "SELECT " + table.keyIn("") + " FROM main." + quote(table.name) + " WHERE " + table.keyColumn
-                                + " IS NOT NULL",
-                        row -> addedRows.computeIfPresent(
-                                hashSlotIn(row), (hashSlot, count) -> count == 0 ? null : count - 1));
-            }
-        }
-    }
-
-    private static int hashSlotIn(SqliteRow row) {
-        return HashSlots.of(row.value(0) instanceof byte[] key ? key : new byte[0]);
+    /** The query selects a sign, and then the columns. */
+    private long sum(StoredTable table, String query) throws SQLException {
+        long[] sum = {0};
+        connection.visit(query, row -> sum[0] += row.typed(0, Long.class) * hash(table, row));
+        return sum[0];
     }
 
     /** Hashes a whole {@code REAL} like an {@code INTEGER}, because SQLite converts between them when it stores one. */
-    private static long hash(HashedTable table, SqliteRow row, int firstColumn) {
-        RowHash hash = new RowHash().add(table.name.getBytes(UTF_8));
-        for (int i = 0; i < table.columns.size(); i++) {
-            Object value = row.value(firstColumn + i);
+    private static long hash(StoredTable table, SqliteRow row) {
+        RowHash hash = new RowHash().add(table.name().getBytes(UTF_8));
+        for (int i = 1; i <= table.columns().size(); i++) {
+            Object value = row.value(i);
             if (value instanceof Double real && real != (double) real.longValue()) {
                 hash.add(2).add(Double.doubleToLongBits(real));
             } else if (value instanceof Number whole) {
@@ -177,9 +188,5 @@ final class TableHashes {
             }
         }
         return hash.value();
-    }
-
-    static String quote(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
     }
 }
