@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A {@link SqliteStateMachine} whose group can be split. Declare the <em>key column</em> of each table, and implement
@@ -28,8 +30,15 @@ import java.util.stream.Collectors;
  * A command without keys may write only the hash slots that hold rows. If it adds rows, that check reads all keys.
  *
  * <p><b>The whole group waits</b> while a split copies the database, and again while it deletes the other group's rows.
- * Both take longer as the database grows, so split early. The deletion fires the application's triggers. If the
- * schema has any, the copy first tries the deletion. An error of a trigger then cancels the split.
+ * Both take longer as the database grows, so split early. A split needs free space of four times the database.
+ *
+ * <p><b>A split only moves rows.</b> It runs no trigger and no action of a foreign key, so a table that both groups
+ * keep stays unchanged. The copy first tries the deletion, and an error cancels the split. If a migration adds a table
+ * without a key column during the split, the parent keeps that table whole.
+ *
+ * <p><b>Virtual tables</b> with a key column are divided too, but no check keeps a command from writing a row of
+ * another hash slot there. Two kinds need no declaration. A full-text index with external content is rebuilt. If a
+ * trigger removes a deleted row from any other virtual table, the split runs that one statement of the trigger.
  *
  * @param <C> commands
  * @param <R> results of commands
@@ -38,6 +47,8 @@ import java.util.stream.Collectors;
  */
 public abstract class KeyedSqliteStateMachine<C, R, Q, A> extends SqliteStateMachine<C, R, Q, A>
         implements KeyedDiskStateMachine {
+
+    private static final Logger LOG = LoggerFactory.getLogger(KeyedSqliteStateMachine.class);
 
     private final Codecs<C, R, Q, A> codecs;
     private final KeyColumns keyColumns;
@@ -101,7 +112,9 @@ public abstract class KeyedSqliteStateMachine<C, R, Q, A> extends SqliteStateMac
 
     @Override
     public final void retain(HashSlotRange range) {
-        database().retain(keyColumns, range);
+        for (String obstacle : database().retain(range)) {
+            LOG.warn("a split has kept rows of the other group, and a command must delete them: {}", obstacle);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
+import io.paxos.model.HashSlotRange;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
@@ -51,6 +52,7 @@ final class SchemaState {
 
     private WrittenKeys createTriggers(TableHashes hashes) throws SQLException {
         hashes.createTriggers();
+        writer.exhaustedIds().watch(writer);
         return new WrittenKeys(writer, hashes.tables(), keys);
     }
 
@@ -76,6 +78,10 @@ final class SchemaState {
         for (SqlText statement : statements) {
             if (statement.isDrop()) {
                 drop(writer, statement);
+            } else if (statement.changesRows()) {
+                writer.exhaustedIds().watch(writer);
+                writer.visit(statement.text(), ignored -> {});
+                writer.dropTemporaryObjects();
             } else {
                 writer.visit(statement.text(), ignored -> {});
             }
@@ -129,6 +135,18 @@ final class SchemaState {
             writer.run("REPLACE INTO paxos_state VALUES(0, ?, ?, ?)", version, scriptsHash, rowsHash);
             isSaved = true;
         }
+    }
+
+    /** Deletes the rows outside the range, and returns the obstacles. See {@link RowDivision}. */
+    List<String> retain(HashSlotRange range) throws SQLException {
+        digest();
+        writer.dropTemporaryObjects();
+        rowsHash -= tables.scan(); // A new sum would hide a row that another process has changed.
+        List<String> obstacles = RowDivision.run(writer, keys, range);
+        rowsHash += tables.scan();
+        isSaved = false;
+        writtenKeys = createTriggers(tables);
+        return obstacles;
     }
 
     /** Call {@link #save} first. A failure leaves this object unchanged, and the caller must undo the statements. */

@@ -28,6 +28,8 @@ final class SqlConnection implements AutoCloseable {
     /** The least recently used statement comes first. A running statement is absent. */
     private final Map<String, PreparedStatement> prepared = new LinkedHashMap<>();
 
+    private final ExhaustedIds exhaustedIds = new ExhaustedIds();
+
     /** Null while the connection has SQLite's own functions. */
     private @Nullable DeterministicFunctions functions;
 
@@ -60,9 +62,9 @@ final class SqlConnection implements AutoCloseable {
     }
 
     /** Adds a function with one argument, unless the connection has it. */
-    void defineOnce(String name, Function function) throws SQLException {
+    void defineOnce(String name, Function function, int flags) throws SQLException {
         if (run("SELECT 1 FROM pragma_function_list WHERE name = ?", name) == null) {
-            Function.create(connection, name, function, 1, Function.FLAG_DETERMINISTIC);
+            Function.create(connection, name, function, 1, flags);
         }
     }
 
@@ -76,6 +78,20 @@ final class SqlConnection implements AutoCloseable {
 
     void begin() throws SQLException {
         connection.setAutoCommit(false);
+    }
+
+    /** SQLite refuses to begin a transaction within another. */
+    boolean isInTransaction() {
+        try {
+            run("BEGIN");
+            return false;
+        } catch (SQLException refused) {
+            return refused.getErrorCode() == SqlErrors.SQLITE_ERROR;
+        }
+    }
+
+    ExhaustedIds exhaustedIds() {
+        return exhaustedIds;
     }
 
     /** Commits, and begins the next transaction. */
@@ -98,6 +114,7 @@ final class SqlConnection implements AutoCloseable {
 
     /** Returns the number of rows that the statement has returned, or else that the last change has affected. */
     long visit(String text, Consumer<SqliteRow> visitor, @Nullable Object... arguments) throws SQLException {
+        exhaustedIds.reset();
         PreparedStatement statement = prepared.remove(text);
         if (statement == null) {
             statement = connection.prepareStatement(text);

@@ -45,10 +45,7 @@ record SqlText(String text, String keywords) {
 
     /** Returns the statements of a script, without the semicolons between them. */
     static List<SqlText> split(String script) {
-        String masked = QUOTE_OR_COMMENT.matcher(script).replaceAll(match -> {
-            char first = script.charAt(match.start());
-            return (first == '-' || first == '/' ? " " : "#").repeat(match.end() - match.start());
-        });
+        String masked = mask(script);
         List<SqlText> statements = new ArrayList<>();
         int start = 0;
         while (start < masked.length()) {
@@ -62,6 +59,24 @@ record SqlText(String text, String keywords) {
             }
         }
         return statements;
+    }
+
+    /** Returns the {@link #keywords} of a text. */
+    static String mask(String text) {
+        return QUOTE_OR_COMMENT.matcher(text).replaceAll(match -> {
+            char first = text.charAt(match.start());
+            return (first == '-' || first == '/' ? " " : "#").repeat(match.end() - match.start());
+        });
+    }
+
+    /** Returns the name that a group has matched in the keywords, without its quotes. */
+    String nameIn(Matcher match, int group) {
+        String name = text.substring(match.start(group), match.end(group));
+        if (keywords.charAt(match.start(group)) != '#') {
+            return name;
+        }
+        String mark = name.substring(name.length() - 1);
+        return name.substring(1, name.length() - 1).replace(mark + mark, mark);
     }
 
     /** The body of a trigger contains semicolons. */

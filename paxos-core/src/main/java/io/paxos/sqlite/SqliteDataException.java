@@ -5,7 +5,8 @@ import java.sql.SQLException;
 
 /**
  * An error that is equal on all nodes: a violated constraint, malformed JSON, an overflow, a wrong type, an oversized
- * value or an invalid statement. The message can differ between versions of SQLite.
+ * value, an invalid statement, or a full-text index that does not match its table. The message can differ between
+ * versions of SQLite.
  */
 public final class SqliteDataException extends RuntimeException {
     private static final long serialVersionUID = 1;

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -32,11 +33,10 @@ final class SqliteDatabase {
             + " (if all members report this, version 0.4.0 has stored a wrong digest: keep the stores, and rename the"
             + " file unusable to rehash in each)";
 
-    private static final int SQLITE_ERROR = 1;
-    private static final int SQLITE_BUSY = 5;
+    /** A split needs the copy, a write-ahead log as large as the database for each group, and space for indexes. */
+    private static final int SPLIT_SPACE_FACTOR = 4;
 
-    /** SQLite's codes ERROR, TOOBIG, CONSTRAINT, MISMATCH and RANGE. */
-    private static final Set<Integer> DATA_ERRORS = Set.of(SQLITE_ERROR, 18, 19, 20, 25);
+    private static final int SQLITE_BUSY = 5;
 
     private interface SqlAction<T> {
         T run() throws SQLException;
@@ -59,6 +59,7 @@ final class SqliteDatabase {
         SqlConnection writer = new SqlConnection(directory);
         SqlConnection reader = null;
         try {
+            TemporaryFiles.add(directory);
             writer.requireDeterminism();
             writer.run("PRAGMA auto_vacuum = FULL"); // Deleted rows free their space. Only a new database changes.
             writer.run("PRAGMA journal_mode = WAL");
@@ -74,6 +75,7 @@ final class SqliteDatabase {
                 SqlConnection.closeAfter(failed, reader);
             }
             SqlConnection.closeAfter(failed, writer);
+            SqlConnection.closeAfter(failed, () -> TemporaryFiles.remove(directory));
             throw failed;
         }
     }
@@ -134,7 +136,7 @@ final class SqliteDatabase {
             try {
                 return reader.visit(statement, visitor, arguments);
             } catch (SQLException failed) {
-                throw DATA_ERRORS.contains(failed.getErrorCode())
+                throw SqlErrors.isAlwaysOfData(failed)
                         ? new SqliteDataException(failed)
                         : new IllegalStateException(failed);
             }
@@ -188,13 +190,13 @@ final class SqliteDatabase {
         try {
             return action.run();
         } catch (SQLException failed) {
-            if (DATA_ERRORS.contains(failed.getErrorCode()) && isInTransaction()) {
+            if (SqlErrors.isOfData(failed, writer)) {
                 throw new SqliteDataException(failed);
             }
             fail(failed);
             throw new IllegalStateException(failed);
         } catch (RuntimeException | Error failed) {
-            if (!(failed instanceof SqliteDataException && isInTransaction())) {
+            if (!(failed instanceof SqliteDataException && writer.isInTransaction())) {
                 fail(failed);
             }
             throw failed;
@@ -208,16 +210,6 @@ final class SqliteDatabase {
         } catch (SQLException | RuntimeException | Error failed) {
             fail(failed);
             throw new IllegalStateException(failed);
-        }
-    }
-
-    /** SQLite refuses to begin a transaction within another. */
-    private boolean isInTransaction() {
-        try {
-            writer.run("BEGIN");
-            return false;
-        } catch (SQLException refused) {
-            return refused.getErrorCode() == SQLITE_ERROR;
         }
     }
 
@@ -295,7 +287,7 @@ final class SqliteDatabase {
             copy(source, emptyDirectory);
         }
         try (SqlConnection copy = new SqlConnection(emptyDirectory)) {
-            if (!"ok".equals(copy.run("PRAGMA integrity_check(1)")) || !SchemaState.isIntact(copy)) {
+            if (!SqlErrors.isIntact(copy) || !SchemaState.isIntact(copy)) {
                 IOException verdict = UnusableMark.write(directory, WRONG_ROWS);
                 fail(verdict);
                 throw verdict;
@@ -307,29 +299,36 @@ final class SqliteDatabase {
     }
 
     /** Copies the last commit, if {@link #retain} can divide it. No error of this affects the writer. */
-    void fork(KeyColumns keys, Path emptyDirectory) throws SQLException {
+    void fork(KeyColumns keys, Path emptyDirectory) throws SQLException, IOException {
         requireUsable();
         try (SqlConnection source = new SqlConnection(directory)) {
             keys.requireDivisible(source);
+            requireSpaceToSplit(source, emptyDirectory);
             copy(source, emptyDirectory);
         }
         rehearseRetain(keys, emptyDirectory);
     }
 
-    /** Deletes the rows of both groups in the copy, and rolls that back. A later failure would stop both groups. */
+    private static void requireSpaceToSplit(SqlConnection source, Path volume) throws SQLException, IOException {
+        Object size = source.run("SELECT page_count * page_size FROM pragma_page_count, pragma_page_size");
+        long neededBytes = SPLIT_SPACE_FACTOR * (Long) Objects.requireNonNull(size);
+        long freeBytes = Files.getFileStore(volume).getUsableSpace();
+        if (freeBytes < neededBytes) {
+            throw new IOException("the volume of " + volume + " has " + freeBytes
+                    + " free bytes, and a split of the database needs " + neededBytes);
+        }
+    }
+
+    /** Deletes the rows of both groups in the copy, and rolls that back. */
     private static void rehearseRetain(KeyColumns keys, Path copyDirectory) throws SQLException {
         try (SqlConnection copy = new SqlConnection(copyDirectory)) {
             copy.requireDeterminism();
-            if (copy.run("SELECT 1 FROM main.sqlite_schema WHERE type = 'trigger'") != null) {
-                copy.run("PRAGMA foreign_keys = ON");
-                copy.run("PRAGMA recursive_triggers = ON");
-                copy.begin();
-                keys.deleteOutside(HashSlotRange.EMPTY, copy);
+            copy.run("PRAGMA foreign_keys = ON");
+            copy.begin();
+            List<String> obstacles = RowDivision.run(copy, keys, HashSlotRange.EMPTY);
+            if (!obstacles.isEmpty()) {
+                throw new SQLException(obstacles.get(0));
             }
-        } catch (SQLException failed) {
-            throw DATA_ERRORS.contains(failed.getErrorCode())
-                    ? new SQLException("a trigger forbids the deletion of rows: " + failed.getMessage(), failed)
-                    : failed;
         }
     }
 
@@ -338,11 +337,9 @@ final class SqliteDatabase {
         source.run("VACUUM INTO ?", file.toString());
     }
 
-    void retain(KeyColumns keys, HashSlotRange range) {
-        forLibrary(() -> {
-            keys.deleteOutside(range, writer);
-            return range;
-        });
+    /** Returns the obstacles. See {@link RowDivision}. */
+    List<String> retain(HashSlotRange range) {
+        return forLibrary(() -> state.retain(range));
     }
 
     void close() throws SQLException, IOException {
@@ -351,6 +348,8 @@ final class SqliteDatabase {
             synchronized (reader) {
                 reader.close();
             }
+        } finally {
+            TemporaryFiles.remove(directory);
         }
     }
 }

@@ -193,9 +193,8 @@ class KeyedSqliteStateMachineTest {
     }
 
     @Test
-    void triggerThatForbidsDeletionsCancelsTheSplit() {
-        String schema =
-                SCHEMA + "; CREATE TRIGGER keep BEFORE DELETE ON visit BEGIN SELECT RAISE(ABORT, 'append only'); END";
+    void virtualTableWithoutAKeyColumnCancelsTheSplit() {
+        String schema = SCHEMA + "; CREATE VIRTUAL TABLE review USING fts5(guest, text)";
         try (var hosts = TestHostCluster.of(1, 1, group -> new Hotel(KEYS, schema))) {
             PaxosHost<?> host = hosts.host(1);
             byte[] ann = Codec.STRING.encode("ann");
@@ -204,7 +203,7 @@ class KeyedSqliteStateMachineTest {
             String message = assertThrows(IllegalStateException.class, () -> host.splitGroup(1, Duration.ofSeconds(30)))
                     .getMessage();
 
-            assertTrue(message.contains("a trigger forbids the deletion of rows"), message);
+            assertTrue(message.contains("the virtual table review stores no key column"), message);
             assertEquals(2, Codec.LONG.decode(host.submit(ann).join()));
         }
     }

@@ -29,6 +29,14 @@ final class SqlScripts extends SqliteStateMachine<Long, String, String, String> 
         return Codec.STRING.decode(apply(last));
     }
 
+    /** Returns "done", or "refused" after an error of the data. */
+    String runStatement(long release, String statement) {
+        return run(release, running -> {
+            running.update(statement);
+            return "done";
+        });
+    }
+
     @Override
     protected String transact(Long release, Entry entry) {
         return code.apply(this);
