@@ -334,7 +334,11 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** Sets the state machine. It must be in its initial state, because the node restores it from the directory. */
+    /**
+     * Sets the state machine. It must be in its initial state, because the node restores it from the directory. So
+     * {@link #start} refuses an instance that another node has used, unless it has no fields. A {@link DiskStateMachine}
+     * may be used again after its node has ended.
+     */
     public NodeBuilder stateMachine(StateMachine stateMachine) {
         this.stateMachine = stateMachine;
         return this;
@@ -719,7 +723,7 @@ public final class NodeBuilder {
      * Starts the node. It opens the directory, recovers the log, records this start and opens the transport. The node
      * may still be replaying its log when this method returns. See {@link PaxosNode#awaitReady}.
      *
-     * @throws IllegalArgumentException if a value is missing or out of range
+     * @throws IllegalArgumentException if a value is missing or out of range, or if the state machine was used before
      * @throws NodeStartException if the transport cannot be opened, or the directory cannot be used. The directory may
      *     be unformatted, in use, damaged, or belong to another cluster or node. See also {@link #formatIfEmpty} and
      *     {@link #rejoin}

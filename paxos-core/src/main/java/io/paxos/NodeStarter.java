@@ -3,6 +3,7 @@ package io.paxos;
 
 import io.paxos.apply.NodeAddress;
 import io.paxos.host.HostPlatform;
+import io.paxos.instance.UsedMachines;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalDamage;
 import io.paxos.journal.JournalException;
@@ -42,11 +43,29 @@ final class NodeStarter {
 
     /** Starts a lone node. */
     static NodeRuntime start(NodeConfiguration configuration) {
-        return start(
+        NodeRuntime runtime = start(
                 configuration,
                 NodeEnvironment.alone(configuration.node()).with(NodeTime.alone(configuration.newCommitClock())),
                 JournalOptions.DEFAULT,
                 configuration.directory());
+        StateMachine machine = configuration.stateMachine();
+        UsedMachines.reassign(machine, "the node in " + configuration.directory());
+        if (machine instanceof DiskStateMachine) { // Its next open() replaces its state.
+            runtime.runAtEnd(() -> UsedMachines.forget(machine));
+        }
+        return runtime;
+    }
+
+    /**
+     * Refuses a state machine that a node has used. A failed start has applied nothing, so it may be repeated.
+     */
+    private static void claimMachine(NodeConfiguration configuration) {
+        StateMachine machine = configuration.stateMachine();
+        String first = UsedMachines.tryClaim(machine, "a start in " + configuration.directory(), true);
+        if (first != null) {
+            throw new IllegalArgumentException("stateMachine: " + first + " has used this instance of "
+                    + machine.getClass().getName() + ". Pass a new one, because each start applies the log again");
+        }
     }
 
     /** Starts a node with its own threads, whose configuration decides about its directory and its vote. */
@@ -63,6 +82,7 @@ final class NodeStarter {
         return run(configuration, journal, () -> {
             checkRole(configuration, journal.recovered());
             checkMembers(configuration, journal.recovered());
+            claimMachine(configuration);
             var freeSpace = new FreeSpaceGauge(DirectoryProbes.freeBytes(measuredDirectory));
             NodeRuntime runtime = assemble(
                     configuration,

@@ -107,8 +107,11 @@ class StateMachineFailuresTest {
         }
         cluster.stop(cluster.node(1));
 
-        machine.onRestore = interrupt;
-        PaxosNode restarted = cluster.start(1, machine, builder -> {});
+        HookedMachine next = new HookedMachine();
+        next.snapshotBytes = machine.snapshotBytes;
+        next.onApply = interrupt;
+        next.onRestore = interrupt;
+        PaxosNode restarted = cluster.start(1, next, builder -> {});
         assertTrue(Thread.interrupted(), "the caller of start() keeps its interrupt status");
         assertEquals("b", text(restarted.submitAndWait(bytes("b"), TIMEOUT)));
     }

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the state machines that factories have returned in this JVM, without keeping them alive. A second node
+ * Remembers the state machines that nodes have used in this JVM, without keeping them alive. A second node
  * would apply its log on top of the first one's state. Thread-safe.
  */
 public final class UsedMachines {
@@ -30,6 +30,15 @@ public final class UsedMachines {
      * @throws IllegalArgumentException if the instance was used before
      */
     public static void claim(Object machine, String user, boolean mayReopen) {
+        String first = tryClaim(machine, user, mayReopen);
+        if (first != null) {
+            throw new IllegalArgumentException("the factory must create a new state machine at each call, but returned"
+                    + " the instance of " + machine.getClass().getName() + " that " + first + " has used");
+        }
+    }
+
+    /** Like {@link #claim}, but returns the earlier user instead of throwing. Returns null if the use is allowed. */
+    public static @Nullable String tryClaim(Object machine, String user, boolean mayReopen) {
         String first;
         synchronized (USERS) {
             for (Reference<?> key = COLLECTED.poll(); key != null; key = COLLECTED.poll()) {
@@ -37,9 +46,20 @@ public final class UsedMachines {
             }
             first = USERS.putIfAbsent(new Key(machine), user);
         }
-        if (first != null && !(mayReopen && first.equals(user)) && hasFields(machine.getClass())) {
-            throw new IllegalArgumentException("the factory must create a new state machine at each call, but returned"
-                    + " the instance of " + machine.getClass().getName() + " that " + first + " has used");
+        return first != null && !(mayReopen && first.equals(user)) && hasFields(machine.getClass()) ? first : null;
+    }
+
+    /** Passes a claimed instance to another user. */
+    public static void reassign(Object machine, String user) {
+        synchronized (USERS) {
+            USERS.put(new Key(machine), user);
+        }
+    }
+
+    /** Lets any user claim the instance again. */
+    public static void forget(Object machine) {
+        synchronized (USERS) {
+            USERS.remove(new Key(machine));
         }
     }
 

@@ -172,6 +172,9 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
                 .stateMachine(machine);
         settings.forEach(each -> each.accept(builder));
         more.accept(builder);
+        if (machine.getClass().isHidden()) {
+            UsedMachines.forget(machine); // Tests share a lambda to observe all nodes.
+        }
         PaxosNode node = builder.start();
         started.put(id, new StartedNode<>(node, machine));
         startActions.forEach(action -> action.accept(node));
@@ -321,6 +324,7 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
     private M newMachine(NodeId id) {
         M machine = Objects.requireNonNull(releases.getOrDefault(id, machines).get(), "the supplier returned null");
         UsedMachines.claimForTest(machine, id + " of a test cluster");
+        UsedMachines.forget(machine); // The node's start claims it.
         return machine;
     }
 
