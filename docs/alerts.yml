@@ -130,6 +130,23 @@ groups:
           summary: "The state machine on {{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }} does not return"
           description: Take a thread dump, and fix the state machine. A restart applies the same command again.
 
+      - alert: PaxosTaskFailing
+        expr: paxos_tasks_failing > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The task {{ $labels.task }} fails or hangs on {{ $labels.node }} of {{ $labels.cluster }}"
+          description: Run paxos-kv status for the reason. The log has the exception, and a thread dump shows a hang.
+
+      - alert: PaxosLastingProblem
+        # This rule also covers the problems that have no rule of their own, such as a split that waits for a host.
+        expr: paxos_health_reasons > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} has reported a problem for 30 minutes"
+          description: Read the reasons at /ready, or run paxos-kv status.
+
       - alert: PaxosApplyFallsBehind
         expr: paxos_slots_applied < paxos_slots_chosen offset 1m
         for: 5m

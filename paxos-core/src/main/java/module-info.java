@@ -51,6 +51,8 @@ module io.paxos {
             io.paxos.transport.netty;
     exports io.paxos.exchange to
             io.paxos.transport.netty;
+    exports io.paxos.health to
+            io.paxos.transport.netty;
     exports io.paxos.pass to
             io.paxos.transport.netty;
     exports io.paxos.placement to

@@ -197,3 +197,24 @@ tests:
       - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
         eval_time: 15m30s
         exp_samples: [{labels: '{alertname="PaxosApplyFallsBehind",node="n2"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: paxos_tasks_failing, values: 0+0x30 1+0x30}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="PaxosTaskFailing",alertstate="firing"}) or vector(0)
+        eval_time: 40m30s
+        exp_samples: [{labels: "{}", value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: paxos_tasks_failing, values: 0+0x38 1+0x30}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="PaxosTaskFailing",alertstate="firing"}) or vector(0)
+        eval_time: 40m30s
+        exp_samples: [{labels: "{}", value: 0}]
+  - interval: 1m
+    input_series:
+      - {series: paxos_health_reasons, values: 1+0x60}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="PaxosLastingProblem",alertstate="firing"}) or vector(0)
+        eval_time: 40m30s
+        exp_samples: [{labels: "{}", value: 1}]

@@ -2,6 +2,8 @@
 package io.paxos;
 
 import io.paxos.driver.MembersView;
+import io.paxos.health.CallTimer;
+import io.paxos.health.MonitoredTask;
 import io.paxos.model.NodeId;
 import io.paxos.runtime.NodeRuntime;
 import java.util.List;
@@ -35,6 +37,7 @@ final class CommandValidator {
     /** @param statedRelease the release that the command needs according to a later release of the state machine */
     @Nullable
     InvalidCommandException check(byte[] command, int statedRelease) {
+        CallTimer.Calls calls = runtime.tasks().begin(MonitoredTask.VALIDATION);
         try {
             machine.validate(command);
             keys.validate(command);
@@ -47,7 +50,13 @@ final class CommandValidator {
             }
             return new InvalidCommandException(
                     "the state machine refused the command: " + reason.replaceAll("\\p{Cc}", " "), thrown);
+        } finally {
+            calls.end();
         }
+    }
+
+    List<byte[]> keysOf(byte[] command) {
+        return runtime.tasks().call(MonitoredTask.VALIDATION, () -> MachineKeys.of(machine, command));
     }
 
     private @Nullable InvalidCommandException checkReleases(byte[] command) {

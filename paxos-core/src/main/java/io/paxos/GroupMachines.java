@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import io.paxos.instance.UsedMachines;
 import io.paxos.relay.CheckExecutor;
 import io.paxos.relay.RelayMachine;
@@ -8,6 +10,7 @@ import io.paxos.runtime.SharedThreads;
 import java.lang.ref.Reference;
 import java.lang.ref.SoftReference;
 import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,7 @@ final class GroupMachines<M extends StateMachine> implements RelayMachine {
     private final HostConfiguration<M> configuration;
     private final int group;
     private final SharedThreads threads;
+    private final TaskHealth tasks;
     private final CheckExecutor checks;
 
     /** Each start gets its own, so that a restart ends a hanging validation. */
@@ -30,7 +34,8 @@ final class GroupMachines<M extends StateMachine> implements RelayMachine {
     /** Never keeps the state of an ended replica in memory. Guarded by this object. */
     private Reference<@Nullable M> latest = new WeakReference<>(null);
 
-    GroupMachines(HostConfiguration<M> configuration, int group, SharedThreads threads) {
+    GroupMachines(HostConfiguration<M> configuration, int group, SharedThreads threads, TaskHealth tasks) {
+        this.tasks = tasks;
         this.configuration = configuration;
         this.group = group;
         this.threads = threads;
@@ -63,7 +68,19 @@ final class GroupMachines<M extends StateMachine> implements RelayMachine {
     }
 
     /** Returns an instance for the methods that any thread may call. */
-    synchronized M latest() {
+    M latest() {
+        return tasks.call(MonitoredTask.ROUTING, this::findOrCreate);
+    }
+
+    List<byte[]> keysOf(byte[] command) {
+        return tasks.call(MonitoredTask.ROUTING, () -> MachineKeys.of(findOrCreate(), command));
+    }
+
+    List<byte[]> keysOfQuery(byte[] query) {
+        return tasks.call(MonitoredTask.ROUTING, () -> MachineKeys.ofQuery(findOrCreate(), query));
+    }
+
+    private synchronized M findOrCreate() {
         M machine = latest.get();
         if (machine == null) {
             machine = create();
@@ -86,7 +103,8 @@ final class GroupMachines<M extends StateMachine> implements RelayMachine {
     public int release() {
         try {
             if (release < 0) {
-                release = Math.max(0, latest().release());
+                release = Math.max(0, tasks.call(MonitoredTask.ROUTING, () -> findOrCreate()
+                        .release()));
             }
             return release;
         } catch (Throwable thrown) {
@@ -98,7 +116,7 @@ final class GroupMachines<M extends StateMachine> implements RelayMachine {
     @Override
     public int requiredRelease(byte[] command) {
         try {
-            return latest().requiredRelease(command);
+            return tasks.call(MonitoredTask.VALIDATION, () -> findOrCreate().requiredRelease(command));
         } catch (Throwable undecodable) { // A malformed command can also cause an Error.
             return release;
         }

@@ -78,9 +78,7 @@ final class HashSlotLog extends RoutedLog {
     private boolean hasMoved(byte[] query, Throwable thrown) {
         return thrown instanceof KeyMovedException moved
                 && (moved.isTransient()
-                        || MachineKeys.ofQuery(
-                                        relay.host.relayMachineOf(firstOwner).latest(), query)
-                                .stream()
+                        || relay.host.relayMachineOf(firstOwner).keysOfQuery(query).stream()
                                 .allMatch(key -> HashSlots.of(key) == hashSlot));
     }
 

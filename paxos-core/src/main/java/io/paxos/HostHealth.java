@@ -73,6 +73,7 @@ final class HostHealth {
                     .filter(problem -> !problem.isEmpty())
                     .ifPresent(reasons::add);
             reasons.addAll(host.core.commitClock().problems());
+            reasons.addAll(host.tasks.reasons());
         }
         List<String> ofGroups = new ArrayList<>(host.problems().values());
         ofGroups.addAll(host.unlistedDirectories());
@@ -179,7 +180,6 @@ final class HostHealth {
             HostedGroup<?> local = host.replica(group.number()).orElse(null);
             if (local != null && (votes || HostReadiness.hangs(local))) {
                 reasons.addAll(NodeHealth.of(local.node().status(), COMMAND).reasons());
-                reasons.addAll(local.node().runtime().leaderTasks().problems());
                 reasons.addAll(local.node().runtime().witnessProblems());
                 ExchangeFigures exchange = ExchangeFigures.of(local.node());
                 if (exchange != null) {
@@ -188,6 +188,9 @@ final class HostHealth {
                 }
             } else if (votes && !failed.contains(group.number())) {
                 reasons.add("the replica is starting");
+            }
+            if (local != null) {
+                reasons.addAll(local.node().runtime().tasks().reasons());
             }
             for (String reason : reasons) {
                 groupsByReason.computeIfAbsent(reason, key -> new ArrayList<>()).add(group.number());

@@ -4,6 +4,7 @@ package io.paxos;
 import static io.paxos.Metric.flag;
 import static io.paxos.Metric.gauge;
 
+import io.paxos.health.MonitoredTask;
 import io.paxos.model.HoldName;
 import io.paxos.placement.PlacementSettings;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +38,7 @@ public final class HostMetrics implements ServerMetrics {
 
     private final HostRuntime<?> runtime;
     private final List<Metric> ofHost;
+    private final List<Metric> ofTasks = NodeMetrics.taskMetrics(this::countFailing);
     private final List<Metric> ofOtherGroups;
     private final HostCounts counts;
     private final MeasuredCapacity<?> sizes;
@@ -65,6 +68,9 @@ public final class HostMetrics implements ServerMetrics {
         this.ofHost = List.of(
                 flag("paxos.live", "1 if the node runs", () -> runtime.end() == null),
                 flag("paxos.ready", "1 if a command is likely to succeed", host::isReady),
+                gauge("paxos.health.reasons", NodeMetrics.HEALTH_REASONS, () -> host.health()
+                        .reasons()
+                        .size()),
                 flag(
                         "paxos.clock.problem",
                         NodeMetrics.CLOCK_PROBLEM,
@@ -111,6 +117,14 @@ public final class HostMetrics implements ServerMetrics {
                         () -> countGroups(host, GroupLayout.State.STOPPED)));
     }
 
+    private double countFailing(MonitoredTask task) {
+        return (double) Stream.concat(
+                        Stream.of(runtime.tasks, runtime.placementNode.runtime().tasks()),
+                        replicas.keySet().stream().map(node -> node.runtime().tasks()))
+                .filter(tasks -> tasks.isFailing(task))
+                .count();
+    }
+
     private static double countGroups(PaxosHost<?> host, GroupLayout.State state) {
         return (double) host.layout().groups().stream()
                 .filter(group -> group.state() == state)
@@ -146,6 +160,7 @@ public final class HostMetrics implements ServerMetrics {
     @Override
     public List<Metric> all() {
         List<Metric> all = new ArrayList<>(ofHost);
+        all.addAll(ofTasks);
         all.addAll(exchange.ofHost());
         Listing ofPlacement = placement.listing();
         all.addAll(ofPlacement.shared);
@@ -236,6 +251,7 @@ public final class HostMetrics implements ServerMetrics {
     @Override
     public Runnable observe(NodeTimings timings) {
         observers.add(Objects.requireNonNull(timings, "timings"));
+        runtime.tasks.onSuccess(MonitoredTask.OBSERVER);
         return () -> observers.remove(timings);
     }
 
@@ -267,6 +283,7 @@ public final class HostMetrics implements ServerMetrics {
                 measurement.accept(observer);
             } catch (RuntimeException | AssertionError | LinkageError thrown) {
                 if (observers.remove(observer)) {
+                    runtime.tasks.onFailure(MonitoredTask.OBSERVER, thrown);
                     LOG.warn(
                             "{}: a timing observer failed and was removed: {}",
                             runtime.configuration.node,

@@ -200,7 +200,7 @@ final class HostRelay implements RelayThread.Work, TransactionBuilder.Runner {
 
     @Override
     public List<byte[]> keysOf(byte[] command) {
-        return MachineKeys.of(host.relayMachineOf(1).latest(), command);
+        return host.relayMachineOf(1).keysOf(command);
     }
 
     @Override

@@ -2,6 +2,8 @@
 package io.paxos;
 
 import io.paxos.driver.DriverStatus;
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import io.paxos.host.CapacitySource;
 import io.paxos.host.HostCore;
 import io.paxos.host.HostPlatform;
@@ -61,6 +63,9 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     final HostLeaderTasks<M> leaderTasks;
     final HostRelay relay;
 
+    /** The tasks that belong to no replica. */
+    final TaskHealth tasks = new TaskHealth(SharedThreads::nowNanos);
+
     private final SharedThreads threads;
     private final HostLogWriter logWriter;
     private final HostedNode placementHandle;
@@ -84,7 +89,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         this.readiness = new HostReadiness(this);
         this.leaderTasks = new HostLeaderTasks<>(configuration.leaderTasks);
         String name = configuration.node.toString();
-        this.thread = new AgentThread(name, 2 * configuration.heartbeatMillis());
+        this.thread = new AgentThread(name, 2 * configuration.heartbeatMillis(), tasks);
         this.machine = new PlacementStateMachine(thread::wake);
         this.relay = new HostRelay(this, configuration);
         this.core = new HostCore<>(
@@ -97,6 +102,11 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
                 new SecureRandom());
         this.threads = new SharedThreads(name, core.ticks(), core::onFailure);
         this.logWriter = new HostLogWriter(name, core.journals(), core::onFailure);
+        tasks.include(
+                MonitoredTask.HOST_LOG,
+                () -> core.journals().log().isPaused()
+                        ? List.of("the host log cannot be written, so each group forces alone; check the disk")
+                        : List.of());
         threads.setTickListener(core.journals().log()::tick);
         NodeConfiguration ofPlacement = configuration.placementNode(
                 machine,
@@ -326,7 +336,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
 
     @Override
     public GroupMachines<M> relayMachineOf(int group) {
-        return machines.computeIfAbsent(group, key -> new GroupMachines<>(configuration, key, threads));
+        return machines.computeIfAbsent(group, key -> new GroupMachines<>(configuration, key, threads, tasks));
     }
 
     @Override

@@ -2,6 +2,8 @@
 package io.paxos;
 
 import io.paxos.driver.DriverStatus;
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import io.paxos.host.CapacitySource;
 import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
@@ -37,10 +39,16 @@ final class MeasuredCapacity<M extends StateMachine> implements CapacitySource {
             return OptionalLong.empty();
         }
         ToLongFunction<? super M> measure = host.configuration.stateBytes;
+        if (measure == null) {
+            return OptionalLong.of(status.snapshots().bytes());
+        }
+        TaskHealth tasks = replica.node().runtime().tasks();
         try {
-            return OptionalLong.of(
-                    measure == null ? status.snapshots().bytes() : measure.applyAsLong(replica.stateMachine()));
+            long bytes = tasks.call(MonitoredTask.STATE_SIZE, () -> measure.applyAsLong(replica.stateMachine()));
+            tasks.onSuccess(MonitoredTask.STATE_SIZE);
+            return OptionalLong.of(bytes);
         } catch (RuntimeException thrown) {
+            tasks.onFailure(MonitoredTask.STATE_SIZE, thrown);
             if (!hasWarned) {
                 hasWarned = true;
                 LOG.warn(

@@ -181,7 +181,7 @@ final class NodeClientGateway implements ClientGateway {
 
     @Override
     public List<byte[]> keys(byte[] command) {
-        return MachineKeys.of(configuration.stateMachine(), command);
+        return validator.keysOf(command);
     }
 
     private static void requireClient(SessionId session, long boot) {

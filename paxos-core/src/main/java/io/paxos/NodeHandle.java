@@ -63,6 +63,11 @@ record NodeHandle<M extends StateMachine>(
     }
 
     @Override
+    public long firstIntactSlot() {
+        return Math.max(status().log().firstSlot(), runtime().events().lastDamagedSlot() + 1);
+    }
+
+    @Override
     public CompletableFuture<?> changeMembership(MembershipEdits request, long timeoutMillis) {
         return runtime().changes().request(request, timeoutMillis);
     }

@@ -11,6 +11,7 @@ import io.paxos.Metric.Scope;
 import io.paxos.driver.DropReason;
 import io.paxos.driver.LogStatus;
 import io.paxos.figures.FigureValues;
+import io.paxos.health.MonitoredTask;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.runtime.WallClock;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongToDoubleFunction;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeMetrics implements ServerMetrics {
 
     static final String WITNESS_PROBLEM = "1 if a witness nears its limit, is full, or lacks log";
+    static final String HEALTH_REASONS = "Problems that the health names, also while the node is ready";
     static final String CLOCK_PROBLEM = "1 if the clock is wrong, or commit time is stalled";
     private final PaxosNode node;
     private final RecentFigures recent;
@@ -86,6 +89,7 @@ public final class NodeMetrics implements ServerMetrics {
     private List<Metric> build(Subjects subjects) {
         return Stream.of(
                         healthMetrics(),
+                        taskMetrics(task -> node.runtime().tasks().isFailing(task) ? 1 : 0),
                         logMetrics(),
                         readerMetrics(subjects.holds),
                         commandMetrics(),
@@ -145,6 +149,10 @@ public final class NodeMetrics implements ServerMetrics {
                 flag("paxos.ready", "1 if a command is likely to succeed", () -> node.health()
                                 .isReady())
                         .withScope(Scope.SINGLE_NODE),
+                gauge("paxos.health.reasons", HEALTH_REASONS, () -> node.health()
+                                .reasons()
+                                .size())
+                        .withScope(Scope.SINGLE_NODE),
                 flag(
                                 "paxos.clock.problem",
                                 CLOCK_PROBLEM,
@@ -154,8 +162,10 @@ public final class NodeMetrics implements ServerMetrics {
                                 .witnessProblems()
                                 .isEmpty())
                         .withScope(Scope.SINGLE_NODE),
-                flag("paxos.reader.lease", "1 if the node holds a local reader's lease", node.runtime()::hasReaderLease)
-                        .withScope(Scope.SINGLE_NODE),
+                flag(
+                        "paxos.reader.lease",
+                        "1 if the node holds a local reader's lease",
+                        node.runtime()::hasReaderLease),
                 flag("paxos.leader", "1 if the node leads", this::isLeader),
                 flag(
                         "paxos.awaiting.vote",
@@ -178,6 +188,18 @@ public final class NodeMetrics implements ServerMetrics {
                         "paxos.heartbeat.gap",
                         "Longest gap between heartbeats in the last 10 seconds",
                         () -> status().heartbeatGapMillis()));
+    }
+
+    /** @param failing counts the replicas, and the host itself, in which the task fails */
+    static List<Metric> taskMetrics(ToDoubleFunction<MonitoredTask> failing) {
+        return Stream.of(MonitoredTask.values())
+                .map(task -> gauge(
+                                "paxos.tasks.failing",
+                                "Background tasks and calls of the application that fail or hang",
+                                () -> failing.applyAsDouble(task))
+                        .withTag("task", task.label())
+                        .withScope(Scope.SINGLE_NODE))
+                .toList();
     }
 
     private List<Metric> logMetrics() {

@@ -169,17 +169,20 @@ final class NodeStarter {
             NodeEnvironment environment,
             ThreadSource threads) {
         try {
-            return new NodeRuntime(new NodeComponents(
+            var machine = StateMachineAdapter.of(configuration.stateMachine(), configuration.directory());
+            var runtime = new NodeRuntime(new NodeComponents(
                     configuration.settings(),
                     journal,
                     storage,
                     configuration.transport(),
-                    StateMachineAdapter.of(configuration.stateMachine(), configuration.directory()),
+                    machine,
                     configuration.completionExecutor(),
                     new ListenerAdapter(configuration.listener(), configuration.transport()),
                     freeSpace,
                     environment,
                     threads));
+            machine.reportTo(runtime.tasks());
+            return runtime;
         } catch (DivergenceMarker.MarkedStoreException refused) {
             throw new NodeStartException("directory " + refused.getMessage());
         } catch (IOException failed) {

@@ -66,6 +66,10 @@ final class OtherGroupMetrics {
                     "paxos.diverged",
                     Math::max,
                     each -> each.status.divergence().isPresent() ? 1 : 0),
+            new Rule(
+                    "paxos.reader.lease",
+                    Double::sum,
+                    each -> each.node.runtime().hasReaderLease() ? 1 : 0),
             new Rule("paxos.apply.stalled", Math::max, each -> each.status.applyStalledMillis() / 1e3),
             new Rule("paxos.slots.lag", Math::max, each -> each.status.lagSlots()),
             new Rule("paxos.snapshot.bytes", Math::max, each -> each.status.snapshotBytes()),

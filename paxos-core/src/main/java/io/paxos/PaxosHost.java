@@ -150,7 +150,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @throws IllegalArgumentException if it has no keys, or they have different hash slots
      */
     public ReplicatedLog forCommand(byte[] command) {
-        return forKeys(MachineKeys.of(runtime.relayMachineOf(1).latest(), command));
+        return forKeys(runtime.relayMachineOf(1).keysOf(command));
     }
 
     private ReplicatedLog forKeys(List<byte[]> keys) {
@@ -169,8 +169,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     /** Queries the group that owns the query's keys. See {@link #forCommand}. */
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
-        return forKeys(MachineKeys.ofQuery(runtime.relayMachineOf(1).latest(), query))
-                .query(level, query);
+        return forKeys(runtime.relayMachineOf(1).keysOfQuery(query)).query(level, query);
     }
 
     private ReplicatedLog forHashSlot(int hashSlot) {

@@ -2,6 +2,7 @@
 package io.paxos;
 
 import io.paxos.callback.CallbackDispatcher;
+import io.paxos.health.MonitoredTask;
 import io.paxos.model.ClusterId;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.MemberId;
@@ -94,6 +95,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
                 (level, queries, timeoutMillis, receiver) -> runtime.read(
                         LocalRead.taskOf(level, timeoutMillis, new QueryBatch(keys, queries, receiver, outcomeMapper)),
                         false));
+        runtime.tasks().include(MonitoredTask.ENDPOINT, gateway::endpointProblems);
     }
 
     /** Returns a builder for a node. */
@@ -640,8 +642,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
         var stopOutcome = runtime.stopOutcome();
         return stopOutcome == null
                 ? NodeHealth.of(status(), configuration, command)
-                        .withReasons(gateway.endpointProblems())
-                        .withReasons(runtime.leaderTasks().problems())
+                        .withReasons(runtime.tasks().reasons())
                 : NodeHealth.ended(OutcomeMapper.stopExceptionOf(stopOutcome));
     }
 

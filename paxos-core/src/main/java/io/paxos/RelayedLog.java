@@ -133,7 +133,7 @@ final class RelayedLog extends RoutedLog {
         if (range == null || range.isChanging()) {
             return null;
         }
-        return range.serves(MachineKeys.of(relay.host.relayMachineOf(group).latest(), command)) ? null : range;
+        return range.serves(relay.host.relayMachineOf(group).keysOf(command)) ? null : range;
     }
 
     private Outcome outcomeOf(CommandOutcome outcome) {

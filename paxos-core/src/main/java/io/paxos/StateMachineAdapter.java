@@ -4,6 +4,8 @@ package io.paxos;
 import io.paxos.apply.Application;
 import io.paxos.apply.CapturedState;
 import io.paxos.apply.EventOverflowException;
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.emitted.EmittedEvents;
@@ -27,6 +29,7 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
     private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
 
     private final StateMachine machine;
+    private volatile TaskHealth tasks = new TaskHealth(() -> 0); // Until reportTo, no node reads it.
     private long digestFailures;
     private long eventOverflows;
 
@@ -39,6 +42,11 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
 
     StateMachineAdapter(StateMachine machine) {
         this.machine = machine;
+    }
+
+    /** Sets where the failures that the node survives are reported. */
+    void reportTo(TaskHealth ofNode) {
+        tasks = ofNode;
     }
 
     @Override
@@ -136,8 +144,11 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
     @Override
     public OptionalLong digest() {
         try {
-            return Objects.requireNonNull(machine.digest(), "digest() returned null");
+            OptionalLong digest = Objects.requireNonNull(machine.digest(), "digest() returned null");
+            tasks.onSuccess(MonitoredTask.DIGEST);
+            return digest;
         } catch (Exception | AssertionError | LinkageError | StackOverflowError thrown) {
+            tasks.onFailure(MonitoredTask.DIGEST, thrown);
             digestFailures++;
             if (Long.bitCount(digestFailures) == 1) { // logs failures 1, 2, 4, 8 and so on
                 LOG.warn(
@@ -156,7 +167,7 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
         if (snapshot == null) {
             throw new IllegalStateException("the state machine's snapshot() returned null");
         }
-        return new Capture(snapshot);
+        return new Capture(snapshot, tasks);
     }
 
     @Override
@@ -169,7 +180,7 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
         return Objects.requireNonNull(machine.prepareRestore(in), "prepareRestore() returned null");
     }
 
-    private record Capture(Snapshot snapshot) implements CapturedState {
+    private record Capture(Snapshot snapshot, TaskHealth tasks) implements CapturedState {
         @Override
         public void writeTo(DataOutput out) throws IOException {
             snapshot.writeTo(out);
@@ -179,7 +190,9 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
         public void release() {
             try {
                 snapshot.releaseCapture();
+                tasks.onSuccess(MonitoredTask.CAPTURE_RELEASE);
             } catch (Exception | AssertionError | LinkageError | StackOverflowError thrown) {
+                tasks.onFailure(MonitoredTask.CAPTURE_RELEASE, thrown);
                 LOG.warn(
                         "{}.releaseCapture() failed. The node continues",
                         snapshot.getClass().getName(),

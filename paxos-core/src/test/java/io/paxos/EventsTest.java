@@ -3,6 +3,7 @@ package io.paxos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.testing.TestCluster;
+import io.paxos.testing.TestHostCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -134,14 +136,59 @@ class EventsTest {
             submit(cluster.leader(), "abc");
             cluster.leader().snapshot().join();
             Path file = eventFiles(cluster.directory(1)).get(0);
-            byte[] bytes = Files.readAllBytes(file);
-            bytes[bytes.length - 5] ^= 1;
-            Files.write(file, bytes);
+            flipBit(file);
 
             var failure = assertThrows(
                     ReadTimedOutException.class,
                     () -> cluster.leader().reader().readAndWait(Position.FIRST, Duration.ZERO));
             assertTrue(failure.getMessage().contains("read from another node"), failure.getMessage());
+            assertTrue(reportsDamage(cluster.leader()), cluster.leader().health()::toString);
+
+            PaxosNode restarted = cluster.restart(cluster.leader());
+            cluster.await("the start finds the damage without a reader", () -> reportsDamage(restarted));
+
+            flipBit(file);
+            assertEquals(
+                    List.of("abc"),
+                    Echo.eventsFrom(Position.FIRST, cluster.leader().reader()));
+            assertFalse(reportsDamage(restarted));
+        }
+    }
+
+    private static void flipBit(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length - 5] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    private static boolean reportsDamage(PaxosServer server) {
+        return server.health().reasons().stream()
+                .anyMatch(reason -> reason.contains("events are damaged here (events-"));
+    }
+
+    @Test
+    void aReplicaWithDamagedEventsCoversNoHold() throws IOException, InterruptedException {
+        try (var cluster =
+                TestHostCluster.builder(group -> new Echo()).hosts(1).groups(1).start()) {
+            PaxosHost<Echo> host = cluster.host(1);
+            PaxosNode replica = host.group(1).orElseThrow().node();
+            replica.reader().hold("audit", Position.FIRST).join();
+            submit(replica, "abc");
+            long slot = replica.reader()
+                    .readAndWait(Position.FIRST, Duration.ZERO)
+                    .entries()
+                    .get(0)
+                    .position()
+                    .slot();
+            replica.snapshot().join();
+            flipBit(eventFiles(replica.configuration().directory()).get(0));
+
+            assertThrows(
+                    ReadTimedOutException.class, () -> replica.reader().readAndWait(Position.FIRST, Duration.ZERO));
+            assertTrue(reportsDamage(host), host.health()::toString);
+            cluster.await(
+                    "the placement knows that the replica serves only later slots",
+                    () -> host.placement().replicaOf(1, host.node()).holds().firstSlot() == slot + 1);
         }
     }
 

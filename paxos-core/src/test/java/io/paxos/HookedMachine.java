@@ -5,6 +5,7 @@ import static io.paxos.RecordingMachine.text;
 
 import io.paxos.model.Entry;
 import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,7 @@ final class HookedMachine implements StateMachine {
     volatile Runnable onQuery = () -> {};
     volatile Runnable onSnapshot = () -> {};
     volatile Runnable onWrite = () -> {};
+    volatile Runnable onRelease = () -> {};
     volatile Runnable onRestore = () -> {};
     volatile int snapshotBytes = 1;
 
@@ -66,10 +68,18 @@ final class HookedMachine implements StateMachine {
     @Override
     public Snapshot snapshot() {
         onSnapshot.run();
-        return out -> {
-            onWrite.run();
-            out.write(new byte[snapshotBytes]);
-            onWrite.run();
+        return new Snapshot() {
+            @Override
+            public void writeTo(DataOutput out) throws IOException {
+                onWrite.run();
+                out.write(new byte[snapshotBytes]);
+                onWrite.run();
+            }
+
+            @Override
+            public void releaseCapture() {
+                onRelease.run();
+            }
         };
     }
 

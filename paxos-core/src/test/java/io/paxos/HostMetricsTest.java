@@ -7,15 +7,19 @@ import static io.paxos.GroupCounters.INCREMENT;
 import static io.paxos.GroupCounters.THROW;
 import static io.paxos.GroupCounters.nodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paxos.micrometer.PaxosMetrics;
+import io.paxos.testing.TestCluster;
+import io.paxos.testing.TestHostCluster;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,8 +67,8 @@ class HostMetricsTest {
             assertEachNameHasOneSetOfTags(host.metrics().all());
             assertEquals(
                     "availability.pct certificate.expiry clock.problem consensus.latency consensus.latency.ms disk.free"
-                            + " frames.dropped hostlog.paused live member.reachable proposal.rejection.rate ready"
-                            + " relay.commands relay.reads throughput.rps witness.problem",
+                            + " frames.dropped health.reasons hostlog.paused live member.reachable proposal.rejection.rate"
+                            + " ready relay.commands relay.reads tasks.failing throughput.rps witness.problem",
                     host.metrics().all().stream()
                             .filter(metric -> !metric.tags().containsKey("group"))
                             .map(metric -> metric.name().substring("paxos.".length()))
@@ -158,5 +162,21 @@ class HostMetricsTest {
                             .filter(reason -> reason.contains("20 and 9980 more"))
                             .count());
         }
+    }
+
+    @Test
+    void hostHasEveryMetricOfANode() {
+        Set<String> names = new TreeSet<>();
+        try (var nodes = TestCluster.of(1, HookedMachine::new)) {
+            nodes.leader().metrics().all().forEach(metric -> names.add(metric.name()));
+        }
+        assertTrue(names.contains("paxos.reader.lease"), names::toString);
+        try (var cluster = TestHostCluster.builder(group -> new HookedMachine())
+                .hosts(1)
+                .groups(1)
+                .start()) {
+            cluster.host(1).metrics().all().forEach(metric -> names.remove(metric.name()));
+        }
+        assertEquals(Set.of(), names);
     }
 }

@@ -5,6 +5,7 @@ import io.paxos.event.EventManifest.EventFile;
 import io.paxos.model.Entry;
 import io.paxos.storage.FileStatus;
 import io.paxos.storage.IoFailures;
+import io.paxos.storage.ResourceShortageException;
 import io.paxos.storage.Storage;
 import io.paxos.storage.StorageFile;
 import java.io.IOException;
@@ -46,6 +47,9 @@ public final class EventLog {
     private volatile Contents contents = new Contents(0, List.of());
     private volatile boolean isClosed;
 
+    /** The files of an earlier process that {@link #verifyNext} has not read yet. */
+    private volatile List<EventSegment> unverified = List.of();
+
     /** A failed force leaves unknown bytes on the disk, even if a later one succeeds. */
     private volatile @Nullable IOException forceFailure;
 
@@ -81,6 +85,7 @@ public final class EventLog {
             }
         }
         contents = new Contents(Math.min(start, restoredSlot), List.copyOf(kept));
+        unverified = contents.segments;
         Set<String> keptNames =
                 new TreeSet<>(kept.stream().map(EventSegment::name).toList());
         for (String name : storage.list()) {
@@ -117,6 +122,53 @@ public final class EventLog {
 
     public boolean isEmpty() {
         return contents.segments.isEmpty();
+    }
+
+    // ---- damage ----
+
+    public boolean isVerified() {
+        return unverified.isEmpty();
+    }
+
+    /**
+     * Reads one file that the start has kept, so that its damage is known before a reader needs it. One thread at a time
+     * may call this.
+     *
+     * @throws IOException if the file cannot be opened at the moment
+     */
+    public void verifyNext() throws IOException {
+        List<EventSegment> waiting = unverified;
+        try {
+            waiting.get(0).verify();
+        } catch (IOException failed) { // The segment remembers its damage.
+            if (failed.getCause() instanceof ResourceShortageException) {
+                throw failed;
+            }
+        }
+        unverified = List.copyOf(waiting.subList(1, waiting.size()));
+    }
+
+    /** Returns the last slot of the newest file with known damage, or 0. Readers need another member up to there. */
+    public long lastDamagedSlot() {
+        EventSegment damaged = newestDamaged();
+        return damaged == null ? 0 : damaged.lastSlot();
+    }
+
+    /** Returns a reason for the health while a damaged file is retained. */
+    public List<String> problems() {
+        EventSegment damaged = newestDamaged();
+        return damaged == null
+                ? List.of()
+                : List.of("events are damaged here (" + damaged.damage() + "): readers need another member up to slot "
+                        + damaged.lastSlot() + "; check the disk");
+    }
+
+    private @Nullable EventSegment newestDamaged() {
+        EventSegment newest = null;
+        for (EventSegment segment : contents.segments) {
+            newest = segment.damage() == null ? newest : segment;
+        }
+        return newest;
     }
 
     // ---- the applying thread ----

@@ -2,6 +2,7 @@
 package io.paxos.event;
 
 import io.paxos.model.Position;
+import io.paxos.storage.ResourceShortageException;
 import io.paxos.storage.Storage;
 import io.paxos.storage.StorageFile;
 import io.paxos.storage.StorageIo;
@@ -44,7 +45,7 @@ final class EventScan {
                 fill(length);
                 Position position = EventRecord.positionAt(window);
                 requireAfterPrevious(position);
-                segment.mark(position, offset);
+                segment.onRead(position, offset);
                 offset += length;
                 if (position.compareTo(from) >= 0) {
                     return EventRecord.decode(window);
@@ -53,7 +54,11 @@ final class EventScan {
             }
             return null;
         } catch (IOException failed) {
-            throw new IOException(segment.name() + " at offset " + offset + ": " + failed.getMessage(), failed);
+            String reason = segment.name() + " at offset " + offset + ": " + failed.getMessage();
+            if (!(failed instanceof ResourceShortageException)) {
+                segment.onUnreadable(offset, reason);
+            }
+            throw new IOException(reason, failed);
         }
     }
 

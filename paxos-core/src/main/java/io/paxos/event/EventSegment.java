@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records between two snapshots: first those in its file, and then those that still wait in memory. It keeps no
@@ -39,6 +40,11 @@ final class EventSegment {
     private ByteBuffer unwritten = ByteBuffer.allocate(0);
     private boolean isDurable;
     private boolean isClosed;
+
+    /** The first record that could not be read, and why. */
+    private long damagedOffset = Long.MAX_VALUE;
+
+    private @Nullable String damage;
 
     /** Creates an empty segment, without a file. */
     EventSegment(Storage storage, long firstSlot) {
@@ -94,7 +100,7 @@ final class EventSegment {
     }
 
     /** Remembers where a record begins, if it is far enough from the last mark. */
-    synchronized void mark(Position position, long offset) {
+    private void mark(Position position, long offset) {
         if (offset - lastMarkOffset >= MARK_EVERY_BYTES) {
             marks.put(position, offset);
             lastMarkOffset = offset;
@@ -135,6 +141,32 @@ final class EventSegment {
     }
 
     // ---- reading ----
+
+    /** Remembers an unreadable record, until a later read of it succeeds. */
+    synchronized void onUnreadable(long offset, String reason) {
+        if (offset <= damagedOffset) {
+            damagedOffset = offset;
+            damage = reason;
+        }
+    }
+
+    synchronized void onRead(Position position, long offset) {
+        mark(position, offset);
+        if (offset == damagedOffset) {
+            damagedOffset = Long.MAX_VALUE;
+            damage = null;
+        }
+    }
+
+    /** Describes the first unreadable record, or returns null. */
+    synchronized @Nullable String damage() {
+        return damage;
+    }
+
+    /** Checks all records of a durable segment. */
+    void verify() throws IOException {
+        new EventScan(this, storage, 0, describe().bytes(), new byte[0]).nextFrom(new Position(lastSlot() + 1, 0));
+    }
 
     /** Returns the present records, from the last mark up to the position. */
     synchronized EventScan scanFrom(Position position) {

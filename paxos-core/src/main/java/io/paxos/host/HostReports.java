@@ -82,7 +82,7 @@ final class HostReports {
         }
         DriverStatus status = node.status();
         ReplicaHolds holds =
-                ReplicaHolds.of(status.log().firstSlot(), status.log().holds());
+                ReplicaHolds.of(node.firstIntactSlot(), status.log().holds());
         // A new replica may still install a snapshot while it loads, so its holds cover no reader yet.
         if (group.holds().needsReport(self, holds)
                 && !status.loading()

@@ -52,6 +52,11 @@ public interface HostedNode {
         return 0;
     }
 
+    /** Returns the slot from which readers can get all later entries here, with their events. */
+    default long firstIntactSlot() {
+        return status().log().firstSlot();
+    }
+
     /** Requests a change. The future completes with any outcome, at the latest after the timeout. */
     CompletableFuture<?> changeMembership(MembershipEdits request, long timeoutMillis);
 

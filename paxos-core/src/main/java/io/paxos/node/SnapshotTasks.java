@@ -43,6 +43,14 @@ public final class SnapshotTasks {
         /** A checkpoint of the store is ready for another member. Follows {@link #beforeWrite}. */
         default void afterOffer(SnapshotId id) {}
 
+        /** The store is durable, so the log before it may be trimmed. */
+        default void afterFlush() {}
+
+        /** The store was flushed, but not copied. */
+        default void onCopyFailed(long slot, IOException failure) {
+            onWriteFailed(slot, failure);
+        }
+
         /** The state machine could not capture its state, or the capture could not be written. */
         default void onWriteFailed(long slot, Throwable thrown) {}
 

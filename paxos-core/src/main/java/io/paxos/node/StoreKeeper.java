@@ -124,7 +124,9 @@ final class StoreKeeper implements StateKeeper {
     public void runApplyStep(ApplyTask task, LogApplier logApplier, TaskApplier.Host calls) {
         if (task instanceof ApplyTask.Flush flush) {
             logApplier.trimLogIndex(flush.floor());
+            calls.beforeCall("the capture for a flush");
             capture(flush);
+            calls.afterCall();
         } else if (task instanceof ApplyTask.CommitBase commit) {
             calls.beforeCall("commit()");
             commitBase(commit.flush());
@@ -214,6 +216,7 @@ final class StoreKeeper implements StateKeeper {
     /** @throws StoreFailedException if the flush fails; the node must stop */
     private void flush(StoreFlush flush) {
         state.flush(flush.base());
+        host.afterFlush();
         long slot = flush.base().slot();
         try {
             SnapshotId copy = flush.request().copy() == Copy.NONE ? SnapshotId.NONE : copy(flush);
@@ -224,7 +227,7 @@ final class StoreKeeper implements StateKeeper {
                 }
             });
         } catch (IOException failure) {
-            host.onWriteFailed(slot, failure);
+            host.onCopyFailed(slot, failure);
             inbox.put(driver -> {
                 driver.snapshots().onSaved(SnapshotId.NONE, slot, flush.logIndex());
                 notifyCallers(flush.request(), failure);

@@ -169,7 +169,9 @@ public final class TaskApplier {
                 inbox.putWithoutWakeup(driver -> driver.onApplied(report));
             }
             if (loneCommandBytesMax > 0 && logApplier.exchange().hasWork()) {
+                host.beforeCall("validate()");
                 deliverAlone(Objects.requireNonNull(logApplier.exchange().tables()));
+                host.afterCall();
             }
         }
     }
@@ -230,11 +232,15 @@ public final class TaskApplier {
             host.afterCall();
             inbox.putAndRun(driver -> driver.onReadsDone(report));
         } else if (task instanceof ApplyTask.Attach attach) {
+            host.beforeCall("a lookup of results");
             logApplier.attach(attach.session(), attach.boot(), attach.receiver());
+            host.afterCall();
         } else if (task instanceof ApplyTask.Detach detach) {
             logApplier.detach(detach.session(), detach.receiver());
         } else if (task instanceof ApplyTask.StatusLookup lookup) {
+            host.beforeCall("a lookup of results");
             CommandStatus status = logApplier.statusOf(lookup.session(), lookup.boot(), lookup.sequence());
+            host.afterCall();
             inbox.put(driver -> driver.completeLookup(lookup.id(), status));
         } else {
             keeper.runApplyStep(task, logApplier, host);

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.health.CallTimer;
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import io.paxos.host.HostAgent;
 import io.paxos.host.HostCore;
 import java.io.IOException;
@@ -45,11 +48,13 @@ public final class AgentThread {
     private final long intervalNanos;
     private final BatchQueue<Consumer<HostAgent>> inputs = new BatchQueue<>();
     private final WorkerPool background;
+    private final TaskHealth tasks;
     private final CountDownLatch ended = new CountDownLatch(1);
     private final NodeClock clock = new NodeClock();
     private volatile boolean isStopping;
 
-    public AgentThread(String host, long intervalMillis) {
+    public AgentThread(String host, long intervalMillis, TaskHealth tasks) {
+        this.tasks = tasks;
         this.hostPrefix = "paxos-" + host;
         this.name = hostPrefix + "-agent";
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
@@ -68,10 +73,12 @@ public final class AgentThread {
                     tickMillis = clock.nowMillis() + BLOCKED_MILLIS;
                     background.onTick();
                 }
+                CallTimer.Calls step = tasks.begin(MonitoredTask.AGENT); // A failure stops the host.
                 inputs.poll().forEach(input -> input.accept(core.agent()));
                 long beganNanos = clock.nowNanos();
                 core.step(clock.nowMillis());
                 host.afterStep(clock.nowMillis());
+                step.end();
                 long stepNanos = clock.nowNanos() - beganNanos;
                 LockSupport.parkNanos(Math.max(PAUSE_NANOS, Math.min(intervalNanos, PAUSE_STEPS * stepNanos)));
                 inputs.await(intervalNanos);
@@ -108,7 +115,8 @@ public final class AgentThread {
     }
 
     public <T> CompletableFuture<T> runInBackground(Supplier<T> work) {
-        return CompletableFuture.supplyAsync(work, background).whenComplete((result, failure) -> wake());
+        return CompletableFuture.supplyAsync(() -> tasks.call(MonitoredTask.AGENT_WORK, work), background)
+                .whenComplete((result, failure) -> wake());
     }
 
     /** Runs a few of the tasks at a time, and waits for them. Each must end in a bounded time. */

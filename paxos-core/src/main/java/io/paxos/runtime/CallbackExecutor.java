@@ -3,6 +3,9 @@ package io.paxos.runtime;
 
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.SubmittedCommand;
+import io.paxos.health.CallTimer;
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import io.paxos.session.client.CommandOutcome;
 import java.util.List;
 import java.util.Queue;
@@ -35,6 +38,7 @@ final class CallbackExecutor {
     private final String node;
     private final RuntimeListener listener;
     private final StopSignal stop;
+    private final TaskHealth tasks;
     private final CallbackDispatcher completions;
     private final boolean usesOwnThreads;
     private final int backlogMax;
@@ -48,7 +52,9 @@ final class CallbackExecutor {
             int backlogMax,
             RuntimeListener listener,
             StopSignal stop,
-            ThreadSource threads) {
+            ThreadSource threads,
+            TaskHealth tasks) {
+        this.tasks = tasks;
         this.node = node;
         this.listener = listener;
         this.stop = stop;
@@ -123,12 +129,16 @@ final class CallbackExecutor {
     }
 
     private void callListener(String name, Runnable event) {
+        CallTimer.Calls calls = tasks.begin(MonitoredTask.LISTENER);
         try {
             event.run();
         } catch (Exception thrown) {
+            tasks.onFailure(MonitoredTask.LISTENER, thrown);
             LOG.warn("{}: NodeListener.{} threw an exception", node, name, thrown);
         } catch (Throwable error) {
             stop.fail("NodeListener." + name, error);
+        } finally {
+            calls.end();
         }
     }
 
@@ -136,6 +146,7 @@ final class CallbackExecutor {
         try {
             listenerExecutor.execute(call);
         } catch (RejectedExecutionException full) {
+            tasks.onFailure(MonitoredTask.LISTENER, "too many events wait for it");
             LOG.warn("{}: dropped the event {}, because {} events wait for the listener", node, name, EVENTS_MAX);
         }
     }

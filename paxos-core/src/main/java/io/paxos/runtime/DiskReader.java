@@ -3,6 +3,9 @@ package io.paxos.runtime;
 
 import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.driver.JournalRead;
+import io.paxos.health.CallTimer;
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import io.paxos.journal.UnknownSlotsException;
 import io.paxos.node.FileTask;
 import io.paxos.node.JournalTasks;
@@ -20,11 +23,13 @@ final class DiskReader implements SerialTask {
     private final JournalTasks journal;
     private final SnapshotTasks snapshots;
     private final StopSignal stop;
+    private final TaskHealth health;
 
     /** The first unreadable slot that the last warning was about. Only the read thread uses it. */
     private long lastWarnedSlot;
 
-    DiskReader(JournalTasks journal, SnapshotTasks snapshots, StopSignal stop) {
+    DiskReader(JournalTasks journal, SnapshotTasks snapshots, StopSignal stop, TaskHealth health) {
+        this.health = health;
         this.journal = journal;
         this.snapshots = snapshots;
         this.stop = stop;
@@ -51,7 +56,12 @@ final class DiskReader implements SerialTask {
     @Override
     public long runOnce() throws IOException {
         for (FileTask read : reads.poll()) {
-            read.run();
+            CallTimer.Calls calls = health.begin(MonitoredTask.FILE_READ);
+            try {
+                read.run();
+            } finally {
+                calls.end();
+            }
         }
         return UNTIL_WOKEN;
     }

@@ -2,6 +2,8 @@
 package io.paxos.runtime;
 
 import io.paxos.driver.DriverStatus;
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -65,6 +67,7 @@ public final class LeaderTasks implements StatusObserver {
 
     private final String node;
     private final StopSignal stop;
+    private final TaskHealth health;
     private final Executor callbacks;
     private final LongSupplier clockNanos;
     private final Consumer<Thread> threadStarter;
@@ -78,7 +81,13 @@ public final class LeaderTasks implements StatusObserver {
 
     /** @param clockNanos decides only when a task counts as stuck, and when a missing thread is requested again */
     LeaderTasks(
-            String node, StopSignal stop, Executor callbacks, LongSupplier clockNanos, Consumer<Thread> threadStarter) {
+            String node,
+            StopSignal stop,
+            Executor callbacks,
+            LongSupplier clockNanos,
+            Consumer<Thread> threadStarter,
+            TaskHealth health) {
+        this.health = health;
         this.threadStarter = threadStarter;
         this.node = node;
         this.stop = stop;
@@ -300,6 +309,7 @@ public final class LeaderTasks implements StatusObserver {
                 try (stopAction) {
                     await(() -> !current.isActive, Long.MAX_VALUE);
                 } catch (Throwable thrown) {
+                    health.onFailure(MonitoredTask.LEADER_TASK, thrown);
                     LOG.warn("{}: a leader task failed to stop, and may still be running", node, thrown);
                 }
             }

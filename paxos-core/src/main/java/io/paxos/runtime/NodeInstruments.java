@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.health.TaskHealth;
 import io.paxos.runtime.TimingObservers.Measurement;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -8,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class NodeInstruments {
 
     private final NodeClock clock;
+    private final TaskHealth tasks;
     private final TimingObservers observers;
     private final FlightEvents events;
     private final StallDetector stalls;
@@ -19,7 +21,8 @@ public final class NodeInstruments {
     /** @param tickMillis the interval at which the {@linkplain CoreLoop core} publishes its status */
     NodeInstruments(String node, NodeClock clock, long tickMillis) {
         this.clock = clock;
-        this.observers = new TimingObservers(node);
+        this.tasks = new TaskHealth(clock::nowNanos);
+        this.observers = new TimingObservers(node, tasks);
         this.events = new FlightEvents(node);
         this.stalls = new StallDetector(node, clock, events, tickMillis);
         this.commands = new CommandMeter(clock, observers);
@@ -36,6 +39,10 @@ public final class NodeInstruments {
 
     StallDetector stalls() {
         return stalls;
+    }
+
+    public TaskHealth tasks() {
+        return tasks;
     }
 
     public TimingObservers observers() {

@@ -15,6 +15,8 @@ import io.paxos.driver.SubmittedCommand;
 import io.paxos.driver.WitnessLog;
 import io.paxos.event.EventLog;
 import io.paxos.exchange.Exchange;
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import io.paxos.journal.JournalDamage;
 import io.paxos.model.DurableState;
 import io.paxos.model.NodeId;
@@ -107,7 +109,13 @@ public final class NodeRuntime {
         this.limiter = new SubmissionLimiter(settings.submittedCommandsMax(), settings.submittedBytesMax());
         int resultsMax = settings.submittedCommandsMax() + settings.readsMax();
         this.callbacks = new CallbackExecutor(
-                node, components.completionExecutor(), resultsMax, components.listener(), stop, components.threads());
+                node,
+                components.completionExecutor(),
+                resultsMax,
+                components.listener(),
+                stop,
+                components.threads(),
+                tasks());
         this.reads = new OpenReads(settings.readsMax(), callbacks);
         this.inbox = new CoreInbox(
                 environment,
@@ -135,7 +143,9 @@ public final class NodeRuntime {
         CoreLoop loop = newCoreLoop(workers, volume, tickMillis);
         this.witnessLog = loop.witnessLog();
         this.publisher = loop.publisher();
-        this.leaderTasks = new LeaderTasks(node, stop, callbacks::run, instruments::uptimeNanos, Thread::start);
+        this.leaderTasks =
+                new LeaderTasks(node, stop, callbacks::run, instruments::uptimeNanos, Thread::start, tasks());
+        tasks().include(MonitoredTask.LEADER_TASK, leaderTasks::problems);
         publisher.observe(leaderTasks);
         this.coreLock = loop.lock();
         this.threads = new NodeThreads(node, stop, components.threads());
@@ -159,7 +169,8 @@ public final class NodeRuntime {
         shutdown.runAtEnd(ranges::releaseFork);
         this.journalTasks = workers.tasks().journal();
         this.events = workers.tasks().snapshots().events();
-        workers.addTo(threads, stop, environment.limits());
+        tasks().include(MonitoredTask.EVENTS, events::problems);
+        workers.addTo(threads, stop, environment.limits(), tasks());
         threads.add(ThreadRole.CORE, loop);
         threads.add(ThreadRole.STOP, newWatchdog(loop, workers.reader(), leaderReporter));
         NodeLoad load = loadOf(loop);
@@ -216,7 +227,8 @@ public final class NodeRuntime {
 
     private CoreLoop newCoreLoop(WorkerThreads workers, VolumeShare volume, long tickMillis) {
         Executor fileThread = task -> workers.reader().enqueue(task::run);
-        var peers = new TransportPeers(settings.plan(), components.transport(), components.journal(), fileThread);
+        var peers =
+                new TransportPeers(settings.plan(), components.transport(), components.journal(), fileThread, tasks());
         var ports = new TransportPorts(components.transport(), peers, clients, reporter, stop, instruments);
         NodeCore core = new NodeCore(
                 workers.tasks(),
@@ -261,7 +273,7 @@ public final class NodeRuntime {
             threads.get(ThreadRole.JOURNAL).start();
             threads.get(ThreadRole.APPLY).start();
             threads.get(ThreadRole.READ).start();
-            if (!components.journal().isVerified()) {
+            if (!components.journal().isVerified() || !events.isVerified()) {
                 threads.get(ThreadRole.VERIFY).start();
             }
             threads.get(ThreadRole.SNAPSHOT).start();
@@ -476,6 +488,10 @@ public final class NodeRuntime {
 
     public OptionalLong diskFreeBytes() {
         return components.freeSpace().bytes();
+    }
+
+    public TaskHealth tasks() {
+        return instruments.tasks();
     }
 
     public NodeInstruments instruments() {

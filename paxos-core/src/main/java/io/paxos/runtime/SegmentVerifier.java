@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.event.EventLog;
+import io.paxos.health.CallTimer;
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import io.paxos.node.JournalTasks;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the old segments that the start has skipped, and then ends. As part of the read task, each segment would
+ * Verifies the old segments and events that the start has skipped, and then ends. As part of the read task, each segment would
  * delay the replay, catch-up and holds.
  */
 final class SegmentVerifier implements SerialTask {
@@ -15,9 +19,13 @@ final class SegmentVerifier implements SerialTask {
 
     private final BatchQueue<Void> queue = new BatchQueue<>();
     private final JournalTasks journal;
+    private final EventLog events;
     private final StopSignal stop;
+    private final TaskHealth health;
 
-    SegmentVerifier(JournalTasks journal, StopSignal stop) {
+    SegmentVerifier(JournalTasks journal, EventLog events, StopSignal stop, TaskHealth health) {
+        this.events = events;
+        this.health = health;
         this.journal = journal;
         this.stop = stop;
     }
@@ -29,13 +37,25 @@ final class SegmentVerifier implements SerialTask {
 
     @Override
     public long begin() {
-        return journal.isVerified() ? DONE : 0;
+        return journal.isVerified() && events.isVerified() ? DONE : 0;
     }
 
     @Override
     public long runOnce() throws IOException {
-        ShortageRetry.run(
-                stop, () -> journal.verifyNextSegment(damage -> LOG.warn("damage in the retained log: {}", damage)));
-        return journal.isVerified() ? DONE : 0;
+        CallTimer.Calls calls = health.begin(MonitoredTask.FILE_READ);
+        try {
+            ShortageRetry.run(stop, this::verifyNext);
+        } finally {
+            calls.end();
+        }
+        return journal.isVerified() && events.isVerified() ? DONE : 0;
+    }
+
+    private void verifyNext() throws IOException {
+        if (journal.isVerified()) {
+            events.verifyNext();
+        } else {
+            journal.verifyNextSegment(damage -> LOG.warn("damage in the retained log: {}", damage));
+        }
     }
 }

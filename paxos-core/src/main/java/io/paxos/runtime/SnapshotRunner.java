@@ -68,7 +68,11 @@ final class SnapshotRunner implements SerialTask {
         if (!stop.isRequested()) {
             NodeThreads.clearInterrupt();
             worker.beforeTask(task);
-            tasks.run(task, applyQueue);
+            try {
+                tasks.run(task, applyQueue);
+            } finally {
+                worker.afterTask();
+            }
         }
     }
 

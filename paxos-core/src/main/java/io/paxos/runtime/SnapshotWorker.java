@@ -4,6 +4,9 @@ package io.paxos.runtime;
 import io.paxos.apply.PreparedRestore;
 import io.paxos.apply.SnapshotContent;
 import io.paxos.apply.SnapshotReadRequest;
+import io.paxos.health.CallTimer;
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import io.paxos.model.SnapshotId;
 import io.paxos.node.SharedLimits;
 import io.paxos.node.SnapshotTask;
@@ -24,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Queues the {@link SnapshotTasks} for the {@link SnapshotRunner}, so that neither the core nor the state machine
- * waits for them. Reports their results to the log and to the callers that wait for a snapshot.
+ * waits for them. Reports their results to the log, the health and the callers that wait for a snapshot.
  */
 final class SnapshotWorker implements SnapshotTasks.Host {
 
@@ -36,6 +39,7 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     private final WaitingCallers<Long> callers;
     private final StopSignal stop;
     private final NodeInstruments instruments;
+    private final TaskHealth health;
     private final SharedLimits limits;
     private final DutyCycleThrottle throttle;
     private final BatchQueue<SnapshotTask> queue = new BatchQueue<>();
@@ -60,6 +64,9 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     /** The last transfer, unless it has succeeded or failed. Only the snapshot thread uses this field. */
     private SnapshotId unfinished = SnapshotId.NONE;
 
+    /** The current step of a task. Only the snapshot thread uses this field. */
+    private CallTimer.@Nullable Calls step;
+
     // The write in progress. Only the snapshot thread uses these fields.
     private long writeStartNanos;
     private FlightEvents.@Nullable SnapshotEvent writeEvent;
@@ -75,6 +82,7 @@ final class SnapshotWorker implements SnapshotTasks.Host {
             SharedLimits limits) {
         this.limits = limits;
         this.instruments = instruments;
+        this.health = instruments.tasks();
         this.node = node;
         this.callers = new WaitingCallers<>(callbacks);
         this.stop = stop;
@@ -88,6 +96,14 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     void beforeTask(SnapshotTask task) {
         if (task instanceof SnapshotTask.Write) {
             unwritten.remove(); // the task releases its capture
+        }
+        step = health.begin(MonitoredTask.SNAPSHOT);
+    }
+
+    void afterTask() {
+        if (step != null) {
+            step.end();
+            step = null;
         }
     }
 
@@ -169,6 +185,10 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     @Override
     public void onWriteStep() {
         stepListener.run();
+        if (step != null) {
+            step.end();
+            step = health.begin(MonitoredTask.SNAPSHOT);
+        }
     }
 
     @Override
@@ -177,25 +197,42 @@ final class SnapshotWorker implements SnapshotTasks.Host {
         if (writeEvent != null) {
             writeEvent.finish(id);
         }
+        health.onSuccess(MonitoredTask.SNAPSHOT);
+        health.onSuccess(MonitoredTask.CHECKPOINT);
         instruments.onSnapshotStored();
         instruments.observers().report(TimingObservers.Measurement.SNAPSHOT_WRITTEN, nanos, id.bytes());
         LOG.info("{}: snapshot of slot {}, {} bytes, in {} ms", node, id.slot(), id.bytes(), nanos / 1_000_000);
     }
 
     @Override
+    public void afterFlush() {
+        health.onSuccess(MonitoredTask.SNAPSHOT);
+    }
+
+    @Override
     public void afterOffer(SnapshotId id) {
+        health.onSuccess(MonitoredTask.CHECKPOINT);
         long millis = (System.nanoTime() - writeStartNanos) / 1_000_000;
         LOG.info("{}: offers a checkpoint of slot {}, {} bytes, after {} ms", node, id.slot(), id.bytes(), millis);
     }
 
     @Override
+    public void onCopyFailed(long slot, IOException failure) {
+        NodeThreads.clearInterrupt();
+        health.onFailure(MonitoredTask.CHECKPOINT, failure);
+        LOG.warn("{}: no snapshot of slot {}, because the store cannot be copied", node, slot, failure);
+    }
+
+    @Override
     public void onWriteFailed(long slot, Throwable thrown) {
         NodeThreads.clearInterrupt();
+        health.onFailure(MonitoredTask.SNAPSHOT, thrown);
         LOG.warn("{}: no snapshot of slot {}; the log is kept until a later snapshot succeeds", node, slot, thrown);
     }
 
     @Override
     public void onUnsupported(long slot, UnsupportedOperationException thrown) {
+        health.onFailure(MonitoredTask.SNAPSHOT, thrown);
         if (!loggedUnsupported.equals(thrown.toString())) {
             loggedUnsupported = thrown.toString();
             StackTraceElement[] stack = thrown.getStackTrace();
@@ -213,6 +250,7 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     @Override
     public void onReceiving(SnapshotId id, long offset) {
         if (!unfinished.isNone() && !unfinished.equals(id)) {
+            health.onFailure(MonitoredTask.TRANSFER_IN, "a newer snapshot has replaced it");
             LOG.warn(
                     "{}: gives up the transfer of snapshot {} for a newer one. If this repeats, raise"
                             + " snapshotRetainedBytesMax on the other members, or snapshotFetchBytesPerSecond here",
@@ -278,6 +316,7 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     @Override
     public void onReceived(SnapshotId id) {
         unfinished = SnapshotId.NONE;
+        health.onSuccess(MonitoredTask.TRANSFER_IN);
         LOG.info("{}: has received and verified snapshot {}, and installs it", node, id);
         instruments.onSnapshotStored();
     }
@@ -285,11 +324,13 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     @Override
     public void onReceiveFailed(SnapshotId id, IOException failure) {
         unfinished = SnapshotId.NONE;
+        health.onFailure(MonitoredTask.TRANSFER_IN, failure);
         LOG.warn("{}: snapshot {} could not be received; fetching it again: {}", node, id, failure.toString());
     }
 
     @Override
     public void onServeFailed(SnapshotReadRequest read, IOException failure) {
+        health.onFailure(MonitoredTask.TRANSFER_OUT, failure);
         LOG.warn("{}: snapshot {} cannot be read for another member: {}", node, read.wanted(), failure.toString());
     }
 
@@ -297,6 +338,9 @@ final class SnapshotWorker implements SnapshotTasks.Host {
     @Override
     public void onArchiveRefused() {
         long count = refusedArchives.incrementAndGet();
+        if (count >= 4) {
+            health.onFailure(MonitoredTask.TRANSFER_OUT, "it has its state in memory, and this node has a store");
+        }
         if (count >= 4 && Long.bitCount(count) == 1) {
             LOG.warn(
                     "{}: a member with its state in memory needs a snapshot, but this node has only a store;"

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -29,9 +31,11 @@ public final class TimingObservers {
     }
 
     private final String node;
+    private final TaskHealth tasks;
     private volatile List<Observer> observers = List.of();
 
-    TimingObservers(String node) {
+    TimingObservers(String node, TaskHealth tasks) {
+        this.tasks = tasks;
         this.node = node;
     }
 
@@ -39,6 +43,7 @@ public final class TimingObservers {
     public synchronized Runnable add(Observer observer) {
         List<Observer> next = new ArrayList<>(observers);
         next.add(observer);
+        tasks.onSuccess(MonitoredTask.OBSERVER);
         observers = next;
         return () -> remove(observer);
     }
@@ -64,6 +69,7 @@ public final class TimingObservers {
                 throw fatal;
             } catch (Throwable thrown) {
                 if (remove(current.get(i))) {
+                    tasks.onFailure(MonitoredTask.OBSERVER, thrown);
                     LOG.warn("{}: a timing observer failed and was removed: {}", node, thrown.toString(), thrown);
                 }
             }

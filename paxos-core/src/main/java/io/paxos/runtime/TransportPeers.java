@@ -2,6 +2,8 @@
 package io.paxos.runtime;
 
 import io.paxos.driver.PeerPorts;
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import io.paxos.journal.Journal;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
@@ -38,6 +40,7 @@ final class TransportPeers implements PeerPorts {
     private final Transport transport;
     private final Journal journal;
     private final Executor fileThread;
+    private final TaskHealth tasks;
     private final MemberId self;
     private final long boot;
 
@@ -45,7 +48,8 @@ final class TransportPeers implements PeerPorts {
     private final AtomicReference<@Nullable List<MemberAddress>> unwritten = new AtomicReference<>();
 
     /** @param fileThread runs the writes in order, and ends before the journal closes */
-    TransportPeers(FoundingPlan plan, Transport transport, Journal journal, Executor fileThread) {
+    TransportPeers(FoundingPlan plan, Transport transport, Journal journal, Executor fileThread, TaskHealth tasks) {
+        this.tasks = tasks;
         this.plan = plan;
         this.transport = transport;
         this.journal = journal;
@@ -103,7 +107,9 @@ final class TransportPeers implements PeerPorts {
         FrameCodec.encode(frame, content);
         try {
             journal.writeAddresses(content.flip());
+            tasks.onSuccess(MonitoredTask.ADDRESSES);
         } catch (IOException failed) {
+            tasks.onFailure(MonitoredTask.ADDRESSES, failed);
             LOG.warn("{}: cannot update the stored addresses of the members: {}", self.node(), failed.getMessage());
         }
     }

@@ -3,6 +3,7 @@ package io.paxos.runtime;
 
 import io.paxos.apply.DiskState;
 import io.paxos.apply.LogApplier;
+import io.paxos.health.TaskHealth;
 import io.paxos.model.DurableState;
 import io.paxos.model.SessionId;
 import io.paxos.node.NodeWorkers;
@@ -64,16 +65,18 @@ record WorkerThreads(
                         instruments,
                         components.environment().idleCheckMillis()),
                 new ApplyWorker(node, tasks.applier(), appliesInline, stop, instruments),
-                new DiskReader(tasks.journal(), tasks.snapshots(), stop),
+                new DiskReader(tasks.journal(), tasks.snapshots(), stop, instruments.tasks()),
                 snapshots);
     }
 
     /** Adds the tasks without starting them. */
-    void addTo(NodeThreads threads, StopSignal stop, SharedLimits limits) {
+    void addTo(NodeThreads threads, StopSignal stop, SharedLimits limits, TaskHealth health) {
         threads.add(ThreadRole.JOURNAL, journal);
         threads.add(ThreadRole.APPLY, apply);
         threads.add(ThreadRole.READ, reader);
-        threads.add(ThreadRole.VERIFY, new SegmentVerifier(tasks.journal(), stop));
+        threads.add(
+                ThreadRole.VERIFY,
+                new SegmentVerifier(tasks.journal(), tasks.snapshots().events(), stop, health));
         threads.add(ThreadRole.SNAPSHOT, new SnapshotRunner(snapshots, tasks.snapshots(), apply::put, limits, stop));
     }
 

@@ -116,6 +116,7 @@ final class LayerTable {
                         "time",
                         "placement"));
         MAY_USE.put("instance", Set.of());
+        MAY_USE.put("health", Set.of());
         Set<String> simulated = new HashSet<>(MAY_USE.keySet());
         simulated.add(HOST);
         MAY_USE.put("callback", Set.of());

@@ -10,6 +10,7 @@ import io.paxos.apply.ReadTask;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.RecordLog;
+import io.paxos.health.TaskHealth;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,8 @@ class CallbackExecutorTest {
                 backlogMax,
                 new FaultyParts(1, new RecordLog(), 1),
                 new StopSignal(),
-                ThreadSource.OWN);
+                ThreadSource.OWN,
+                new TaskHealth(System::nanoTime));
     }
 
     @Test
@@ -39,7 +41,9 @@ class CallbackExecutorTest {
     @Test
     void everySubmissionCompletesOnce() {
         OpenSubmissions open = new OpenSubmissions(
-                callbacks(2), new CommandMeter(new NodeClock(), new TimingObservers("n1")), () -> {});
+                callbacks(2),
+                new CommandMeter(new NodeClock(), new TimingObservers("n1", new TaskHealth(System::nanoTime))),
+                () -> {});
         open.open(outcome -> completed.add("a")).complete(NodeOutcomes.NO_LEADER);
         OpenSubmissions.Ticket late = open.open(outcome -> completed.add("b"));
         open.completeAll(NodeOutcomes.CLOSED);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.apply.CapturedState;
 import io.paxos.apply.LogIndex;
 import io.paxos.apply.SnapshotContent;
+import io.paxos.health.TaskHealth;
 import io.paxos.host.HostParts;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
@@ -53,7 +54,13 @@ class CaptureReleaseTest {
         worker = new SnapshotWorker(
                 "n1",
                 new CallbackExecutor(
-                        "n1", null, 100, new SnapshotWorkerTest.NodeListenerOfNothing(), stop, ThreadSource.OWN),
+                        "n1",
+                        null,
+                        100,
+                        new SnapshotWorkerTest.NodeListenerOfNothing(),
+                        stop,
+                        ThreadSource.OWN,
+                        new TaskHealth(System::nanoTime)),
                 stop,
                 new DutyCycleThrottle(100, stop),
                 new NodeInstruments("n1", new NodeClock(), 20),

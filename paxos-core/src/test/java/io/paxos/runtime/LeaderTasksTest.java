@@ -5,6 +5,7 @@ import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.health.TaskHealth;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -20,13 +21,19 @@ class LeaderTasksTest {
     private final AtomicLong nowNanos = new AtomicLong();
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
     private volatile boolean lacksThreads;
-    private final LeaderTasks tasks = new LeaderTasks("n1", new StopSignal(), Runnable::run, nowNanos::get, thread -> {
-        if (lacksThreads) {
-            throw new OutOfMemoryError("unable to create native thread");
-        }
-        threads.add(thread);
-        thread.start();
-    });
+    private final LeaderTasks tasks = new LeaderTasks(
+            "n1",
+            new StopSignal(),
+            Runnable::run,
+            nowNanos::get,
+            thread -> {
+                if (lacksThreads) {
+                    throw new OutOfMemoryError("unable to create native thread");
+                }
+                threads.add(thread);
+                thread.start();
+            },
+            new TaskHealth(System::nanoTime));
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     @AfterEach

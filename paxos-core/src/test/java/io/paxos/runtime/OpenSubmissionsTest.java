@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.NodeOutcomes;
+import io.paxos.health.TaskHealth;
 import io.paxos.session.client.CommandOutcome;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,7 +29,8 @@ class OpenSubmissionsTest {
 
     private void create(@Nullable Executor executor) {
         var listener = new SnapshotWorkerTest.NodeListenerOfNothing();
-        callbacks = new CallbackExecutor("n1", executor, 100, listener, new StopSignal(), ThreadSource.OWN);
+        callbacks = new CallbackExecutor(
+                "n1", executor, 100, listener, new StopSignal(), ThreadSource.OWN, new TaskHealth(System::nanoTime));
         CommandMeter meter = new NodeInstruments("n1", new NodeClock(), 20).commands();
         submissions = new OpenSubmissions(callbacks, meter, () -> events.add("core"));
     }

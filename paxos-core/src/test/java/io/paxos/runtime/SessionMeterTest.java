@@ -3,6 +3,7 @@ package io.paxos.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.health.TaskHealth;
 import io.paxos.model.Command;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class SessionMeterTest {
 
     private long nowNanos;
-    private final TimingObservers observers = new TimingObservers("n1");
+    private final TimingObservers observers = new TimingObservers("n1", new TaskHealth(System::nanoTime));
     private final CommandMeter meter = new CommandMeter(new NodeClock(() -> nowNanos), observers);
     private final SessionMeter session = new SessionMeter(meter);
 

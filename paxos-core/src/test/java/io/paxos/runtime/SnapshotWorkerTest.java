@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
+import io.paxos.health.TaskHealth;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
@@ -61,7 +62,14 @@ class SnapshotWorkerTest {
     private SnapshotWorker newWorker(StopSignal stop) {
         return new SnapshotWorker(
                 "n7",
-                new CallbackExecutor("n7", null, 100, new NodeListenerOfNothing(), stop, ThreadSource.OWN),
+                new CallbackExecutor(
+                        "n7",
+                        null,
+                        100,
+                        new NodeListenerOfNothing(),
+                        stop,
+                        ThreadSource.OWN,
+                        new TaskHealth(System::nanoTime)),
                 stop,
                 new DutyCycleThrottle(100, stop),
                 new NodeInstruments("n7", new NodeClock(), 20),

@@ -3,6 +3,7 @@ package io.paxos.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.health.TaskHealth;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.journal.SegmentedJournal;
@@ -34,7 +35,8 @@ class TransportPeersTest {
         SegmentedJournal.format(storage, CLUSTER, SELF, new Incarnation(1));
         journal = SegmentedJournal.open(storage, CLUSTER, SELF, JournalOptions.DEFAULT);
         FoundingPlan plan = new FoundingPlan(List.of(SELF), new QuorumSystem.Majority(), 64);
-        peers = new TransportPeers(plan, new InProcessNetwork().transport(SELF), journal, writes::add);
+        peers = new TransportPeers(
+                plan, new InProcessNetwork().transport(SELF), journal, writes::add, new TaskHealth(System::nanoTime));
     }
 
     @AfterEach

@@ -107,6 +107,7 @@ final class KvServer implements AutoCloseable {
     private final Settings settings;
     private final NettyTransport transport;
     private final KvBackend backend;
+    private final KvStores stores;
     private final ClientSecurity security;
     private final InfoPage page;
     private final CompletableFuture<String> endReason = new CompletableFuture<>();
@@ -114,7 +115,9 @@ final class KvServer implements AutoCloseable {
     private @Nullable NettyClientEndpoint endpoint;
     private @Nullable KvAdmin admin;
 
-    private KvServer(Settings settings, KvBackend backend, NettyTransport transport, ClientSecurity security) {
+    private KvServer(
+            Settings settings, KvBackend backend, KvStores stores, NettyTransport transport, ClientSecurity security) {
+        this.stores = stores;
         this.settings = settings;
         this.backend = backend;
         this.security = security;
@@ -137,7 +140,7 @@ final class KvServer implements AutoCloseable {
         KvBackend backend = groups == null
                 ? new NodeBackend(settings, stores.create(), transport)
                 : new HostBackend(settings, groups, stores, transport);
-        KvServer server = new KvServer(settings, backend, transport, security);
+        KvServer server = new KvServer(settings, backend, stores, transport, security);
         try {
             server.listen();
             server.admin = admin.isEnabled() ? new KvAdmin(admin, settings, server.page, backend) : null;
@@ -205,6 +208,7 @@ final class KvServer implements AutoCloseable {
             LOG.info("{}: PaxosClient connects to {}", settings.id(), newEndpoint.localAddress());
         }
         security.start(started::register, Objects.requireNonNull(listener), endpoint);
+        started.register(stores.status());
         monitor(started);
     }
 

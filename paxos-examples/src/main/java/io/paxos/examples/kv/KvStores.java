@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.EndpointStatus;
 import io.paxos.rocksdb.engine.RocksMemory;
 import io.paxos.rocksdb.engine.RocksStore;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,11 @@ final class KvStores implements AutoCloseable {
         return rocksMemory == null
                 ? new KvStateMachine()
                 : new DiskKvStateMachine(new RocksStore(rocksMemory), reclaimer);
+    }
+
+    /** Returns the problems of the background work, for the server's health. */
+    EndpointStatus status() {
+        return reclaimer;
     }
 
     @Override

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.EndpointStatus;
 import io.paxos.examples.kv.CompactionSchedule.Sizes;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -17,8 +22,10 @@ import org.slf4j.LoggerFactory;
  * Frees the disk space of deleted, expired and shortened values, for all open stores of a server. Without it, only
  * later writes would do that. It uses one thread, and nothing enters the log.
  */
-final class SpaceReclaimer {
+final class SpaceReclaimer implements EndpointStatus {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
+
+    private static final String PROBLEM = "a store no longer frees its disk space, until a restart";
 
     /** The pause between two rounds, and the longest time that a round deletes the expired rows of one store. */
     private static final long ROUND_MILLIS = 2_000;
@@ -27,6 +34,7 @@ final class SpaceReclaimer {
     private static final long STEP_PAUSE_NANOS = 1_000_000;
 
     private final Map<DiskKvStateMachine, CompactionSchedule> stores = new ConcurrentHashMap<>();
+    private final Set<DiskKvStateMachine> failedStores = ConcurrentHashMap.newKeySet();
     private final boolean hasThread;
 
     /** Null while no store is open. */
@@ -54,6 +62,7 @@ final class SpaceReclaimer {
 
     synchronized void remove(DiskKvStateMachine store) {
         stores.remove(store);
+        failedStores.remove(store);
         if (stores.isEmpty() && timer != null) {
             timer.shutdown();
             timer = null;
@@ -65,11 +74,26 @@ final class SpaceReclaimer {
             try {
                 reclaim(store, schedule);
             } catch (IOException | RuntimeException failed) {
-                if (stores.remove(store, schedule)) { // otherwise the store was closed meanwhile
-                    LOG.warn("a store no longer frees its disk space, until a restart: {}", failed.toString());
-                }
+                onFailure(store, schedule, failed);
             }
         });
+    }
+
+    private synchronized void onFailure(DiskKvStateMachine store, CompactionSchedule schedule, Exception failed) {
+        if (stores.remove(store, schedule)) { // otherwise the store was closed meanwhile
+            failedStores.add(store);
+            LOG.warn("{}: {}", PROBLEM, failed.toString());
+        }
+    }
+
+    @Override
+    public Optional<Instant> certificateExpiry() {
+        return Optional.empty();
+    }
+
+    @Override
+    public List<String> problems() {
+        return failedStores.isEmpty() ? List.of() : List.of(PROBLEM);
     }
 
     private static void reclaim(DiskKvStateMachine store, CompactionSchedule schedule) throws IOException {

@@ -11,6 +11,7 @@ import io.paxos.examples.kv.KvCommand.Operation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -151,5 +152,17 @@ class SpaceReclaimerTest {
         Sizes grown = new Sizes(MIB, 900 * MIB, 11 * MIB, 1_000 * MIB);
         assertFalse(schedule.isDue(grown, CompactionSchedule.PAUSE_MILLIS_MIN - 1));
         assertTrue(schedule.isDue(grown, CompactionSchedule.PAUSE_MILLIS_MIN));
+    }
+
+    @Test
+    void storeThatNoLongerFreesSpaceIsAProblemUntilItCloses() throws Exception {
+        try (StorePair pair = new StorePair(home)) {
+            pair.rows.close();
+            pair.reclaimer.runRound();
+            assertEquals(List.of("a store no longer frees its disk space, until a restart"), pair.reclaimer.problems());
+
+            pair.reclaimer.remove(pair.disk);
+            assertEquals(List.of(), pair.reclaimer.problems());
+        }
     }
 }

@@ -133,7 +133,12 @@ public final class NettyClientEndpoint implements AutoCloseable {
         if (fileTls != null) {
             fileTls.start();
         }
-        unregister = fileTls == null ? () -> {} : gateway.register(fileTls);
+        Runnable unregisterTls = fileTls == null ? () -> {} : gateway.register(fileTls);
+        Runnable unregisterGuard = guard == null ? () -> {} : gateway.register(guard);
+        unregister = () -> {
+            unregisterTls.run();
+            unregisterGuard.run();
+        };
     }
 
     /**

@@ -524,7 +524,13 @@ class LoginTest {
         assertEquals(
                 new Refusal(Reason.CLOSING, "the check of the login took too long"),
                 wire(HELLO).expect(Refusal.class));
+        String reason =
+                "the guard of a client endpoint has failed (java.lang.IllegalArgumentException): clients cannot log in";
+        assertTrue(cluster.leader().health().reasons().contains(reason));
         never.complete(Optional.empty());
+        cluster.await(
+                "a check has succeeded",
+                () -> !cluster.leader().health().reasons().contains(reason));
     }
 
     @Test

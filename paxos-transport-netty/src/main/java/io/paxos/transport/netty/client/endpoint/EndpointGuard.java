@@ -2,12 +2,17 @@
 package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.ClientGateway;
+import io.paxos.EndpointStatus;
+import io.paxos.health.MonitoredTask;
+import io.paxos.health.TaskHealth;
 import io.paxos.transport.netty.ClientGuard;
 import io.paxos.transport.netty.ClientLogin;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.GroupGuard;
 import io.paxos.transport.netty.connect.EventLoops;
+import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,7 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the application's {@link ClientGuard} and {@link GroupGuard} outside the event loops. Thread-safe. */
-public final class EndpointGuard {
+public final class EndpointGuard implements EndpointStatus {
 
     private static final int THREADS_MAX = 4;
     private static final int IDLE_SECONDS = 2;
@@ -30,6 +35,7 @@ public final class EndpointGuard {
     private final @Nullable GroupGuard groupGuard;
     private final int userSessionsMax;
     private final ThreadPoolExecutor pool;
+    private final TaskHealth health = new TaskHealth(System::nanoTime);
     private final AtomicLong generation = new AtomicLong();
 
     /** Creates no thread yet. */
@@ -87,8 +93,11 @@ public final class EndpointGuard {
         CompletableFuture<T> verdict = new CompletableFuture<>();
         Runnable task = () -> {
             try {
-                verdict.complete(check.get());
+                T result = health.call(MonitoredTask.ENDPOINT, check);
+                health.onSuccess(MonitoredTask.ENDPOINT);
+                verdict.complete(result);
             } catch (Throwable thrown) { // errors too, or an open connection would keep its right
+                health.onFailure(MonitoredTask.ENDPOINT, thrown);
                 verdict.completeExceptionally(thrown);
             }
         };
@@ -103,6 +112,16 @@ public final class EndpointGuard {
             }
         });
         return verdict;
+    }
+
+    @Override
+    public Optional<Instant> certificateExpiry() {
+        return Optional.empty();
+    }
+
+    @Override
+    public List<String> problems() {
+        return health.reasons();
     }
 
     /** Ends the threads. Call it after the channels are closed. */
