@@ -87,6 +87,8 @@ public interface StateMachine {
      * <p>Only the node that receives the command calls this method. Any thread may call it, concurrently with all other
      * methods. It must be fast, and must not read or change the state.
      *
+     * <p>If it does not return for ten seconds, the health reports that. The log of a host then gives up the command.
+     *
      * @param command the bytes that {@link #apply} would get; do not change or keep them
      * @throws RuntimeException to refuse the command, which then has no effect
      */

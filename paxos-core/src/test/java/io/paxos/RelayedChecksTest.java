@@ -12,6 +12,7 @@ import io.paxos.testing.TestHostCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -165,6 +166,34 @@ class RelayedChecksTest {
                 resumed.complete(null);
                 assertEquals("1", new String(stuck.join(), UTF_8));
                 assertEquals("2", new String(next.join(), UTF_8));
+            } finally {
+                resumed.complete(null);
+            }
+        }
+    }
+
+    @Test
+    void otherCommandsPassAValidationThatNeverReturnsAndTheHealthNamesIt() throws InterruptedException {
+        try (var cluster = start(1)) {
+            try {
+                CompletableFuture<byte[]> stuck = cluster.host(2).log(1).submit("hang".getBytes(UTF_8), TIMEOUT);
+                hanging.acquire();
+                assertEquals("1", submit(cluster.host(1).log(1), "add"));
+
+                String message =
+                        assertThrows(CompletionException.class, stuck::join).getMessage();
+                assertTrue(message.contains("validation of this command does not return"), message);
+                assertEquals("2", submit(cluster.host(2).log(1), "add"));
+                assertEquals(0, hanging.availablePermits(), "the copies of the command block no further thread");
+
+                cluster.await("the health names it", () -> cluster.host(1).health().reasons().stream()
+                        .anyMatch(reason ->
+                                reason.startsWith("group 1: validate(), keys() or requiredRelease() has hung")));
+                resumed.complete(null);
+                cluster.await(
+                        "the reason ends",
+                        () -> cluster.host(1).health().reasons().isEmpty());
+                assertEquals("3", submit(cluster.host(2).log(1), "add"), "the late validation has no effect");
             } finally {
                 resumed.complete(null);
             }

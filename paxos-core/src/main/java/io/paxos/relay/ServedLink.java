@@ -5,6 +5,7 @@ import io.paxos.exchange.ExchangeValidator;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
+import io.paxos.relay.CheckExecutor.Admission;
 import io.paxos.relay.RelayMessage.Attached;
 import io.paxos.relay.RelayMessage.Ended;
 import io.paxos.relay.RelayMessage.Gap;
@@ -106,19 +107,31 @@ final class ServedLink {
     private final class Attachment implements SessionReceiver {
         private final SessionId session;
 
-        /** Only the replica's checks use the fence. */
+        /** Only the replica's checks use the fence, one at a time. */
         private final RejectionFence fence = new RejectionFence();
 
         Attachment(SessionId session) {
             this.session = session;
         }
 
+        /** A check that has overtaken an earlier one of this attachment ends it, because the fence needs their order. */
         void checkAndSubmit(Submit submit) {
+            if (!replica.checks().tryUse(fence)) {
+                ended("its state machine's validation of an earlier command hangs");
+                return;
+            }
             List<Command> commands = submit.commands();
             List<Command> accepted = new ArrayList<>(commands.size());
             for (int index = 0; index < commands.size(); index++) {
                 Command command = commands.get(index);
-                if (accepts(command, submit.requiredRelease(index))) {
+                boolean isSessionStep =
+                        command.kind() == Command.Kind.SESSION_OPEN || command.kind() == Command.Kind.SESSION_CLOSE;
+                Admission admission =
+                        isSessionStep ? Admission.VALIDATE : replica.checks().admit(command.payload());
+                if (admission == Admission.DROP) {
+                    break;
+                }
+                if (accepts(command, submit.requiredRelease(index), admission == Admission.REJECT)) {
                     accepted.add(
                             command.kind() == Command.Kind.EXCHANGE
                                     ? exchangeValidator().mark(command)
@@ -130,13 +143,14 @@ final class ServedLink {
             }
         }
 
-        private boolean accepts(Command command, int requiredRelease) {
+        private boolean accepts(Command command, int requiredRelease, boolean hangs) {
             long sequence = command.sequence();
             if (fence.isBlocked(sequence)) {
                 return false;
             }
-            String problem =
-                    switch (command.kind()) {
+            String problem = hangs
+                    ? "the state machine's validation of this command does not return"
+                    : switch (command.kind()) {
                         case COMMAND -> problemOf(command.payload(), requiredRelease);
                         case TRANSACTION, EXCHANGE -> exchangeValidator().problemOf(command);
                         default -> null;

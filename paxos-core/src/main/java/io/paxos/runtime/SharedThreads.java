@@ -98,7 +98,8 @@ public final class SharedThreads extends ThreadSource {
 
     /** Returns an executor for calls of one group's state machine besides {@code apply}. They may hang alike. */
     public CheckExecutor newCheckExecutor(int group, long bytesMax) {
-        return new CheckQueue(new ApplyExecutor(appliers.at(group), workers, System::nanoTime), bytesMax);
+        return new CheckQueue(
+                new ApplyExecutor(appliers.at(group), workers, System::nanoTime), bytesMax, System::nanoTime);
     }
 
     /** A thread serves other groups too, so a hanging state machine must not hold it. */
