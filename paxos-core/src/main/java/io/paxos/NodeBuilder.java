@@ -336,8 +336,8 @@ public final class NodeBuilder {
 
     /**
      * Sets the state machine. It must be in its initial state, because the node restores it from the directory. So
-     * {@link #start} refuses an instance that another node has used, unless it has no fields. A {@link DiskStateMachine}
-     * may be used again after its node has ended.
+     * {@link #start} refuses an instance that another node has used, unless it has no fields. A store
+     * ({@link DiskStateMachine}) may be used again after its node has ended.
      */
     public NodeBuilder stateMachine(StateMachine stateMachine) {
         this.stateMachine = stateMachine;

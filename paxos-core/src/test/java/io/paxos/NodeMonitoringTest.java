@@ -168,7 +168,8 @@ class NodeMonitoringTest {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(cluster.directory(1), "*.snap")) {
             files.forEach(file -> assertTrue(file.toFile().setLastModified(System.currentTimeMillis() - hour)));
         }
-        try (PaxosNode node = startAlone()) {
+        try (PaxosNode node = cluster.start(1)) {
+            node.awaitReady(TIMEOUT);
             assertTrue(node.status().snapshotAgeMillis().orElseThrow() >= hour);
             node.snapshot().join();
             assertTrue(node.status().snapshotAgeMillis().orElseThrow() < hour);

@@ -131,8 +131,8 @@ public final class EventLog {
     }
 
     /**
-     * Reads one file that the start has kept, so that its damage is known before a reader needs it. One thread at a time
-     * may call this.
+     * Reads one file that the start has kept, so that its damage is known before a reader needs it. One thread at a
+     * time may call this.
      *
      * @throws IOException if the file cannot be opened at the moment
      */

@@ -114,7 +114,7 @@ final class ServedLink {
             this.session = session;
         }
 
-        /** A check that has overtaken an earlier one of this attachment ends it, because the fence needs their order. */
+        /** Ends the attachment if this check has overtaken an earlier one, because the fence needs their order. */
         void checkAndSubmit(Submit submit) {
             if (!replica.checks().tryUse(fence)) {
                 ended("its state machine's validation of an earlier command hangs");

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the old segments and events that the start has skipped, and then ends. As part of the read task, each segment would
- * delay the replay, catch-up and holds.
+ * Verifies the old segments and events that the start has skipped, and then ends. As part of the read task, each
+ * file would delay the replay, catch-up and holds.
  */
 final class SegmentVerifier implements SerialTask {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentVerifier.class);
