@@ -95,6 +95,9 @@ public interface LogReader {
      * <p>The publisher never completes. It retries a failure if {@link #canRetry} allows it. Other failures reach
      * {@code onError}. Signals run like callbacks of a future, or inside {@code request}.
      *
+     * <p>It stays with this log, so it misses the keys that a split takes away. {@code LogConsumer.ofGroups} follows
+     * them.
+     *
      * <p>A node or client serves any number of subscribers in turns. When it ends, each gets {@code onError}, even
      * without demand.
      */

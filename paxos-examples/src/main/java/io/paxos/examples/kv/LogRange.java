@@ -46,6 +46,13 @@ final class LogRange {
         return call(() -> from.resolve(reader));
     }
 
+    /** Like {@link #start}, for a child that is older than the command. A position names no entry there. */
+    Position startOfChild(LogReader child) throws InterruptedException {
+        return from.equals(LogStart.END)
+                ? start(child)
+                : call(() -> child.first().join());
+    }
+
     /** Returns the result of the request. With {@code --follow}, repeats it after each transient failure. */
     <T> T call(Request<T> request) throws InterruptedException {
         while (true) {

@@ -6,6 +6,8 @@ import io.paxos.examples.cli.OptionTime;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.model.NodeId;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +29,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Removes the hold of a reader that has stopped permanently, so that the nodes can trim their logs.",
+            "The groups that were split from --group have inherited the hold, and lose it too.",
             "A member that is not reached keeps the hold, and the command fails. Repeat it when that member runs."
         },
         footer = {"", "Exit code: 0 no member has the hold; 1 failed, or missed a member; 2 invalid flags."})
@@ -55,8 +58,11 @@ final class LogReleaseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        return servers.run(spec.commandLine(), reader -> {
-            List<NodeId> missed = release(reader);
+        return servers.run(spec.commandLine(), logs -> {
+            Set<NodeId> missed = new TreeSet<>(release(logs.reader()));
+            for (int child : logs.children()) {
+                missed.addAll(release(logs.readerOf(child)));
+            }
             if (!missed.isEmpty()) {
                 throw new OperatorException("the hold " + name + " may remain on "
                         + missed.stream().map(NodeId::toString).collect(Collectors.joining(", "))

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
 import io.paxos.OtherLogException;
 import io.paxos.examples.cli.ClusterOption.Address;
@@ -29,7 +28,7 @@ final class LogServers {
     /** The work of one command. */
     interface ReaderTask {
         /** Returns the exit code. */
-        int run(LogReader reader) throws IOException, InterruptedException, OperatorException;
+        int run(LogFamily logs) throws IOException, InterruptedException, OperatorException;
     }
 
     @Option(
@@ -44,6 +43,9 @@ final class LogServers {
             paramLabel = "N",
             description = "The group whose log to use, if the servers run with --groups.")
     private @Nullable Integer group;
+
+    @Option(names = "--only-group", description = "Ignore the groups that were split from --group.")
+    private boolean isOnlyGroup;
 
     @Mixin
     LoginOptions login = new LoginOptions();
@@ -61,7 +63,7 @@ final class LogServers {
             OptionRange.require(command, "--group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
         }
         try (PaxosClient client = connect()) {
-            return runUnwrapped(task, (group == null ? client : client.group(group)).reader());
+            return runUnwrapped(task, new LogFamily(client, group, !isOnlyGroup));
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(command, invalid.getMessage(), invalid);
         } catch (LogTrimmedException | OtherLogException | RemoteReadException failed) {
@@ -78,10 +80,10 @@ final class LogServers {
         return builder.connect();
     }
 
-    private static int runUnwrapped(ReaderTask task, LogReader reader)
+    private static int runUnwrapped(ReaderTask task, LogFamily logs)
             throws IOException, InterruptedException, OperatorException {
         try {
-            return task.run(reader);
+            return task.run(logs);
         } catch (CompletionException wrapper) {
             throw wrapper.getCause() instanceof RuntimeException cause ? cause : wrapper;
         }

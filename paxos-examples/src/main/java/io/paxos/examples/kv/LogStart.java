@@ -7,6 +7,8 @@ import io.paxos.model.Position;
 /** The value of {@code --from}: a position, {@code first} or {@code end}. */
 interface LogStart {
 
+    LogStart END = reader -> reader.end().join();
+
     /** Returns the position. It may ask the cluster, and wait for the answer. */
     Position resolve(LogReader reader);
 
@@ -17,7 +19,7 @@ interface LogStart {
                 return reader -> reader.first().join();
             }
             if (text.equalsIgnoreCase("end")) {
-                return reader -> reader.end().join();
+                return END;
             }
             if (!text.contains(":")) {
                 throw new IllegalArgumentException("'" + text + "' is not first, end or a position such as 42:0");

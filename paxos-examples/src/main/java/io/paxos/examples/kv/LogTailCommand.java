@@ -8,7 +8,13 @@ import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,6 +32,8 @@ import picocli.CommandLine.Spec;
         },
         footer = {"", "Exit code: 0 done; 1 failed; 2 invalid flags; 3 the output is closed or full."})
 final class LogTailCommand implements Callable<Integer> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogTailCommand.class);
 
     private static final int OUTPUT_FAILED = 3;
     private static final Duration FOLLOW_WAIT = Duration.ofSeconds(5);
@@ -45,13 +53,45 @@ final class LogTailCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
+    private final Set<Integer> reported = new HashSet<>();
+
     @Override
     public Integer call() throws Exception {
         OptionRange.require(spec.commandLine(), "--count", count, 1, Long.MAX_VALUE);
         return servers.run(spec.commandLine(), this::print);
     }
 
-    private int print(LogReader reader) throws InterruptedException {
+    private int print(LogFamily logs) throws InterruptedException {
+        try (ParallelTasks tasks = new ParallelTasks("log-tail")) {
+            reportChildren(logs);
+            if (range.follows() && logs.includesChildren()) {
+                tasks.start(() -> {
+                    while (true) {
+                        TimeUnit.MILLISECONDS.sleep(LogFamily.POLL_MILLIS);
+                        reportChildren(logs);
+                    }
+                });
+            }
+            return printEntries(logs.reader());
+        }
+    }
+
+    /** The positions of two groups overlap, so their entries cannot share one output. */
+    private void reportChildren(LogFamily logs) {
+        PrintWriter err = spec.commandLine().getErr();
+        try {
+            for (int child : logs.children()) {
+                if (reported.add(child)) {
+                    err.println("group " + child + " was split from this log, and has the later entries of its keys;"
+                            + " print them with 'log tail --group " + child + "'");
+                }
+            }
+        } catch (CompletionException failure) {
+            LOG.debug("cannot list the groups", failure); // The log itself may be readable.
+        }
+    }
+
+    private int printEntries(LogReader reader) throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         Position from = range.start(reader);
         Position end = range.end(reader);

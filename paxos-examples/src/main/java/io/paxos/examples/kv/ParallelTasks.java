@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Runs the blocking tasks of one command, each on its own thread. A task may start further ones. */
+final class ParallelTasks implements AutoCloseable {
+    private static final long CLOSE_SECONDS_MAX = 15;
+
+    interface Task {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private final ExecutorService threads;
+    private final CompletionService<Boolean> ended;
+    private final AtomicInteger open = new AtomicInteger();
+
+    ParallelTasks(String threadName) {
+        threads = Executors.newCachedThreadPool(new DefaultThreadFactory(threadName, true));
+        ended = new ExecutorCompletionService<>(threads);
+    }
+
+    void start(Task task) {
+        open.incrementAndGet();
+        var unused = ended.submit(() -> {
+            task.run();
+            return true;
+        });
+    }
+
+    /** Returns when all tasks have ended, or throws the first failure. */
+    void awaitAll() throws IOException, InterruptedException {
+        for (; open.get() > 0; open.decrementAndGet()) {
+            try {
+                var unused = ended.take().get();
+            } catch (ExecutionException failed) {
+                if (failed.getCause() instanceof IOException cause) {
+                    throw cause;
+                }
+                throw failed.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failed);
+            }
+        }
+    }
+
+    /** Interrupts the remaining tasks, and waits for them. */
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        try {
+            var unused = threads.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
