@@ -7,6 +7,7 @@ import io.paxos.journal.JournalException;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.runtime.FileHostStorage;
 import io.paxos.storage.FileStorage;
+import io.paxos.storage.ForeignFiles;
 import io.paxos.storage.Storage;
 import java.io.Closeable;
 import java.io.IOException;
@@ -83,6 +84,6 @@ record HostDirectory(Storage root, Closeable lock, HostIdentity identity, FileHo
     }
 
     private static boolean isEmpty(Storage directory) throws IOException {
-        return directory.list().stream().allMatch("lost+found"::equals);
+        return directory.list().stream().allMatch(ForeignFiles::isForeign);
     }
 }

@@ -6,6 +6,7 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.placement.KeyRanges;
 import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.storage.ForeignFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * The backups of groups in a directory and its direct subdirectories. Each host writes its own file for a group, so the
- * hosts can share a directory.
+ * hosts can share a directory. Next to a manifest, only the files that it lists count.
  *
  * @param files the files by group, as their names state it
  */
@@ -51,8 +52,9 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
 
     public static BackupCollection in(Path directory) throws IOException {
         SortedMap<Integer, List<Path>> files = new TreeMap<>();
+        BackupManifest manifest = BackupManifest.readIfIntact(directory);
         for (Path entry : entriesOf(directory)) {
-            boolean isSearched = Files.isDirectory(entry) && !entry.endsWith("lost+found");
+            boolean isSearched = Files.isDirectory(entry) && (manifest == null || Files.isReadable(entry));
             for (Path file : isSearched ? entriesOf(entry) : List.of(entry)) {
                 Matcher name = FILE_NAME.matcher(String.valueOf(file.getFileName()));
                 if (name.matches()) {
@@ -61,7 +63,29 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
                 }
             }
         }
+        if (manifest != null) {
+            files.keySet().retainAll(manifest.slots().keySet());
+            manifest.slots()
+                    .forEach((group, slot) -> files.computeIfPresent(group, (key, all) -> listed(all, group, slot)));
+        }
         return new BackupCollection(files);
+    }
+
+    /**
+     * Returns the file that a manifest lists. A copy that never deletes also keeps those of earlier attempts. If none
+     * fits, returns all, so that their check reports the reason.
+     */
+    private static List<Path> listed(List<Path> candidates, int group, long slot) {
+        for (Path file : candidates.size() == 1 ? List.<Path>of() : candidates) {
+            try {
+                if (verify(file, group, warning -> {}).slot == slot) {
+                    return List.of(file);
+                }
+            } catch (IOException ignored) {
+                // Another file may fit.
+            }
+        }
+        return candidates;
     }
 
     /** Returns whether the path is a readable directory with backups of groups, and belongs to no node or host. */
@@ -73,9 +97,12 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
         }
     }
 
+    /** Omits the {@link ForeignFiles}. */
     static List<Path> entriesOf(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.sorted().toList();
+            return entries.filter(entry -> !ForeignFiles.isForeign(entry))
+                    .sorted()
+                    .toList();
         }
     }
 

@@ -43,30 +43,37 @@ public record BackupManifest(Instant time, SortedMap<Integer, Long> slots, Sorte
      *     for ordinary backups, and mix them with others
      */
     public static @Nullable BackupManifest in(Path directory) throws IOException {
-        requireFinished(directory);
         Path file = directory.resolve(FILE_NAME);
         if (!Files.isRegularFile(file)) {
+            requireFinished(directory);
             for (Path entry : BackupCollection.entriesOf(directory)) {
-                requireFinished(entry);
                 if (Files.isRegularFile(entry.resolve(FILE_NAME))) {
                     throw new IOException(directory + " contains the consistent backup " + entry
                             + "; name that directory, or move it away");
                 }
+                requireFinished(entry);
             }
             return null;
         }
-        BackupManifest manifest = Files.size(file) > BYTES_MAX ? null : decode(Files.readAllBytes(file));
+        BackupManifest manifest = readIfIntact(directory);
         if (manifest == null) {
-            throw new IOException(file + " is damaged, or a later release wrote it. Use another backup, or remove this"
-                    + " file to restore the groups one by one");
+            throw new IOException(file + " is damaged, or a later release wrote it. Copy it again, or use another"
+                    + " backup. If you move it away, the groups can be restored, but not as one consistent state");
         }
         return manifest;
     }
 
+    /** Returns null if the directory has no manifest, or a damaged one. */
+    static @Nullable BackupManifest readIfIntact(Path directory) throws IOException {
+        Path file = directory.resolve(FILE_NAME);
+        return Files.isRegularFile(file) && Files.size(file) <= BYTES_MAX ? decode(Files.readAllBytes(file)) : null;
+    }
+
+    /** Call it only for a directory without a manifest. A copy of a complete backup can have both files. */
     static void requireFinished(Path directory) throws IOException {
         if (Files.exists(directory.resolve(UNFINISHED_FILE_NAME))) {
-            throw new IOException(directory + " holds an unfinished consistent backup. Unless a host is still writing"
-                    + " it, delete that directory");
+            throw new IOException(directory + " holds an unfinished consistent backup, or an incomplete copy of one. If"
+                    + " a host or a copy is still writing it, wait. Otherwise use another directory");
         }
     }
 
@@ -79,9 +86,9 @@ public record BackupManifest(Instant time, SortedMap<Integer, Long> slots, Sorte
         return text.append("crc32c " + checksum + "\n").toString().getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Returns null unless {@link #encode} has produced the bytes. A transfer as text may change the line ends. */
+    /** Returns null unless {@link #encode} has produced the bytes, apart from what {@link #textOf} forgives. */
     static @Nullable BackupManifest decode(byte[] bytes) {
-        String text = new String(bytes, StandardCharsets.ISO_8859_1).replace("\r\n", "\n");
+        String text = textOf(bytes);
         Instant time = Instant.EPOCH;
         SortedMap<Integer, Long> slots = new TreeMap<>();
         SortedSet<Integer> deleted = new TreeSet<>();
@@ -101,6 +108,14 @@ public record BackupManifest(Instant time, SortedMap<Integer, Long> slots, Sorte
         }
         var manifest = new BackupManifest(time, slots, deleted);
         return text.equals(new String(manifest.encode(), StandardCharsets.US_ASCII)) ? manifest : null;
+    }
+
+    /** A transfer as text may add a byte order mark, and change the line ends, including the last one. */
+    static String textOf(byte[] bytes) {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        return text.substring(text.startsWith("\uFEFF") ? 1 : 0)
+                        .replace("\r\n", "\n")
+                        .stripTrailing() + "\n";
     }
 
     private static int groupOf(String word) {

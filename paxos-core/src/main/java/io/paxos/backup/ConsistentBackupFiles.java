@@ -36,7 +36,7 @@ public final class ConsistentBackupFiles implements Closeable {
     /** Throws if the directory holds files. A failure could otherwise destroy the last good backup. */
     public ConsistentBackupFiles(Path directory) throws IOException {
         this.directory = directory;
-        if (BackupCollection.entriesOf(directory).stream().anyMatch(entry -> !entry.endsWith("lost+found"))) {
+        if (!BackupCollection.entriesOf(directory).isEmpty()) {
             throw new IOException(directory + " is not empty; a consistent backup needs a directory of its own");
         }
         try {

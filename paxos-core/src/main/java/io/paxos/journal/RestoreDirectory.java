@@ -5,6 +5,7 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
 import io.paxos.model.Internal;
+import io.paxos.storage.ForeignFiles;
 import io.paxos.storage.Storage;
 import java.io.Closeable;
 import java.io.IOException;
@@ -21,9 +22,8 @@ import java.util.Set;
 public final class RestoreDirectory implements Closeable {
     private static final String MARKER = "restore-incomplete";
 
-    /** Entries that an empty directory may have. The second one exists at the root of a file system.
-     * The third can be the mount point for a store. */
-    private static final Set<String> IGNORED = Set.of(JournalDirectory.LOCK, "lost+found", "store");
+    /** Entries that an empty directory may have. The second one can be the mount point for a store. */
+    private static final Set<String> IGNORED = Set.of(JournalDirectory.LOCK, "store");
 
     private final Storage storage;
     private final Closeable lock;
@@ -40,6 +40,7 @@ public final class RestoreDirectory implements Closeable {
         boolean isIncomplete = files.contains(MARKER);
         for (String file : files) {
             if (!IGNORED.contains(file)
+                    && !ForeignFiles.isForeign(file)
                     && !(isIncomplete && (file.equals(MARKER) || JournalDirectory.isDataFile(file)))) {
                 throw new JournalException(JournalException.Kind.ALREADY_FORMATTED, storage + " is not empty");
             }

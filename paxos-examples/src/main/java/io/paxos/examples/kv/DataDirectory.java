@@ -5,6 +5,7 @@ import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.journal.JournalException;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.storage.FileStorage;
+import io.paxos.storage.ForeignFiles;
 import io.paxos.storage.PathCheck;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,6 +47,6 @@ final class DataDirectory {
     /** Returns whether a host's directory holds any replica. */
     static boolean hasReplicas(Path directory) {
         String[] names = PathCheck.locate(directory).resolve(GROUPS).toFile().list();
-        return names != null && Stream.of(names).anyMatch(name -> !name.equals("lost+found"));
+        return names != null && Stream.of(names).anyMatch(name -> !ForeignFiles.isForeign(name));
     }
 }
