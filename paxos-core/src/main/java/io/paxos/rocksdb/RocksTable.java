@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * negative numbers last. Equal keys and equal values must have equal bytes on every node.
  *
  * <p>Each method throws an {@link java.io.UncheckedIOException} for an error of the storage. It throws an
- * {@link IllegalArgumentException} if a codec refuses a key or a value, so check those before they enter the log.
+ * {@link IllegalArgumentException} if a codec refuses a key or a value, so check those before they enter the log. Only
+ * {@link Codec#STRING} needs no check: its refusal undoes the command.
  *
  * @param <K> keys
  * @param <V> values

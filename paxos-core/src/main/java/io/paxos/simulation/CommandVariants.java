@@ -75,7 +75,7 @@ final class CommandVariants {
 
     private CommandVariants() {}
 
-    /** Returns the changes that insert extreme numbers, empty strings and null, in text and in binary formats. */
+    /** Returns the changes that insert extreme numbers, odd strings and null, in text and in binary formats. */
     static List<Substitution> extremeValues() {
         List<Substitution> all = new ArrayList<>();
         for (long number : new long[] {0, -1, Integer.MAX_VALUE, Integer.MIN_VALUE, Long.MAX_VALUE, Long.MIN_VALUE}) {
@@ -90,6 +90,9 @@ final class CommandVariants {
         all.add(replacing(NUMBER, "null for a number", digits -> "null"));
         all.add(replacing(QUOTED, "the string \"\"", string -> "\"\""));
         all.add(replacing(QUOTED, "null for a string", string -> "null"));
+        all.add(extendingStrings("an unpaired surrogate", "\\ud83d"));
+        all.add(extendingStrings("NUL", "\\u0000"));
+        all.add(extendingStrings("70,000 more letters", "x".repeat(70_000)));
         all.add(replacing(ARRAY, "an empty array", array -> "[]"));
         all.add(replacing(ARRAY, "null for an array", array -> "null"));
         all.add(replacing(WORD, "a word removed", word -> ""));
@@ -149,6 +152,13 @@ final class CommandVariants {
         return new Substitution(description, text -> pattern.matcher(text)
                 .results()
                 .map(match -> new Edit(match.start(), match.end(), replacement.apply(match.group()))));
+    }
+
+    private static Substitution extendingStrings(String description, String ending) {
+        return replacing(
+                QUOTED,
+                description + " in a string",
+                string -> string.substring(0, string.length() - 1) + ending + '"');
     }
 
     private static Substitution endingWords(String description, String ending) {

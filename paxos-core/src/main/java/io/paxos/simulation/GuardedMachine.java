@@ -10,6 +10,8 @@ import io.paxos.model.GroupMessage;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import io.paxos.model.emitted.EmittedEvents;
+import io.paxos.model.emitted.EventOverflow;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -84,6 +86,15 @@ final class GuardedMachine {
         byte[] result = MachineCallException.guard("apply", () -> "for " + command, () -> machine.apply(entry));
         lastMessages = entry.messages();
         return result;
+    }
+
+    /** Returns whether {@link #apply} has failed only to refuse a command whose text cannot be encoded. */
+    boolean hasUndoneForItsText(MachineCallException failure) {
+        Throwable cause = failure.getCause();
+        EmittedEvents.LimitException limit = cause == null ? null : EmittedEvents.LimitException.causing(cause);
+        return limit != null
+                && limit.isOfText()
+                && limit.endIn(AdaptedDiskMachine.unwrap(machine)) != EventOverflow.INCOMPLETE;
     }
 
     boolean isTransactional() {

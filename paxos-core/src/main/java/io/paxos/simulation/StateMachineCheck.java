@@ -263,8 +263,8 @@ public final class StateMachineCheck<M extends StateMachine> {
 
     /**
      * Sends empty, shortened, altered and random commands. It also replaces numbers by 0, -1 and their limits, and
-     * strings by empty ones and {@code null}. {@link StateMachine#validate} must refuse each such command, or
-     * {@code apply} must return a result.
+     * strings by empty ones and {@code null}. It extends quoted strings by an unpaired surrogate, NUL and 70,000
+     * letters. {@link StateMachine#validate} must refuse each such command, or {@code apply} must return a result.
      *
      * @throws AssertionError if a command would stop the nodes, or if {@code validate} reads or changes the state
      */

@@ -156,7 +156,13 @@ final class ValidationCheck {
 
     private void send(String description, byte[] command) {
         if (machine.refusalOf(command) == null) {
-            machine.apply(new ScriptedCommand(++lastCommandNumber, description, command, true, false));
+            try {
+                machine.apply(new ScriptedCommand(++lastCommandNumber, description, command, true, false));
+            } catch (MachineCallException failure) {
+                if (!machine.hasUndoneForItsText(failure)) {
+                    throw failure;
+                }
+            }
         }
     }
 }

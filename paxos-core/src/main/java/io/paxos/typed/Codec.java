@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.typed;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.Objects;
 
@@ -24,8 +20,18 @@ import java.util.Objects;
  */
 public final class Codec<T> {
 
-    /** Text as UTF-8. Refuses malformed bytes and unpaired surrogates, instead of replacing them. */
-    public static final Codec<String> STRING = of(Codec::encodeText, Codec::decodeText);
+    /**
+     * Text as UTF-8. Refuses malformed bytes and unpaired surrogates, such as half of an emoji. A command in another
+     * format can contain such a surrogate, but it never stops a node:
+     * <ul>
+     *   <li>In a result or an answer, it becomes U+FFFD.
+     *   <li>In an event, a message, a table or the value of a key, it ends the command. The base classes undo the
+     *       command, and refuse it as invalid. {@code SqliteStateMachine} reports an error of the data. Any other
+     *       machine keeps the earlier changes, as after {@linkplain io.paxos.model.Entry#emit too many events}.
+     *   <li>The snapshot of a {@link ValueMachine} keeps it.
+     * </ul>
+     */
+    public static final Codec<String> STRING = of(Utf8Text::encode, Utf8Text::decode);
 
     /** A number as eight big-endian bytes. */
     public static final Codec<Long> LONG =
@@ -100,21 +106,6 @@ public final class Codec<T> {
     private static String describe(Throwable refused) {
         return Objects.requireNonNullElse(
                 refused.getMessage(), refused.getClass().getSimpleName());
-    }
-
-    private static byte[] encodeText(String text) throws CharacterCodingException {
-        ByteBuffer encoded = UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-        byte[] bytes = new byte[encoded.remaining()];
-        encoded.get(bytes);
-        return bytes;
-    }
-
-    private static String decodeText(byte[] bytes) throws IOException {
-        try {
-            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        } catch (CharacterCodingException malformed) {
-            throw new IOException("the text is not UTF-8", malformed);
-        }
     }
 
     private static long decodeLong(byte[] bytes) throws IOException {

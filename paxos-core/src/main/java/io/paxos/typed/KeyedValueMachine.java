@@ -110,8 +110,8 @@ public final class KeyedValueMachine<S, C, R, Q, A> extends KeyedTypedStateMachi
 
     @Override
     protected R execute(C command, Entry entry) {
-        byte[] key = keysOf(command).get(0);
         try {
+            byte[] key = keysOf(command).get(0);
             Transition<S, R> transition = definition.apply(valueOf(key), command, entry);
             byte[] next = definition.states().encode(transition.state());
             if (replaced.isRecording()) {

@@ -139,7 +139,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
      * the encoded result if that is a line of text, and otherwise a general reason.
      */
     protected String reasonFor(C command, R result) {
-        String text = new String(codecs.results().encode(result), StandardCharsets.UTF_8);
+        String text = new String(encodeReply(codecs.results(), result), StandardCharsets.UTF_8);
         boolean isText = !text.isEmpty() && text.chars().noneMatch(each -> each < ' ' || each == 0xfffd);
         return isText ? text : "the state machine refuses a command";
     }
@@ -154,7 +154,15 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
                 return Optional.of("a command cannot be decoded");
             }
         }
-        return check.apply(decoded);
+        try {
+            return check.apply(decoded);
+        } catch (RuntimeException thrown) {
+            EmittedEvents.LimitException limit = EmittedEvents.LimitException.causing(thrown);
+            if (limit == null || !limit.isOfText()) {
+                throw thrown;
+            }
+            return Optional.of(String.valueOf(limit.getMessage()));
+        }
     }
 
     @Override
@@ -173,14 +181,18 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
         try {
             command = codecs.commands().decode(entry.command());
         } catch (IllegalArgumentException undecodable) {
-            return codecs.results().encode(skipUndecodable(entry, undecodable));
+            return encodeReply(codecs.results(), skipUndecodable(entry, undecodable));
         }
-        return codecs.results().encode(execute(command, entry));
+        return encodeReply(codecs.results(), execute(command, entry));
+    }
+
+    private static <T> byte[] encodeReply(Codec<T> codec, T reply) {
+        return Utf8Text.Fallback.REPLACE.ifRefused(() -> codec.encode(reply));
     }
 
     @Override
     public byte[] query(byte[] query) {
-        return codecs.answers().encode(answer(codecs.queries().decode(query)));
+        return encodeReply(codecs.answers(), answer(codecs.queries().decode(query)));
     }
 
     /** Returns 1, so that a node stops if its results differ from the majority's. Raise it when results change. */

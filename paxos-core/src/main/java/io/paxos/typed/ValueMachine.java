@@ -299,7 +299,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     public Snapshot snapshot() {
         S captured = state;
         return out -> {
-            byte[] bytes = definition.states.encode(captured);
+            byte[] bytes = Utf8Text.Fallback.KEEP.ifRefused(() -> definition.states.encode(captured));
             decodeState(bytes.clone());
             out.writeByte(SNAPSHOT_VERSION);
             out.writeInt(bytes.length);
@@ -330,7 +330,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
 
     private S decodeState(byte[] bytes) throws IOException {
         try {
-            return definition.states.decode(bytes);
+            return Utf8Text.Fallback.KEEP.ifRefused(() -> definition.states.decode(bytes));
         } catch (IllegalArgumentException undecodable) {
             throw new IOException("the codec of the state " + undecodable.getMessage(), undecodable);
         }

@@ -200,12 +200,25 @@ class RocksStateMachineTest {
     }
 
     @Test
+    void keyWithAnUnpairedSurrogateUndoesOnlyItsCommand() throws IOException {
+        run(() -> counts.put("rice", 2L));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> run(() -> {
+                    counts.delete("rice");
+                    counts.put("\ud800", 1L);
+                }));
+        machine.commit(Map.of());
+        assertEquals(2, counts.get("rice").orElseThrow());
+    }
+
+    @Test
     void commandThatThrowsIsNeverCommitted() throws IOException {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> run(() -> {
                     counts.delete("tea");
-                    counts.put("\ud800", 1L);
+                    counts.scan(null, null, -1);
                 }));
         assertThrows(IllegalStateException.class, () -> machine.commit(Map.of()));
     }

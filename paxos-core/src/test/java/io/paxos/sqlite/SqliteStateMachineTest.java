@@ -200,6 +200,19 @@ class SqliteStateMachineTest {
     }
 
     @Test
+    void eventWithAnUnpairedSurrogateUndoesOnlyItsCommand() throws Exception {
+        items.onDataError = machine -> "refused \ud83d";
+        assertEquals("refused \ufffd", items.run(machine -> {
+            machine.update("DELETE FROM item");
+            machine.last.emit(Codec.STRING.encode("\ud83d"));
+            return "done";
+        }));
+
+        items.commit(Map.of());
+        assertEquals("1", query(COUNT));
+    }
+
+    @Test
     void oversizedEventsUndoOnlyTheirCommand() throws Exception {
         assertEquals("refused", items.run(machine -> {
             machine.update("DELETE FROM item");

@@ -20,7 +20,7 @@ public final class EmittedEvents extends AbstractList<byte[]> {
     /** The same for each message. */
     private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
-    /** The refusal of an event beyond {@link #BYTES_MAX}, or of a misplaced row. It is equal on all replicas. */
+    /** The refusal of an event beyond {@link #BYTES_MAX}, a misplaced row or a text. It is equal on all replicas. */
     public static final class LimitException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
@@ -31,9 +31,25 @@ public final class EmittedEvents extends AbstractList<byte[]> {
 
         private final EventOverflow endIfUndone;
 
+        private final boolean isOfText;
+
         public LimitException(String message, EventOverflow endIfUndone) {
+            this(message, endIfUndone, false);
+        }
+
+        private LimitException(String message, EventOverflow endIfUndone, boolean isOfText) {
             super(message);
             this.endIfUndone = endIfUndone;
+            this.isOfText = isOfText;
+        }
+
+        /** Returns the refusal of a text. It shares the code that clients of all versions report as invalid. */
+        public static LimitException ofUnencodableText(String message) {
+            return new LimitException(message, EventOverflow.MISPLACED_ROW, true);
+        }
+
+        public boolean isOfText() {
+            return isOfText;
         }
 
         /**
@@ -73,7 +89,7 @@ public final class EmittedEvents extends AbstractList<byte[]> {
             if (undoneBy == machine) {
                 return endIfUndone;
             }
-            return endIfUndone == EventOverflow.UNDONE ? EventOverflow.INCOMPLETE : null;
+            return endIfUndone == EventOverflow.UNDONE || isOfText ? EventOverflow.INCOMPLETE : null;
         }
     }
 

@@ -15,11 +15,17 @@ public enum EventOverflow {
     INCOMPLETE(
             2,
             "its events exceed " + EmittedEvents.BYTES_MAX
-                    + " bytes, or a message is too large, so apply has ended there,"
-                    + " and the command's earlier changes and events stay"),
+                    + " bytes, or a message is too large, or a text has an unpaired surrogate,"
+                    + " so apply has ended there, and the command's earlier changes and events stay"),
 
-    /** The command has tried to write a row that a split could take from it. The state machine has undone it. */
-    MISPLACED_ROW(3, "it writes a row outside the hash slot of its keys, so the command is undone");
+    /**
+     * The command has tried to write a row that a split could take from it, or a text that has no UTF-8. The state
+     * machine has undone it.
+     */
+    MISPLACED_ROW(
+            3,
+            "it writes a text with an unpaired surrogate, or a row outside the hash slot of its keys,"
+                    + " so the command is undone");
 
     private final byte code;
     private final String description;
