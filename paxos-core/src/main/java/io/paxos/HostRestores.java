@@ -4,15 +4,19 @@ package io.paxos;
 import io.paxos.backup.BackupManifest;
 import io.paxos.backup.BackupObserver;
 import io.paxos.backup.RestoreSource;
+import io.paxos.backup.RestoreWriter;
 import io.paxos.model.HashSlotRange;
+import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -70,9 +74,11 @@ final class HostRestores {
             Placement old = source.isHostDirectory() ? placementOfHost(path, timeout) : null;
             SortedMap<Integer, Integer> children =
                     old == null ? childrenOf(source, listener) : SurvivingPlacement.childrenIn(old);
+            List<Integer> created = createdGroups(source, listener, timeout);
             // Only a restore of all groups together shows one moment.
-            if (manifest == null
-                    || stoppedGroups().size() < layouts.get().groups().size()) {
+            if (created.isEmpty()
+                    && (manifest == null
+                            || stoppedGroups().size() < layouts.get().groups().size())) {
                 String cause = manifest == null
                         ? path + " has no manifest of a consistent backup. "
                         : "Some groups already run. If an interrupted restore of this backup has started them,"
@@ -87,11 +93,50 @@ final class HostRestores {
             if (manifest != null) {
                 addTenants(manifest, timeout);
             }
+            // No other group may start yet, because it would deliver its messages to the wrong state.
+            requireNoneCreated(created, new TreeMap<>());
             SortedMap<Integer, RestoreReport> reports = restoreEach(source, listener, timeout);
+            requireNoneCreated(createdGroups(source, listener, timeout), reports);
             requireComplete(path, source, reports);
             return Collections.unmodifiableSortedMap(reports);
         } finally {
             isRestoring.set(false);
+        }
+    }
+
+    /** Returns the groups of the source that have begun empty in this cluster, and so lack the source's data. */
+    private List<Integer> createdGroups(RestoreSource source, BackupListener listener, Duration timeout)
+            throws IOException, InterruptedException {
+        host.placementNode.prepareToBlock();
+        var unused = PaxosNode.await(host.placementNode.read(ReadLevel.LINEARIZABLE, () -> true, timeout));
+        Placement placement = host.placement();
+        int replicas = Objects.requireNonNull(placement.settings()).replicas();
+        BackupObserver observer = new Backup.ListenerObserver(listener);
+        List<Integer> created = new ArrayList<>();
+        for (int number : source.groups()) {
+            GroupRecord group = placement.groups().get(number);
+            if (group == null || group.isStopped()) {
+                continue;
+            }
+            GroupRecord.Log log = group.log();
+            if (log == null
+                    || !(RestoreWriter.hasFounded(log.founding(), replicas)
+                            || source.isFromLog(number, log.founding().id(), observer))) {
+                created.add(number);
+            }
+        }
+        return created;
+    }
+
+    private static void requireNoneCreated(List<Integer> created, SortedMap<Integer, RestoreReport> reports)
+            throws IOException {
+        if (!created.isEmpty()) {
+            throw failure(
+                    reports,
+                    "this cluster has created " + HostHealth.name(created) + " without the data of the source."
+                            + " Restore each by its number with --force, which discards its new commands."
+                            + " Then restore any stopped groups",
+                    null);
         }
     }
 

@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.journal.JournalInspection;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
+import io.paxos.placement.PlacementCodec;
+import io.paxos.placement.Plan;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
 import java.io.IOException;
@@ -130,6 +132,59 @@ class ServerBackupTest {
                 assertThrows(
                         IllegalArgumentException.class, () -> host.restoreStoppedGroups(backups, LISTENER, TIMEOUT));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"consistent", "ordinary", "old/n1"})
+    void aRestoreOfAllGroupsNamesATenantThatWasCreatedBeforeIt(String name) throws Exception {
+        var counters = new GroupCounters();
+        try (var old = counters.on(root.resolve("old"), 1, 1)
+                .configure(host -> host.commitTime(true))
+                .start()) {
+            old.host(1).createGroup(1001, TIMEOUT).join();
+            assertEquals(1, increment(old, 1001));
+            old.host(1).backup(root.resolve("ordinary"));
+            old.host(1).backupConsistently(root.resolve("consistent"), LISTENER);
+        }
+        Path source = root.resolve(name);
+        try (var next = counters.on(root.resolve("next"), 1, 1)
+                .configure(host -> host.cluster("next").restoring(true))
+                .start()) {
+            PaxosHost<?> host = next.host(1);
+            assertTrue(host.createGroupIfAbsent(1001, TIMEOUT).join());
+            next.awaitSettled();
+            assertRefused(
+                    "restored no group, but this cluster has created group 1001 without the data of the source",
+                    () -> host.restoreStoppedGroups(source, LISTENER, TIMEOUT, true));
+
+            host.restoreGroup(1001, source, LISTENER, TIMEOUT);
+            assertEquals(
+                    Set.of(1),
+                    host.restoreStoppedGroups(source, LISTENER, TIMEOUT).keySet());
+            assertEquals(2, increment(next, 1001));
+        }
+    }
+
+    @Test
+    void aRestoreOfAllStoppedGroupsLeavesThoseThatStillRunTheLogOfTheBackup() throws Exception {
+        Path backups = root.resolve("backups");
+        try (var hosts = new GroupCounters().on(root.resolve("hosts"), 1, 2).start()) {
+            PaxosHost<?> host = hosts.host(1);
+            assertEquals(List.of(1L, 1L), List.of(increment(hosts, 1), increment(hosts, 2)));
+            host.backup(backups);
+            assertEquals(2, increment(hosts, 2));
+            Plan stop =
+                    new Plan(1, null, List.of(), List.of(), List.of(new Plan.GroupEdit(1, Plan.Kind.STOP, List.of())));
+            host.placementNode().submitAndWait(PlacementCodec.encode(stop), TIMEOUT);
+            eventually(
+                    "group 1 is stopped",
+                    () -> host.layout().group(1).orElseThrow().state() == GroupLayout.State.STOPPED);
+
+            assertEquals(
+                    Set.of(1),
+                    host.restoreStoppedGroups(backups, LISTENER, TIMEOUT).keySet());
+            assertEquals(3, increment(hosts, 2));
         }
     }
 

@@ -3,8 +3,11 @@ package io.paxos.backup;
 
 import io.paxos.journal.JournalException;
 import io.paxos.journal.SurvivingLog;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
 import io.paxos.model.HashSlotRange;
 import io.paxos.placement.KeyRanges;
+import io.paxos.snapshot.SnapshotSource;
 import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,6 +111,22 @@ public final class RestoreSource {
             throw new IOException(path + " holds no replica of group " + group);
         }
         return Collections.max(replicas, Comparator.comparingLong(RestoreSource::assignmentOf));
+    }
+
+    /** Returns whether the group's data provably comes from the log with this founding. */
+    public boolean isFromLog(int group, FoundingId log, BackupObserver observer) throws IOException {
+        Path data = pathOf(group, observer);
+        if (!Files.isDirectory(data)) {
+            try (SnapshotSource backup = BackupFile.open(data)) {
+                return backup.meta().founding().equals(log);
+            }
+        }
+        try {
+            Founding founding = SurvivingLog.ownerOf(new FileStorage(data)).founding();
+            return founding != null && founding.id().equals(log);
+        } catch (JournalException unusable) {
+            return false;
+        }
     }
 
     /** Returns the hash slots that splits have left in the group's backup. Returns null if it states none. */

@@ -72,10 +72,20 @@ public final class RestoreWriter {
         this.cluster = cluster;
         // Setting the lowest bit avoids 0, which means NONE for both ids.
         this.voter = new MemberId(node, new Incarnation(random.nextLong() | 1));
-        this.foundingId = new FoundingId(random.nextLong(), random.nextLong() | 1);
+        this.foundingId = new FoundingId(random.nextLong() | Long.MIN_VALUE, random.nextLong() | 1);
         this.epochMicros = epochMicros;
         this.observer = observer;
         this.timing = new RestoreTiming(epochMicros, observer);
+    }
+
+    /**
+     * Returns whether a restore has founded this log of a group. It sets the highest bit of the id, and the placement
+     * never does. Release 0.4.0 left that bit to chance, but every restore begins with a single voter.
+     *
+     * @param replicas the number of voters with which the placement founds a group
+     */
+    public static boolean hasFounded(Founding founding, int replicas) {
+        return founding.id().high() < 0 || founding.membership().voters().size() < replicas;
     }
 
     /** Restores a backup, or a single snapshot file. */
