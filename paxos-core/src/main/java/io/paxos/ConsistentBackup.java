@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -41,11 +42,17 @@ import java.util.concurrent.TimeUnit;
  *   <li>Each replica sends its snapshot, and its log up to that slot.
  * </ol>
  *
+ * <p>If a group is founded meanwhile, it takes its snapshot too, and the second step is repeated.
+ *
  * <p>No write waits for any step. If a step fails, the backup begins again, and avoids the host that has failed.
  */
 final class ConsistentBackup {
 
     private static final int ATTEMPTS_MAX = 3;
+
+    /** How often an attempt looks for a time, while new groups appear. */
+    private static final int ROUNDS_MAX = 64;
+
     private static final long PAUSE_MILLIS = 1_000;
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(1);
     private static final Duration TIME_TIMEOUT = Duration.ofSeconds(30);
@@ -110,18 +117,32 @@ final class ConsistentBackup {
 
     private BackupReport attempt(ConsistentBackupFiles files, CompletableFuture<Boolean> ended)
             throws IOException, InterruptedException {
-        Placement placement = confirmedPlacement();
         long backup = new SecureRandom().nextLong();
-        List<Source> sources = new ArrayList<>();
-        for (GroupRecord group : placement.groups().values()) {
-            sources.add(new Source(group, chooseHost(group), backup));
+        List<Source> prepared = new CopyOnWriteArrayList<>();
+        var unused = BackgroundCall.start("paxos-" + host.node() + "-backup-lease", () -> renewUntil(ended, prepared));
+        Placement placement = confirmedPlacement();
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            List<Source> added = newSources(placement, prepared, backup);
+            prepared.addAll(added);
+            prepare(added);
+            List<Source> sources = prepared.stream()
+                    .sorted(Comparator.comparingInt(source -> source.group.number()))
+                    .toList();
+            ReadAttempts.Success cut = await(
+                    "find one time for all groups",
+                    new ReadAttempts(host, (level, left) -> slotsAt(sources, level, left), TIME_TIMEOUT).run());
+            placement = confirmedPlacement();
+            // A group that is missing from the backup could have exchanged messages with the others before its time.
+            if (newSources(placement, sources, backup).isEmpty()) {
+                return writeFiles(files, sources, cut, placement);
+            }
         }
-        var unused = BackgroundCall.start("paxos-" + host.node() + "-backup-lease", () -> renewUntil(ended, sources));
-        prepare(sources);
-        ReadAttempts.Success cut = await(
-                "find one time for all groups",
-                new ReadAttempts(host, (level, left) -> slotsAt(sources, level, left), TIME_TIMEOUT).run());
-        requireSameGroups(placement, confirmedPlacement());
+        throw new IOException("groups are created or split faster than they can take a snapshot; wait until that ends");
+    }
+
+    private BackupReport writeFiles(
+            ConsistentBackupFiles files, List<Source> sources, ReadAttempts.Success cut, Placement placement)
+            throws IOException, InterruptedException {
         Map<Path, BackupInfo> written = new LinkedHashMap<>();
         SortedMap<Integer, Long> slots = new TreeMap<>();
         for (int i = 0; i < sources.size(); i++) {
@@ -142,24 +163,40 @@ final class ConsistentBackup {
                         "confirm the list of groups",
                         host.placementNode().read(ReadLevel.LINEARIZABLE, host::placement))
                 .value();
-        if (placement.groups().isEmpty()) {
-            throw new IOException("the cluster has no group");
-        }
         for (GroupRecord group : placement.groups().values()) {
-            if (group.log() == null) {
-                throw new IOException("group " + group.number() + " does not run; wait until its "
-                        + (group.isUnborn() ? "split" : "first start or its restore") + " has ended");
+            if (group.log() == null && group.phase() != GroupRecord.Phase.FOUNDING) {
+                throw new IOException("group " + group.number() + " is stopped; run group restore or group delete. An"
+                        + " ordinary backup covers the other groups");
             }
+            if (group.log() == null && group.hashSlots().count() > 0) {
+                throw new IOException(
+                        "group " + group.number() + " waits for its first start on " + group.unreportedHosts());
+            }
+        }
+        if (placement.groups().values().stream().allMatch(group -> group.log() == null)) {
+            throw new IOException("the cluster has no group that runs");
         }
         return placement;
     }
 
-    /** A group that is missing from the backup could have exchanged messages with the others before its time. */
-    private static void requireSameGroups(Placement before, Placement after) throws IOException {
-        if (!before.groups().keySet().equals(after.groups().keySet())
-                || !before.deletedGroups().equals(after.deletedGroups())) {
-            throw new IOException("a group was created, split or deleted meanwhile");
+    /**
+     * Returns a source for each running group that has none yet. A group that still waits for its founding has no data:
+     * the keys of a split stay in the parent until then.
+     */
+    private List<Source> newSources(Placement placement, List<Source> known, long backup) throws IOException {
+        SortedMap<Integer, GroupRecord> lacking = new TreeMap<>(placement.groups());
+        for (Source source : known) {
+            if (lacking.remove(source.group.number()) == null) {
+                throw new IOException("group " + source.group.number() + " was deleted meanwhile");
+            }
         }
+        List<Source> sources = new ArrayList<>();
+        for (GroupRecord group : lacking.values()) {
+            if (group.log() != null) {
+                sources.add(new Source(group, chooseHost(group), backup));
+            }
+        }
+        return sources;
     }
 
     /** Prefers this host, which needs no network. */
@@ -203,9 +240,9 @@ final class ConsistentBackup {
         while (!ended.copy()
                 .completeOnTimeout(false, lease.toMillis() / 4, TimeUnit.MILLISECONDS)
                 .join()) {
-            keep(sources, lease);
+            keep(List.copyOf(sources), lease);
         }
-        keep(sources, Duration.ZERO);
+        keep(List.copyOf(sources), Duration.ZERO);
     }
 
     /** Ignores failures. The next step of the attempt reports them, and an unrenewed lease ends by itself. */

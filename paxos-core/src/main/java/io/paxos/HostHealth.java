@@ -201,7 +201,9 @@ final class HostHealth {
 
     private List<String> reasonsInPlacement(Placement placement, GroupRecord group) {
         if (group.isUnborn()) {
-            return List.of(GroupSplits.describeWait(group));
+            boolean awaitsDeadHost = !group.target().stream().allMatch(host::isReachable);
+            String advice = "; start the hosts that are down, or run group split with --cancel";
+            return List.of(GroupSplits.describeWait(group) + (awaitsDeadHost ? advice : ""));
         }
         return switch (group.phase()) {
             case FOUNDING ->

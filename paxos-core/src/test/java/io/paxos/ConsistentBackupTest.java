@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.backup.BackupManifest;
 import io.paxos.model.HashSlotRange;
+import io.paxos.placement.PlacementCodec;
+import io.paxos.placement.PlacementPlanner;
+import io.paxos.placement.Plan;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.testing.TestHostClusterBuilder;
 import io.paxos.transaction.TransactionListing;
@@ -19,8 +22,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -176,6 +182,102 @@ class ConsistentBackupTest {
 
         assertEquals(List.of(), warnings);
         try (var next = restore(backup, group -> new Accounts())) {
+            assertEquals(5, totalOf(next.host(1)));
+        }
+    }
+
+    @Test
+    void aSplitAndATenantThatWaitForADeadHostAreLeftOut() throws Exception {
+        Path backup = home.resolve("backup");
+        try (var hosts = twoGroups(group -> new Accounts()).hosts(3).start()) {
+            PaxosHost<Accounts> host = hosts.host(1);
+            host.submit(Accounts.add(BOB, 5)).join();
+            Plan split = new PlacementPlanner(host.placement()).splitGroup(2, 11_000);
+            hosts.kill(hosts.host(3));
+            order(host, split);
+            order(host, new PlacementPlanner(host.placement()).createGroup(7));
+
+            assertEquals(
+                    List.of(1, 2), host.backupConsistently(backup, LISTENER).coveredGroups());
+            assertEquals(Set.of(1, 2, 3, 7), host.placement().groups().keySet());
+            hosts.await("the health names the way out", () -> host.health().reasons().stream()
+                    .anyMatch(reason -> reason.endsWith(
+                            "on [n3]; start the hosts that are down, or run group split with --cancel")));
+        }
+        try (var next = restore(backup, group -> new Accounts())) {
+            assertEquals(5, totalOf(next.host(1)));
+        }
+    }
+
+    /** Stores a plan that was made while all hosts seemed to run. */
+    private static void order(PaxosHost<?> host, Plan plan) throws InterruptedException {
+        host.placementNode().submitAndWait(PlacementCodec.encode(plan), TIMEOUT);
+    }
+
+    @Test
+    void keysThatASplitHasPausedAreRestoredWithTheParent() throws Exception {
+        Path backup = home.resolve("backup");
+        AtomicBoolean isFork = new AtomicBoolean();
+        CompletableFuture<Boolean> isForking = new CompletableFuture<>();
+        CompletableFuture<Boolean> isBackedUp = new CompletableFuture<>();
+        IntFunction<Accounts> machines = group -> new Accounts() {
+            @Override
+            public Snapshot snapshot() {
+                Snapshot captured = super.snapshot();
+                return !isFork.get()
+                        ? captured
+                        : out -> {
+                            isForking.complete(true);
+                            isBackedUp.join();
+                            captured.writeTo(out);
+                        };
+            }
+        };
+        try (var hosts = twoGroups(machines).start()) {
+            PaxosHost<Accounts> host = hosts.host(1);
+            host.submit(Accounts.add(BOB, 5)).join();
+            isFork.set(true);
+            order(host, new PlacementPlanner(host.placement()).splitGroup(2, 11_000));
+            try {
+                isForking.join();
+                isFork.set(false);
+                assertTrue(hosts.leader(2).node().runtime().ranges().range().isSplitting());
+                assertEquals(
+                        List.of(1, 2), host.backupConsistently(backup, LISTENER).coveredGroups());
+            } finally {
+                isBackedUp.complete(true);
+            }
+        }
+        try (var next = restore(backup, group -> new Accounts())) {
+            next.host(1).submit(Accounts.add(BOB, 1)).join();
+            assertEquals(6, totalOf(next.host(1)));
+        }
+    }
+
+    @Test
+    void aChildThatIsFoundedMeanwhileJoinsTheSameAttempt() throws Exception {
+        Path backup = home.resolve("backup");
+        AtomicReference<Runnable> duringSnapshot = new AtomicReference<>(() -> {});
+        try (var hosts = ConsistentBackupTest.<Accounts>twoGroups(group -> new Accounts() {
+                    @Override
+                    public Snapshot snapshot() {
+                        Snapshot captured = super.snapshot();
+                        return out -> {
+                            if (group == 1) {
+                                duringSnapshot.get().run();
+                            }
+                            captured.writeTo(out);
+                        };
+                    }
+                })
+                .start()) {
+            PaxosHost<Accounts> host = hosts.host(1);
+            host.submit(Accounts.add(BOB, 5)).join();
+            duringSnapshot.set(() -> assertDoesNotThrow(() -> host.splitGroup(2, TIMEOUT)));
+            backUpInOneAttempt(host, TIMEOUT, () -> {});
+        }
+        try (var next = restore(backup, group -> new Accounts())) {
+            assertEquals(List.of(1, 2, 3), next.host(1).groupNumbers().join());
             assertEquals(5, totalOf(next.host(1)));
         }
     }
