@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What to do with a request. */
@@ -23,6 +24,9 @@ sealed interface Action {
 
     /** Submits the command, unless the client sent it before. */
     record Once(OnceCommand command) implements Action {}
+
+    /** Runs an action that contains the pieces of {@link LongCommands}, and merges their replies. */
+    record Merged(Action action, UnaryOperator<byte[]> merge) implements Action {}
 
     /** Deletes all keys. */
     record Flush() implements Action {}

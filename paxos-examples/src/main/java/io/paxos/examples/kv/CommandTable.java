@@ -158,7 +158,7 @@ final class CommandTable {
         return entries.containsKey(name);
     }
 
-    /** Translates a request: a command name and its arguments, at most {@link KvCommand#ARGUMENTS_MAX} elements. */
+    /** Translates a request: a command name and its arguments. */
     Action interpret(List<byte[]> call) {
         String name = keyword(call.get(0));
         List<byte[]> arguments = call.subList(1, call.size());
@@ -194,6 +194,10 @@ final class CommandTable {
     private static KvCommand parsePairs(Operation operation, List<byte[]> arguments) throws InvalidArgumentException {
         if (arguments.size() % 2 != 0) {
             throw new InvalidArgumentException(wrongArity(operation.name()));
+        }
+        if (operation == Operation.MSETNX && arguments.size() > KvCommand.ARGUMENTS_MAX) {
+            throw new InvalidArgumentException("ERR too many arguments: MSETNX takes at most "
+                    + KvCommand.ARGUMENTS_MAX / 2 + " pairs; use WATCH, EXISTS and MSET");
         }
         return new KvCommand(operation, arguments);
     }

@@ -20,7 +20,7 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
     /** Maximum length of a key, in bytes. */
     static final int KEY_BYTES_MAX = 64 << 10;
 
-    /** Maximum number of arguments of one command, except a transaction. */
+    /** Maximum number of arguments of an encoded command, except a transaction. See {@link LongCommands}. */
     static final int ARGUMENTS_MAX = 1_024;
 
     /** Maximum number of commands and watched keys of one transaction. */
@@ -153,6 +153,11 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
             return this == TRANSACTION || this == READ_TRANSACTION;
         }
 
+        /** The condition of {@code MSETNX} covers all keys, so it has no pieces. */
+        private boolean isDividable() {
+            return argumentsMax == ARGUMENTS_MAX && this != MSETNX;
+        }
+
         private boolean takes(int count) {
             return count == layout.length() || (count > 0 && count <= argumentsMax && count % layout.length() == 0);
         }
@@ -160,7 +165,9 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
 
     KvCommand {
         arguments = List.copyOf(arguments);
-        if (!operation.takes(arguments.size())) {
+        int count = arguments.size();
+        if (!operation.takes(count)
+                && !(operation.isDividable() && count > 0 && count % operation.layout.length() == 0)) {
             throw new IllegalArgumentException(operation + " does not take " + arguments.size() + " arguments");
         }
     }
@@ -182,6 +189,11 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
     /** Decodes the result of {@link #bytesOf}. */
     static long numberOf(byte[] bytes) {
         return ByteBuffer.wrap(bytes).getLong();
+    }
+
+    /** Returns whether {@link LongCommands} must divide the command before it can be encoded. */
+    boolean isLong() {
+        return arguments.size() > operation.argumentsMax;
     }
 
     byte[] argument(int index) {
@@ -265,6 +277,9 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
     }
 
     byte[] encode() {
+        if (isLong()) {
+            throw new IllegalStateException(operation + " with " + arguments.size() + " arguments was not divided");
+        }
         ByteBuffer out = ByteBuffer.allocate(encodedLength());
         out.put(VERSION).put(operation.code).putShort((short) arguments.size());
         for (byte[] argument : arguments) {

@@ -194,6 +194,9 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             reply.answer(login.reply().get());
         } else if (action instanceof Action.Describe describe) {
             reply.answer(describe.reply().apply(client));
+        } else if (action instanceof Action.Merged merged) {
+            reply.merge = merged.merge();
+            execute(merged.action(), reply, argumentBytes);
         } else if (action instanceof Action.SetReadLevel setLevel) {
             readLevel = setLevel.level();
             reply.answer(OK);

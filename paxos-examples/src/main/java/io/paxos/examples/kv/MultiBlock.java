@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -47,6 +48,9 @@ final class MultiBlock {
     /** The queued {@code AUTH} commands, by their index in {@link #commands}. */
     private final Map<Integer, Action.LogIn> logins = new TreeMap<>();
 
+    /** The queued long commands, by the index of their first piece in {@link #commands}. */
+    private SortedMap<Integer, LongCommands.Shape> divided = new TreeMap<>();
+
     private String failure = ABORTED;
     private boolean open;
     private boolean failed;
@@ -78,6 +82,8 @@ final class MultiBlock {
             action = resetAfter(error("EXECABORT Transaction discarded because of: " + reason));
         } else if (open) {
             action = queue(requested);
+        } else {
+            action = LongCommands.divide(requested);
         }
         if (action instanceof Action.Reject) {
             failed |= open || OptionParser.keyword(name).equals("WATCH");
@@ -109,7 +115,7 @@ final class MultiBlock {
     private Action onControl(Action.Control control) {
         return switch (control) {
             case MULTI -> open ? error("ERR MULTI calls can not be nested") : begin();
-            case EXEC -> open ? resetAfter(buildExecAction()) : error("ERR EXEC without MULTI");
+            case EXEC -> open ? resetAfter(withMerge(buildExecAction())) : error("ERR EXEC without MULTI");
             case DISCARD -> open ? resetAfter(OK) : error("ERR DISCARD without MULTI");
             case UNWATCH -> open ? queue(OK) : resetAfter(OK);
         };
@@ -148,11 +154,15 @@ final class MultiBlock {
 
     private Action add(KvCommand command) {
         if (!failed) {
-            byte[] encoded = command.encode();
-            if (!reserve(encoded)) {
-                return TOO_LARGE;
+            if (command.isLong()) {
+                divided.put(commands.size(), new LongCommands.Shape(command));
             }
-            commands.add(encoded);
+            for (byte[] encoded : command.isLong() ? LongCommands.piecesOf(command) : List.of(command.encode())) {
+                if (!reserve(encoded)) {
+                    return TOO_LARGE;
+                }
+                commands.add(encoded);
+            }
             hasWrites |= !command.operation().isRead();
         }
         return QUEUED;
@@ -165,6 +175,11 @@ final class MultiBlock {
         parts++;
         bytes += Integer.BYTES + part.length;
         return true;
+    }
+
+    private Action withMerge(Action exec) {
+        SortedMap<Integer, LongCommands.Shape> shapes = divided;
+        return shapes.isEmpty() ? exec : new Action.Merged(exec, reply -> LongCommands.mergeAll(shapes, reply));
     }
 
     private Action buildExecAction() {
@@ -223,6 +238,7 @@ final class MultiBlock {
     private Action resetAfter(Action action) {
         commands = new ArrayList<>();
         watches = new ArrayList<>();
+        divided = new TreeMap<>();
         open = false;
         logins.clear();
         failure = ABORTED;

@@ -91,7 +91,7 @@ final class NodeRequests {
         } else if (action instanceof Action.Once once) {
             return writes.submitOnce(once.command(), channel.eventLoop());
         } else if (action instanceof Action.Watch watch) {
-            return log.submit(watch.command()).thenApply(result -> MultiBlock.onWatched(watch, result));
+            return watch(watch.command()).thenApply(result -> MultiBlock.onWatched(watch, result));
         } else if (action instanceof Action.Commit commit) {
             return writes.submit(commit.command().get(), channel.eventLoop());
         } else if (action instanceof Action.Flush) {
@@ -106,5 +106,12 @@ final class NodeRequests {
             return log.withMembers(members -> members.change(change.request(), channel));
         }
         throw new IllegalStateException("not an action for the node: " + action);
+    }
+
+    private CompletableFuture<byte[]> watch(KvCommand command) {
+        return command.isLong()
+                ? log.submit(LongCommands.transactionOf(command))
+                        .thenApply(reply -> LongCommands.merge(new LongCommands.Shape(command), reply))
+                : log.submit(command);
     }
 }

@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.transport.netty.guard.MemoryAccount;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,9 @@ final class PendingReply implements KvLog.ReadGate {
     boolean wanted;
 
     Runnable request = () -> {};
+
+    /** See {@link Action.Merged}. */
+    UnaryOperator<byte[]> merge = UnaryOperator.identity();
 
     private final ReplyBudget budget;
     private final MemoryAccount memory;
@@ -124,7 +128,7 @@ final class PendingReply implements KvLog.ReadGate {
             throw new IllegalStateException("the reply is not ready");
         }
         charge(0);
-        return bytes;
+        return merge.apply(bytes);
     }
 
     private void charge(int bytes) {

@@ -92,6 +92,11 @@ class CrossSlotTest {
     }
 
     @Test
+    void longCommandsAnswerAsOnOneLog() {
+        LongCommandsTest.assertAnswersLikeShortCommands(commands -> hosts.ask(1, commands));
+    }
+
+    @Test
     void commandsWithSeveralKeysAnswerAsOnOneLog() {
         assertEquals(
                 "+OK | *4 $1 c $1 a $-1 $1 d | :3 | :2 | :1 | :0",

@@ -97,14 +97,17 @@ class TransactionTest {
 
     @Test
     void requestThatTheDecoderRefusesAbortsTheTransaction() {
-        commandThatCannotBeQueuedAbortsTheTransaction("DEL" + " k".repeat(2_000));
+        client.ask("MULTI", "INCR n");
+        client.send("*150001\r\n$3\r\nDEL" + "\r\n$1\r\nk".repeat(150_000));
+        assertTrue(client.reply().startsWith("-ERR too many arguments"));
+        assertEquals("+QUEUED | " + ABORTED + " | $-1", client.ask("INCR n", "EXEC", "GET n"));
     }
 
     @Test
     void execThatTheDecoderRefusesEndsTheTransaction() {
         client.ask("MULTI", "INCR n");
-        assertTrue(client.ask("EXEC" + " k".repeat(2_000))
-                .startsWith("-EXECABORT Transaction discarded because of: too many arguments"));
+        client.send("*150001\r\n$4\r\nEXEC" + "\r\n$1\r\nk".repeat(150_000));
+        assertTrue(client.reply().startsWith("-EXECABORT Transaction discarded because of: too many arguments"));
         assertEquals(":1", client.ask("INCR n"));
     }
 
@@ -165,7 +168,7 @@ class TransactionTest {
         client.send("*2\r\n$5\r\nWATCH\r\n$70000\r\n" + "k".repeat(70_000));
         assertTrue(client.reply().startsWith("-ERR key is too large"));
         assertEquals("+OK | +QUEUED | " + ABORTED, client.ask("MULTI", "INCR n", "EXEC"));
-        client.send("*2001\r\n$5\r\nwatch" + "\r\n$1\r\nk".repeat(2_000));
+        client.send("*150001\r\n$5\r\nwatch" + "\r\n$1\r\nk".repeat(150_000));
         assertTrue(client.reply().startsWith("-ERR too many arguments"));
         assertEquals("+OK | +QUEUED | " + ABORTED, client.ask("MULTI", "INCR n", "EXEC"));
     }

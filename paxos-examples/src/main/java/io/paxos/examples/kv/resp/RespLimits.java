@@ -13,10 +13,11 @@ package io.paxos.examples.kv.resp;
 public record RespLimits(int argumentsMax, int argumentBytesMax, int requestBytesMax, int inlineBytesMax) {
 
     /**
-     * Allows 1,024 arguments of at most 512 KiB each, and inline commands of 64 KiB. A whole request is limited to
-     * 1,023 KiB, which leaves 1 KiB for the log's headers.
+     * Allows arguments of at most 512 KiB each, and inline commands of 64 KiB. A whole request is limited to 1,023 KiB,
+     * which leaves 1 KiB for the log's headers. The count only bounds the memory: that many arguments of one byte
+     * already exceed 1 MiB on the wire.
      */
-    public static final RespLimits DEFAULT = new RespLimits(1_024, 512 << 10, (1 << 20) - 1_024, 64 << 10);
+    public static final RespLimits DEFAULT = new RespLimits(150_000, 512 << 10, (1 << 20) - 1_024, 64 << 10);
 
     /** As in Redis, a larger announced count or length is a protocol error. */
     static final int ANNOUNCED_ARGUMENTS_MAX = 1 << 20;
