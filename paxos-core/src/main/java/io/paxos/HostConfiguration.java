@@ -183,6 +183,10 @@ final class HostConfiguration<M extends StateMachine> {
         return replica;
     }
 
+    List<NodeId> localReaders() {
+        return template.localReaders;
+    }
+
     CommitClock newCommitClock() {
         return commitClocks.get();
     }

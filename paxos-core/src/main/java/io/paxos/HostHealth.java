@@ -138,6 +138,10 @@ final class HostHealth {
             reasons.add(name(held) + ": the move waits for the holds that group list names");
         }
         reasons.addAll(layout.zoneWarnings());
+        if (placement.settings() != null && placement.hosts().containsKey(self)) {
+            reasons.addAll(UnknownNodes.ofLocalReaders(
+                    host.configuration.localReaders(), placement.hosts().keySet()));
+        }
     }
 
     /** A drain needs the placement's leader, and enough other hosts for the replicas. */

@@ -634,7 +634,10 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public NodeHealth health() {
-        return health("member").withReasons(runtime.commitClock().problems()).withReasons(runtime.witnessProblems());
+        return health("member")
+                .withReasons(runtime.commitClock().problems())
+                .withReasons(runtime.witnessProblems())
+                .withReasons(UnknownNodes.ofNode(configuration, status().membership()));
     }
 
     /** Returns the health, with advice that names the given operator command. */

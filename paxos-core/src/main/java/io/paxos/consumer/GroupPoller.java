@@ -48,6 +48,7 @@ final class GroupPoller {
     private long requests;
     private long failures;
     private boolean isListing;
+    private boolean hasWarned;
 
     /** @param consumers this class adds and removes the entries */
     GroupPoller(
@@ -96,6 +97,7 @@ final class GroupPoller {
         roots.keySet().stream()
                 .filter(group -> !consumers.containsKey(group) && consumers.containsKey(roots.get(group)))
                 .forEach(this::add);
+        warnOfEmptySelection(roots);
         problem = null;
         served.forEach(request -> request.action.run());
         failures = 0;
@@ -106,6 +108,16 @@ final class GroupPoller {
                 list();
             }
         });
+    }
+
+    /** The likely cause is a selection that names the child of a split. */
+    private void warnOfEmptySelection(Map<Integer, Integer> roots) {
+        if (consumers.isEmpty() && !hasWarned && !roots.values().containsAll(roots.keySet())) {
+            hasWarned = true;
+            LOG.warn(
+                    "{}: the selection matches no group; the child of a split is selected only by its root",
+                    context.name);
+        }
     }
 
     private void onFailure(Throwable failure, List<ListRequest> served) {

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -22,7 +24,7 @@ public final class ZoneWarnings {
         if (hosts.stream().map(PlannedHost::zone).distinct().count() < 2) {
             return List.of();
         }
-        List<String> warnings = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(describeSpellings(hosts));
         Zones.withMajority(Zones.placementVoters(hosts))
                 .ifPresent(zone -> warnings.add("zone " + zone + " has the majority of the placement, so no group could"
                         + " move after its loss; add a host in a third zone"));
@@ -44,6 +46,19 @@ public final class ZoneWarnings {
                     + " host add --zone");
         }
         return warnings;
+    }
+
+    /** Plans compare zones exactly, as earlier releases do. A second spelling would hide that a zone has a majority. */
+    private static List<String> describeSpellings(List<PlannedHost> hosts) {
+        Map<String, Set<String>> spellings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        hosts.forEach(host -> spellings
+                .computeIfAbsent(host.zone().strip(), zone -> new TreeSet<>())
+                .add(host.zone()));
+        return spellings.values().stream()
+                .filter(zones -> zones.size() > 1)
+                .map(zones -> "the zones " + zones + " differ only in spelling, but count as separate zones; set one"
+                        + " spelling with host add --zone")
+                .toList();
     }
 
     private static Map<String, List<GroupRecord>> groupsByZone(

@@ -50,6 +50,14 @@ class ZoneWarningsTest {
     }
 
     @Test
+    void secondSpellingOfAZoneIsNamed() {
+        assertEquals(
+                List.of("the zones [EU-A, eu-a] differ only in spelling, but count as separate zones; set one spelling"
+                        + " with host add --zone"),
+                ZoneWarnings.of(inZones(1, 3, "eu-a", "EU-A", "eu-b")));
+    }
+
+    @Test
     void hostWithoutAZoneIsNamed() {
         assertEquals(
                 List.of("hosts [n3] have no zone, so each counts as a zone of its own; set it with host add --zone"),

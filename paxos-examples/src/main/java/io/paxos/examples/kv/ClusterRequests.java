@@ -143,7 +143,11 @@ final class ClusterRequests {
                     : new Action.Reject(ClusterRoutes.STARTING);
         }
         int group = map.rangeOf(slot).group().number();
-        return login.right().covers(group, map.layout()) ? null : login.denial("but the key belongs to group " + group);
+        int root = map.layout().rootOf(group);
+        return login.right().covers(root)
+                ? null
+                : login.denial("but the key belongs to group " + group
+                        + (root == group ? "" : ", which was split from group " + root + " and needs the right there"));
     }
 
     /**

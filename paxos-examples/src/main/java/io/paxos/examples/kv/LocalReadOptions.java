@@ -4,8 +4,9 @@ package io.paxos.examples.kv;
 import io.paxos.NodeBuilder;
 import io.paxos.examples.cli.UsageErrors;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.connect.AddressList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -15,6 +16,7 @@ final class LocalReadOptions {
 
     private static final String OPTION = "--local-reads";
     private static final String ALL = "all";
+    private static final String NONE = "none";
 
     /** Covers the rate at which chrony corrects a clock. */
     private static final int DRIFT_PARTS_PER_MILLION = 100_000;
@@ -32,15 +34,14 @@ final class LocalReadOptions {
     }
 
     private List<NodeId> readers(NodeId self) {
-        if (nodes == null) {
-            return List.of();
-        }
         try {
-            return nodes.strip().equals(ALL)
-                    ? List.of(self)
-                    : Stream.of(nodes.split(",", -1))
-                            .map(name -> NodeId.parse(name.strip()))
-                            .toList();
+            List<String> names = nodes == null ? List.of(NONE) : AddressList.entriesOf("the value", nodes, "n2,n3");
+            String keyword = names.size() == 1 ? names.get(0).toLowerCase(Locale.ROOT) : "";
+            return switch (keyword) {
+                case NONE -> List.of();
+                case ALL -> List.of(self);
+                default -> names.stream().map(NodeId::parse).toList();
+            };
         } catch (IllegalArgumentException invalid) {
             throw new IllegalArgumentException(
                     OPTION + ": " + invalid.getMessage() + "; use all, or a list such as n2,n3", invalid);
@@ -48,6 +49,9 @@ final class LocalReadOptions {
     }
 
     NodeBuilder applyTo(NodeBuilder node, NodeId self) {
-        return nodes == null ? node : node.leasedReads(DRIFT_PARTS_PER_MILLION).localReaders(readers(self));
+        List<NodeId> readers = readers(self);
+        return readers.isEmpty()
+                ? node
+                : node.leasedReads(DRIFT_PARTS_PER_MILLION).localReaders(readers);
     }
 }

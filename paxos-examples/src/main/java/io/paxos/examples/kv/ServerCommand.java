@@ -9,6 +9,7 @@ import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionOpening;
+import io.paxos.transport.netty.connect.AddressList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -282,9 +283,12 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     private List<NodeId> preferredLeaders() {
+        if (preferredLeaders.replace(',', ' ').isBlank()
+                || preferredLeaders.strip().equalsIgnoreCase("none")) {
+            return List.of();
+        }
         try {
-            return Stream.of(preferredLeaders.split("[,\\s]+", -1))
-                    .filter(name -> !name.isEmpty())
+            return AddressList.entriesOf("the value", preferredLeaders, "n1,n2").stream()
                     .map(NodeId::parse)
                     .distinct()
                     .toList();
@@ -320,7 +324,7 @@ final class ServerCommand implements Callable<Integer> {
         return Stream.of(
                         learners == null ? "" : "--learners",
                         protocol.hasQuorums() ? "--quorums" : "",
-                        preferredLeaders.isBlank() ? "" : "--preferred-leaders")
+                        preferredLeaders().isEmpty() ? "" : "--preferred-leaders")
                 .filter(option -> !option.isEmpty())
                 .toList();
     }

@@ -9,7 +9,9 @@ import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.cli.UsageErrors;
 import io.paxos.protocol.Timing;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -36,16 +38,18 @@ final class TimeOptions {
         UsageErrors.read(command, this::error)
                 .ifPresent(error -> OptionRange.require(
                         command,
-                        ERROR_OPTION + " in ms",
-                        error.toMillis(),
+                        ERROR_OPTION + " in us",
+                        TimeUnit.MICROSECONDS.convert(error),
                         1,
                         UsageErrors.read(command, () -> protocol.timing(Timing.DEFAULT))
                                         .electionTimeoutMinMillis()
+                                * 1_000
                                 / 4));
     }
 
     private Optional<Duration> error() {
-        return Optional.ofNullable(errorMax).map(text -> Duration.ofMillis(OptionTime.parseMillis(ERROR_OPTION, text)));
+        return Optional.ofNullable(errorMax)
+                .map(text -> Duration.of(OptionTime.parseMicros(ERROR_OPTION, text), ChronoUnit.MICROS));
     }
 
     NodeBuilder applyTo(NodeBuilder node) {

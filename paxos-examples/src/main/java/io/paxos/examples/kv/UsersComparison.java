@@ -7,13 +7,15 @@ import io.paxos.PaxosHost;
 import io.paxos.examples.login.UsersFile;
 import io.paxos.model.NodeId;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reports hosts whose users differ from this host's. Each host publishes a checksum of its users in the layout. A host
- * of an older release publishes none, and is not compared. One thread calls {@link #publish}.
+ * of an older release publishes none, and is not compared. Also reports a right that does not fit the layout. One
+ * thread calls {@link #publish}.
  */
 final class UsersComparison implements EndpointStatus {
 
@@ -60,10 +62,15 @@ final class UsersComparison implements EndpointStatus {
 
     @Override
     public List<String> problems() {
+        List<String> problems = new ArrayList<>();
         List<NodeId> others = differingHosts();
-        return others.isEmpty()
-                ? List.of()
-                : List.of("the users of " + others + " differ from those of " + host.node()
-                        + ": give every host the same --users file");
+        if (!others.isEmpty()) {
+            problems.add("the users of " + others + " differ from those of " + host.node()
+                    + ": give every host the same --users file");
+        }
+        if (users != null) {
+            users.describeIdleRight(host.layout()).ifPresent(problems::add);
+        }
+        return problems;
     }
 }

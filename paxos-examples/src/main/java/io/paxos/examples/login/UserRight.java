@@ -2,6 +2,7 @@
 package io.paxos.examples.login;
 
 import io.paxos.ClusterLayout;
+import io.paxos.GroupLayout;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.transport.netty.ClientRight;
 import java.util.ArrayList;
@@ -92,6 +93,21 @@ public record UserRight(ClientRight level, List<GroupRange> groups) {
     /** Returns whether the right covers the group's root. So a split neither widens nor narrows a user's access. */
     public boolean covers(int group, ClusterLayout layout) {
         return covers(layout.rootOf(group));
+    }
+
+    /** Returns the ranges that name children of splits, and no other group. They grant nothing. */
+    List<GroupRange> idleRanges(ClusterLayout layout) {
+        List<GroupRange> idle = new ArrayList<>();
+        for (GroupRange range : groups) {
+            List<Integer> named = layout.groups().stream()
+                    .map(GroupLayout::number)
+                    .filter(group -> range.first <= group && group <= range.last)
+                    .toList();
+            if (!named.isEmpty() && named.stream().noneMatch(group -> covers(group, layout))) {
+                idle.add(range);
+            }
+        }
+        return idle;
     }
 
     public boolean covers(int group) {

@@ -3,6 +3,7 @@ package io.paxos.examples.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.ClusterLayout;
 import io.paxos.EndpointStatus;
 import io.paxos.transport.RestartHazard;
 import io.paxos.transport.netty.ClientGuard;
@@ -137,6 +138,19 @@ public final class UsersFile implements ClientGuard, GroupGuard, EndpointStatus 
                 file,
                 current.byName().size(),
                 current.allowsAnonymous() ? "optional" : "required");
+    }
+
+    /** Returns a sentence for the health if a right names only children of splits. It describes the first one. */
+    public Optional<String> describeIdleRight(ClusterLayout layout) {
+        if (!layout.hasSplit()) {
+            return Optional.empty();
+        }
+        return users.byName().values().stream()
+                .flatMap(user -> user.right().idleRanges(layout).stream()
+                        .map(range ->
+                                "the right " + user.right() + " of user " + user.name() + " grants nothing in group "
+                                        + range + ", which a split has created; name its root in the users file"))
+                .findFirst();
     }
 
     UserList users() {

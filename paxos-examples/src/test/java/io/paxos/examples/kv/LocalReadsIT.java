@@ -57,7 +57,8 @@ class LocalReadsIT {
     @Test
     void aMalformedListIsRefused() {
         try (KvCluster cluster = new KvCluster(home)) {
-            String[] arguments = Stream.concat(cluster.serverArguments(0).stream(), Stream.of("--local-reads", "n1,"))
+            String[] arguments = Stream.concat(
+                            cluster.serverArguments(0).stream(), Stream.of("--local-reads", "n1,two"))
                     .toArray(String[]::new);
             CommandRun run = CommandRun.of(arguments);
             assertTrue(run.exitCode() == 2 && run.err().contains("use all, or a list such as n2,n3"), run::toString);
