@@ -54,16 +54,16 @@ final class CommandSubmitter {
             return CompletableFuture.failedFuture(new CommandTooLargeException(tooLargeMessage(command)));
         }
         byte[] copy = command.clone();
-        InvalidCommandException invalid = validator.check(copy);
+        CommandValidator.Verdict verdict = validator.check(copy);
+        InvalidCommandException invalid = verdict.refusal();
         if (invalid != null) {
             runtime.instruments().commands().onRefused();
             return CompletableFuture.failedFuture(invalid);
         }
         CompletableFuture<byte[]> future = new CompletableFuture<>();
         SubmittedCommand.Completion completion = outcome -> outcomeMapper.complete(future, outcome);
-        var refusal = flushes
-                ? runtime.submit(copy, timeoutMillis, completion)
-                : runtime.submitWithoutFlush(copy, timeoutMillis, completion);
+        var submission = new SubmittedCommand(copy, timeoutMillis, verdict.requiredRelease(), completion);
+        var refusal = flushes ? runtime.submit(submission) : runtime.submitWithoutFlush(submission);
         return refusal == null ? future : CompletableFuture.failedFuture(outcomeMapper.exceptionOf(refusal, false));
     }
 
@@ -75,15 +75,19 @@ final class CommandSubmitter {
                     new Outcome.Refused(Outcome.Reason.TOO_LARGE, tooLargeMessage(command)));
         }
         byte[] copy = command.clone();
-        InvalidCommandException invalid = validator.check(copy);
+        CommandValidator.Verdict verdict = validator.check(copy);
+        InvalidCommandException invalid = verdict.refusal();
         if (invalid != null) {
             runtime.instruments().commands().onRefused();
             return CompletableFuture.completedFuture(
                     new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(invalid.getMessage())));
         }
         CompletableFuture<Outcome> future = new CompletableFuture<>();
-        var refusal =
-                runtime.submit(copy, timeoutMillis, outcome -> future.complete(outcomeMapper.outcomeOf(outcome, true)));
+        var refusal = runtime.submit(new SubmittedCommand(
+                copy,
+                timeoutMillis,
+                verdict.requiredRelease(),
+                outcome -> future.complete(outcomeMapper.outcomeOf(outcome, true))));
         return refusal == null ? future : CompletableFuture.completedFuture(outcomeMapper.outcomeOf(refusal, false));
     }
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.driver.MemberReleases;
 import io.paxos.driver.MembersView;
 import io.paxos.health.CallTimer;
 import io.paxos.health.MonitoredTask;
-import io.paxos.model.NodeId;
+import io.paxos.model.admission.Objection;
 import io.paxos.runtime.NodeRuntime;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,28 +29,44 @@ final class CommandValidator {
         this.runtime = runtime;
     }
 
-    /** Returns the refusal, or null if the state machine accepts the command. */
-    @Nullable
-    InvalidCommandException check(byte[] command) {
-        return check(command, 0);
+    /**
+     * The result of a check. Without an objection, the command may enter the log.
+     *
+     * @param requiredRelease the release that the command needs, if that is the cause of the objection
+     * @param cause what the state machine has thrown
+     */
+    record Verdict(
+            @Nullable Objection objection,
+            int requiredRelease,
+            @Nullable Throwable cause) {
+        static final Verdict VALID = new Verdict(null, 0, null);
+
+        /** Returns the exception for a local caller. Returns null if the command is valid, or can wait in the node. */
+        @Nullable
+        InvalidCommandException refusal() {
+            if (objection == null || objection.isUndecided()) {
+                return null;
+            }
+            return cause == null
+                    ? new InvalidCommandException(objection.reason())
+                    : new InvalidCommandException(objection.reason(), cause);
+        }
     }
 
-    /** @param statedRelease the release that the command needs according to a later release of the state machine */
-    @Nullable
-    InvalidCommandException check(byte[] command, int statedRelease) {
+    Verdict check(byte[] command) {
         CallTimer.Calls calls = runtime.tasks().begin(MonitoredTask.VALIDATION);
         try {
             machine.validate(command);
             keys.validate(command);
-            return statedRelease > runtime.clients().release() ? refusalAsOlder(statedRelease) : checkReleases(command);
+            return checkRelease(command);
         } catch (Throwable thrown) {
             // Catch Error too, because a malformed command can cause a StackOverflowError or an OutOfMemoryError.
             String reason = thrown.toString();
             if (reason.length() > REASON_CHARS_MAX) {
                 reason = reason.substring(0, REASON_CHARS_MAX) + "...";
             }
-            return new InvalidCommandException(
-                    "the state machine refused the command: " + reason.replaceAll("\\p{Cc}", " "), thrown);
+            String text = "the state machine refused the command: " + reason.replaceAll("\\p{Cc}", " ");
+            return new Verdict(Objection.invalid(text), 0, thrown);
         } finally {
             calls.end();
         }
@@ -59,27 +76,19 @@ final class CommandValidator {
         return runtime.tasks().call(MonitoredTask.VALIDATION, () -> MachineKeys.of(machine, command));
     }
 
-    private @Nullable InvalidCommandException checkReleases(byte[] command) {
-        MembersView members = runtime.status().cluster().members();
-        if (members == null || !members.releases().hasOlderMember()) {
-            return null;
+    private Verdict checkRelease(byte[] command) {
+        MemberReleases releases = releases();
+        int own = runtime.clients().release();
+        if (releases.common() >= own) {
+            return Verdict.VALID;
         }
-        int required = machine.requiredRelease(command);
-        List<NodeId> older = members.releases().membersBelow(required);
-        return older.isEmpty() ? null : refusalFor(required, older.toString());
+        int required = Math.min(own, machine.requiredRelease(command));
+        Objection objection = releases.objectionTo(required);
+        return objection == null ? Verdict.VALID : new Verdict(objection, required, null);
     }
 
-    private InvalidCommandException refusalAsOlder(int required) {
+    MemberReleases releases() {
         MembersView members = runtime.status().cluster().members();
-        return refusalFor(
-                required,
-                members == null
-                        ? "all members"
-                        : members.releases().membersBelow(required).toString());
-    }
-
-    private static InvalidCommandException refusalFor(int required, String older) {
-        return new InvalidCommandException(
-                "the command needs release " + required + " of the state machine; first upgrade " + older);
+        return members == null ? MemberReleases.NONE : members.releases();
     }
 }

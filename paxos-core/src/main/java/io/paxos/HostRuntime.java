@@ -306,7 +306,8 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         NodeRuntime started = NodeStarter.startReplica(ofReplica, files, parts, placementNode::diskFreeBytes, threads);
         PaxosNode node = new PaxosNode(ofReplica, started, true);
         node.logReader.useOrigin(() -> relay.log(start.group()).reader().origin());
-        node.gateway.admitTransactionsIf(() -> placement().hasExchange());
+        node.gateway.admitTransactionsIf(
+                () -> placement().hasExchange(), core.relay().exchange().releases());
         return node;
     }
 

@@ -3,6 +3,8 @@ package io.paxos;
 
 import io.paxos.apply.NodeAddress;
 import io.paxos.exchange.Exchange;
+import io.paxos.exchange.ExchangeCodec;
+import io.paxos.exchange.ExchangeCommand.Submission;
 import io.paxos.exchange.ExchangeValidator;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
@@ -10,7 +12,10 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import io.paxos.model.admission.CommandRules;
+import io.paxos.model.admission.Objection;
 import io.paxos.model.range.AllowedRange;
+import io.paxos.relay.PartReleases;
 import io.paxos.runtime.ClientSessions;
 import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
@@ -47,8 +52,11 @@ final class NodeClientGateway implements ClientGateway {
     private final CommitClock clock;
     private final List<EndpointStatus> endpoints = new CopyOnWriteArrayList<>();
 
-    /** Reads {@link HostGateway#hasTransactions}. Null unless a host runs this node. */
-    private volatile @Nullable BooleanSupplier hasTransactions;
+    /** Null unless a host runs this node. */
+    private volatile @Nullable HostTransactions hostTransactions;
+
+    /** @param areEnabled reads {@link HostGateway#hasTransactions} */
+    private record HostTransactions(BooleanSupplier areEnabled, PartReleases releases) {}
 
     /** Executes the queries of one call. */
     @FunctionalInterface
@@ -75,8 +83,8 @@ final class NodeClientGateway implements ClientGateway {
         this.clock = clock;
     }
 
-    void admitTransactionsIf(BooleanSupplier condition) {
-        hasTransactions = condition;
+    void admitTransactionsIf(BooleanSupplier condition, PartReleases releases) {
+        hostTransactions = new HostTransactions(condition, releases);
     }
 
     @Override
@@ -125,53 +133,63 @@ final class NodeClientGateway implements ClientGateway {
     public boolean submit(List<Command> commands) {
         for (Command command : commands) {
             requireClient(command.session(), command.boot());
-            boolean allowedForClients =
-                    switch (command.kind()) {
-                        case COMMAND, TRANSACTION, SESSION_OPEN, SESSION_CLOSE -> true;
-                        case NO_OP,
-                                MEMBERSHIP,
-                                TICK,
-                                FEATURE_LEVEL,
-                                MEMBERSHIP_COMPLETE,
-                                NODE_ADDRESS,
-                                RANGE_STEP,
-                                EXCHANGE -> false;
-                    };
-            if (!allowedForClients) {
+            if (!CommandRules.of(command.kind()).mayComeFrom(CommandRules.Sender.CLIENT)) {
                 throw new IllegalArgumentException("kind: a client cannot send " + command);
             }
             AllowedRange.require("command", command.payload().length, "bytes", 0, commandBytesMax());
-            InvalidCommandException invalid =
-                    command.kind() == Command.Kind.COMMAND ? validator.check(command.payload()) : null;
-            if (invalid != null) {
-                throw new IllegalArgumentException(invalid.getMessage(), invalid);
-            }
-            if (command.kind() == Command.Kind.TRANSACTION) {
-                validateTransaction(command).ifPresent(problem -> {
-                    throw new IllegalArgumentException(problem);
-                });
+            if (!passesChecks(command)) {
+                return false;
             }
         }
         return commands.isEmpty() || sessions.submit(List.copyOf(commands));
     }
 
+    /** Returns false if the client must send the command again. Throws if the command is refused. */
+    private boolean passesChecks(Command command) {
+        CommandValidator.Verdict verdict =
+                switch (CommandRules.of(command.kind()).content()) {
+                    case NOTHING -> CommandValidator.Verdict.VALID;
+                    case ONE_COMMAND -> validator.check(command.payload());
+                    case CARRIED_COMMANDS -> new CommandValidator.Verdict(objectionToTransaction(command), 0, null);
+                };
+        InvalidCommandException refusal = verdict.refusal();
+        if (refusal != null) {
+            throw new IllegalArgumentException(refusal.getMessage(), refusal);
+        }
+        return verdict.objection() == null;
+    }
+
     @Override
     public Optional<String> validate(byte[] command) {
-        return Optional.ofNullable(validator.check(command)).map(Throwable::getMessage);
+        return reasonOf(validator.check(command).objection());
     }
 
     @Override
     public Optional<String> validateTransaction(Command transaction) {
-        BooleanSupplier isEnabled = hasTransactions;
-        if (isEnabled == null) {
-            return Optional.of("a transaction needs groups, but this cluster has one log");
+        return reasonOf(objectionToTransaction(transaction));
+    }
+
+    /** {@link #submit} makes the client repeat an undecided command. */
+    private static Optional<String> reasonOf(@Nullable Objection objection) {
+        return Optional.ofNullable(objection)
+                .filter(each -> !each.isUndecided())
+                .map(Objection::reason);
+    }
+
+    private @Nullable Objection objectionToTransaction(Command transaction) {
+        HostTransactions host = hostTransactions;
+        if (host == null) {
+            return Objection.invalid("a transaction needs groups, but this cluster has one log");
         }
-        if (!isEnabled.getAsBoolean()) {
-            return Optional.of("the cluster has not enabled transactions yet");
+        if (!host.areEnabled.getAsBoolean()) {
+            return Objection.invalid("the cluster has not enabled transactions yet");
         }
         var rules = new ExchangeValidator(
-                command -> validate(command).orElse(null), exchange.isTransactional(), commandBytesMax());
-        return Optional.ofNullable(rules.problemOf(transaction));
+                command -> validator.check(command).objection(), exchange.isTransactional(), commandBytesMax());
+        Objection objection = rules.objectionTo(transaction);
+        return objection == null && ExchangeCodec.decode(transaction) instanceof Submission submission
+                ? host.releases.objectionTo(submission.parts())
+                : objection;
     }
 
     @Override

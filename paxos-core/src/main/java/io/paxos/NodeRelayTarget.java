@@ -10,6 +10,7 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import io.paxos.model.admission.Objection;
 import io.paxos.model.range.AllowedRange;
 import io.paxos.relay.CheckExecutor;
 import io.paxos.relay.RelayTarget;
@@ -82,9 +83,18 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
     }
 
     @Override
-    public @Nullable String validate(byte[] command, int requiredRelease) {
-        InvalidCommandException invalid = node.validator.check(command, requiredRelease);
-        return invalid == null ? null : invalid.getMessage();
+    public @Nullable Objection validate(byte[] command) {
+        return node.validator.check(command).objection();
+    }
+
+    @Override
+    public @Nullable Objection objectionToRelease(int required) {
+        return node.validator.releases().objectionTo(required);
+    }
+
+    @Override
+    public boolean isWitnessFull() {
+        return node.runtime().isWitnessFull();
     }
 
     @Override

@@ -113,12 +113,16 @@ public interface StateMachine {
     }
 
     /**
-     * Returns the lowest {@link #release} that can apply a valid command. The node refuses the command while it knows
-     * of a member with a lower release, which would stop or diverge at it. A member whose release is unknown does not
-     * count.
+     * Returns the lowest {@link #release} that can apply a valid command. The node refuses the command unless all
+     * members have that release, because the others would stop or diverge at it. That includes the parts of a
+     * transaction. A message waits instead.
      *
-     * <p>The rules of {@link #validate} hold for this method too. The node calls it only during an upgrade. A host
-     * also calls it before {@link PaxosHost#log} passes a command to a replica with a lower release.
+     * <p>After its start, a node asks all members for their releases, and the command waits for their answers. A member
+     * that does not answer counts as too old, until it is started or removed. It counts as release 1 if this node has a
+     * later one, and otherwise as release 0.
+     *
+     * <p>The rules of {@link #validate} hold for this method too. The node calls it only until it knows that no member
+     * is older. A host also calls it for the commands that it passes to other hosts.
      *
      * @return 0, the default, if every release can apply the command
      */

@@ -71,7 +71,9 @@ final class ChangeMessages {
     }
 
     static Open addressNotStored(NodeId node) {
-        return new Open(Reason.CHANGE_IN_PROGRESS, "the address of " + node + " is not in the log yet");
+        return new Open(
+                Reason.CHANGE_IN_PROGRESS,
+                "the address of " + node + " is not in the log yet. If this lasts, repeat the request on the leader");
     }
 
     /** Names the voters for which the change in progress may be waiting. */

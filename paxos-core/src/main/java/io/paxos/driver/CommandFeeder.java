@@ -100,7 +100,7 @@ final class CommandFeeder {
                 session.onChunkPostponed(chunk, clock.iterationMillis() + heartbeatMillis);
                 return;
             }
-            RefusalReason refusal = core.submit(session.id(), chunk);
+            RefusalReason refusal = core.submit(session.id(), session.forLeader(chunk));
             if (refusal == null) {
                 session.onChunkAccepted(chunk, clock.iterationMillis());
             } else {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ final class KnownMembers {
     private final DivergenceDetector divergenceDetector;
     private final ProgressReports reports;
     private final AddressExchange exchange;
+    private final MemberStates states;
     private @Nullable MembershipHistory history;
     private @Nullable MemberTable table;
     private List<NodeId> others = List.of();
@@ -61,7 +63,8 @@ final class KnownMembers {
             SnapshotCoordinator snapshots,
             DivergenceDetector divergenceDetector,
             ProgressReports reports,
-            AddressExchange exchange) {
+            AddressExchange exchange,
+            MemberStates states) {
         this.self = self;
         this.ports = ports;
         this.filter = filter;
@@ -69,6 +72,7 @@ final class KnownMembers {
         this.divergenceDetector = divergenceDetector;
         this.reports = reports;
         this.exchange = exchange;
+        this.states = states;
     }
 
     void recover(DurableState recovered, RestorePoint restored) {
@@ -101,8 +105,16 @@ final class KnownMembers {
         snapshots.members(others);
         snapshots.witnessLog().onHistory(chosen);
         reports.retain(others);
+        states.setFullMembers(
+                others.stream().filter(node -> !votesAsWitness(node, chosen)).toList());
         pollAtMillis = Long.MIN_VALUE;
         peersOutdated = true;
+    }
+
+    private static boolean votesAsWitness(NodeId node, MembershipHistory history) {
+        return Stream.concat(Stream.of(history.current()), Stream.ofNullable(history.previous()))
+                .flatMap(membership -> membership.voters().stream())
+                .anyMatch(voter -> voter.isWitness() && voter.node().equals(node));
     }
 
     /** Records the applying thread's table. Ignores null, which means that the initial membership still applies. */

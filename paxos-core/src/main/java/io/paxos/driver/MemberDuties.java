@@ -76,12 +76,18 @@ final class MemberDuties {
         this.heartbeatMillis = timing.heartbeatMillis();
         var reports = new ProgressReports(parts.self, clock, 2 * timing.electionTimeoutMaxMillis());
         var exchange = new AddressExchange(parts.ports, parts.outbox::send, timing);
+        this.memberStates = new MemberStates(
+                parts.self.node(),
+                release,
+                this::ownState,
+                parts.ports,
+                parts.outbox::send,
+                parts.session::setReleases,
+                timing);
         this.members = new KnownMembers(
-                parts.self, parts.ports, parts.filter, snapshots, divergenceDetector, reports, exchange);
+                parts.self, parts.ports, parts.filter, snapshots, divergenceDetector, reports, exchange, memberStates);
         this.rivals = new RivalClusters(parts.ports, parts.outbox, members, clock, timing);
         this.uncertainVoters = new UncertainVoters(recovered, restored, core, members, feed);
-        this.memberStates =
-                new MemberStates(parts.self.node(), release, this::ownState, parts.ports, parts.outbox::send, timing);
         this.fetchingMembers = new FetchingMembers(timing.electionTimeoutMaxMillis());
         this.preference = new LeaderPreference(parts.self.node(), options.preferredLeaders(), timing);
         this.futureVoters = new FutureVoters(memberStates, feed, clock, timing);

@@ -2,22 +2,38 @@
 package io.paxos.driver;
 
 import io.paxos.model.NodeId;
+import io.paxos.model.admission.Objection;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The releases of the members' state machines, as far as one node knows them.
  *
  * @param byNode the last reported releases, including this node's. The map is never modified
- * @param hasOlderMember whether any release is below this node's
+ * @param silent the members with a state machine that have not reported their release
+ * @param common the highest release that every member is taken to have
+ * @param awaitsReports whether the node has only just begun to ask the silent members
  */
-public record MemberReleases(Map<NodeId, Integer> byNode, boolean hasOlderMember) {
+public record MemberReleases(Map<NodeId, Integer> byNode, List<NodeId> silent, int common, boolean awaitsReports) {
 
-    /** Returns the members that have reported a lower release. */
-    public List<NodeId> membersBelow(int release) {
-        return byNode.entrySet().stream()
-                .filter(member -> member.getValue() < release)
+    /** The view of a node that does not know its members yet. */
+    public static final MemberReleases NONE = new MemberReleases(Map.of(), List.of(), 0, true);
+
+    /** Returns why a command that needs this release must not enter the log now, or null. */
+    public @Nullable Objection objectionTo(int required) {
+        if (required <= common) {
+            return null;
+        }
+        List<NodeId> older = byNode.entrySet().stream()
+                .filter(member -> member.getValue() < required)
                 .map(Map.Entry::getKey)
                 .toList();
+        if (!older.isEmpty()) {
+            return Objection.needsRelease(required, older.toString());
+        }
+        return awaitsReports
+                ? new Objection(Objection.Cause.UNDECIDED, "the members have not reported their releases yet")
+                : Objection.needsRelease(required, "or start " + silent + ", whose release is unknown");
     }
 }

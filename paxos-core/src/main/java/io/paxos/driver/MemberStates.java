@@ -6,14 +6,17 @@ import io.paxos.message.Message;
 import io.paxos.message.Message.MemberState;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.model.admission.Objection;
 import io.paxos.protocol.Timing;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * take over. A node asks a member until it knows the release of its current process. A request carries the sender's
  * state too, so a restarted node informs all others. A node with a full disk keeps asking, because it answers no
  * heartbeat and would otherwise seem dead. Used only by the driver's thread.
+ *
+ * <p>A member whose release is unknown counts as too old. That ends once all members have reported a release. A command
+ * of that release may then be in the log, so a member that restarts or joins later needs it anyway.
  */
 final class MemberStates {
 
@@ -43,7 +49,16 @@ final class MemberStates {
     private final Map<NodeId, Report> reports = new TreeMap<>();
     private final NodeId self;
     private final int ownRelease;
+    private final Consumer<MemberReleases> listener;
     private MemberReleases releases;
+
+    /** The other members that run a state machine, or null while the members are unknown. */
+    private @Nullable List<NodeId> fullMembers;
+
+    /** Until when commands wait for the first reports. */
+    private long awaitedUntilMillis = Long.MAX_VALUE;
+
+    private boolean awaitsReports = true;
     private long pollAtMillis = Long.MIN_VALUE;
 
     MemberStates(
@@ -52,6 +67,7 @@ final class MemberStates {
             OwnState own,
             DriverPorts ports,
             BiConsumer<NodeId, Message> outbox,
+            Consumer<MemberReleases> listener,
             Timing timing) {
         this.self = self;
         this.ownRelease = ownRelease;
@@ -59,7 +75,15 @@ final class MemberStates {
         this.ports = ports;
         this.outbox = outbox;
         this.intervalMillis = timing.electionTimeoutMinMillis();
-        this.releases = new MemberReleases(Map.of(self, ownRelease), false);
+        this.listener = listener;
+        this.releases =
+                new MemberReleases(Map.of(self, ownRelease), List.of(), Objection.assumedRelease(ownRelease), true);
+    }
+
+    /** Records the other members that are no witnesses. */
+    void setFullMembers(List<NodeId> members) {
+        fullMembers = members;
+        publishReleases();
     }
 
     /** @param others the other members. The reports of further nodes are answered, but not stored */
@@ -92,7 +116,10 @@ final class MemberStates {
      */
     void poll(List<NodeId> others, Predicate<NodeId> isFollowed, long nowMillis) {
         pollAtMillis = nowMillis + intervalMillis;
-        if (reports.keySet().retainAll(others)) {
+        awaitedUntilMillis = Math.min(awaitedUntilMillis, nowMillis + RECENT_POLLS * intervalMillis);
+        boolean endsWait = awaitsReports && nowMillis >= awaitedUntilMillis;
+        awaitsReports &= !endsWait;
+        if (reports.keySet().retainAll(others) || endsWait) {
             publishReleases();
         }
         for (NodeId node : others) {
@@ -130,7 +157,15 @@ final class MemberStates {
                 .filter(report -> !report.sender.isWitness()) // It runs no state machine, and so has no release.
                 .forEach(report -> latest.put(report.sender.node(), report.state.release()));
         latest.put(self, ownRelease);
-        releases = new MemberReleases(latest, Collections.min(latest.values()) < ownRelease);
+        List<NodeId> silent = Objects.requireNonNullElse(fullMembers, List.<NodeId>of()).stream()
+                .filter(node -> !reports.containsKey(node))
+                .toList();
+        int lowest = Collections.min(latest.values());
+        boolean knowsAll = fullMembers != null && silent.isEmpty();
+        awaitsReports &= !knowsAll;
+        releases = new MemberReleases(
+                latest, silent, knowsAll ? lowest : Math.min(lowest, releases.common()), awaitsReports);
+        listener.accept(releases);
     }
 
     @Nullable
@@ -155,6 +190,7 @@ final class MemberStates {
 
     /** Returns the time of the next poll, or {@code Long.MAX_VALUE} if the releases of these members are known. */
     long dueMillis(Set<NodeId> running) {
-        return reports.keySet().containsAll(running) ? Long.MAX_VALUE : pollAtMillis;
+        boolean mustEndWait = awaitsReports && releases.common() < ownRelease;
+        return reports.keySet().containsAll(running) && !mustEndWait ? Long.MAX_VALUE : pollAtMillis;
     }
 }

@@ -10,6 +10,7 @@ import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
+import io.paxos.model.admission.WitnessGate;
 import io.paxos.protocol.Backlog;
 import io.paxos.session.SessionResult;
 import io.paxos.session.client.CommandOutcome;
@@ -53,7 +54,6 @@ final class NodeSession {
 
     private boolean leaderTakesCommands;
     private boolean leaderWasOverloaded;
-    private CommandOutcome.Refused overload = NodeOutcomes.OVERLOADED;
     private long pausedUntilMillis = Long.MIN_VALUE;
     private long probeAtMillis = Long.MAX_VALUE;
     private boolean isProbeDeferred;
@@ -147,6 +147,11 @@ final class NodeSession {
             cursor = commands.firstUnapplied();
         }
         return commands.chunkFrom(cursor, chunkBytesMax, cursorAfterProbe == 0);
+    }
+
+    /** Returns the chunk as the leader must get it. See {@link WitnessGate}. */
+    List<Command> forLeader(List<Command> chunk) {
+        return commands.witnessGate().isFull() ? WitnessGate.vouchFor(chunk) : chunk;
     }
 
     /** Defers the probe of a timeout while the link to the leader may still carry a large first copy. */
@@ -304,11 +309,22 @@ final class NodeSession {
 
     /** Completes the commands whose deadline has passed. */
     void expire(long nowMillis) {
-        commands.expire(nowMillis, leaderWasOverloaded ? overload : NodeOutcomes.NO_LEADER);
+        commands.expire(nowMillis, refusalOfWaiting());
+    }
+
+    private CommandOutcome refusalOfWaiting() {
+        if (leaderTakesCommands && commands.witnessGate().isFull()) {
+            return NodeOutcomes.WITNESS_FULL;
+        }
+        return leaderWasOverloaded ? NodeOutcomes.OVERLOADED : NodeOutcomes.NO_LEADER;
     }
 
     void setWitnessFull(boolean isFull) {
-        overload = isFull ? NodeOutcomes.WITNESS_FULL : NodeOutcomes.OVERLOADED;
+        commands.witnessGate().setFull(isFull);
+    }
+
+    void setReleases(MemberReleases releases) {
+        commands.setReleases(releases);
     }
 
     /** Answers all callers on a removed node. */

@@ -3,6 +3,8 @@ package io.paxos.driver;
 
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
+import io.paxos.model.admission.Objection;
+import io.paxos.model.admission.WitnessGate;
 import io.paxos.session.SessionResult;
 import io.paxos.session.client.CommandOutcome;
 import java.util.ArrayDeque;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  *      │                                └── deadline ──▶ Unknown for the caller; still resent until applied,
  *      └── deadline ──▶ NoLeader or Overloaded           because later commands cannot be applied before it
  * </pre>
+ *
+ * <p>A caller's command also waits while a witness is full, and until the members have reported the release that it
+ * needs. The node's own commands overtake it, because they can be needed to end such a wait.
  */
 final class OwnCommands {
 
@@ -32,8 +37,14 @@ final class OwnCommands {
     private final long boot;
     private final SubmissionLimiter limiter;
 
-    /** Commands not yet passed to the core, in submission order. */
+    private final WitnessGate witnessGate = new WitnessGate();
+    private MemberReleases releases = MemberReleases.NONE;
+
+    /** The callers' commands that are not yet passed to the core, in submission order. */
     private final ArrayDeque<Pending> waiting = new ArrayDeque<>(1);
+
+    /** Like {@link #waiting}, for the commands without a caller. */
+    private final ArrayDeque<Pending> duties = new ArrayDeque<>(1);
 
     /** Commands passed to the core but not yet applied. Their sequence numbers are consecutive. */
     private final ArrayDeque<Pending> sent = new ArrayDeque<>(1);
@@ -52,21 +63,23 @@ final class OwnCommands {
 
     void submit(SubmittedCommand submission, long nowMillis) {
         long deadline = nowMillis + submission.timeoutMillis();
-        waiting.addLast(new Pending(Command.Kind.COMMAND, submission.payload(), submission.completion(), deadline));
+        Pending pending = new Pending(Command.Kind.COMMAND, submission.payload(), submission.completion(), deadline);
+        pending.requiredRelease = submission.requiredRelease();
+        waiting.addLast(pending);
         nextDeadlineMillis = Math.min(nextDeadlineMillis, deadline);
     }
 
     /** Submits a command without a caller and a deadline, unless an equal one is pending. */
     void submitOnce(Command.Kind kind, byte[] payload) {
         Predicate<Pending> isSameCommand = other -> other.kind == kind && Arrays.equals(other.payload, payload);
-        if (waiting.stream().noneMatch(isSameCommand) && sent.stream().noneMatch(isSameCommand)) {
-            waiting.addLast(new Pending(kind, payload, null, Long.MAX_VALUE));
+        if (duties.stream().noneMatch(isSameCommand) && sent.stream().noneMatch(isSameCommand)) {
+            duties.addLast(new Pending(kind, payload, null, Long.MAX_VALUE));
         }
     }
 
-    /** Returns whether a command of this kind is not applied yet. */
+    /** Returns whether a command of this kind, which has no caller, is not applied yet. */
     boolean hasPending(Command.Kind kind) {
-        return waiting.stream().anyMatch(each -> each.kind == kind)
+        return duties.stream().anyMatch(each -> each.kind == kind)
                 || sent.stream().anyMatch(each -> each.kind == kind);
     }
 
@@ -97,18 +110,56 @@ final class OwnCommands {
         if (!includesWaiting) {
             return chunk;
         }
-        while (!waiting.isEmpty()) {
-            Pending pending = waiting.getFirst();
-            int length = Command.OVERHEAD_BYTES + pending.payload.length;
+        for (Iterator<Pending> iterator = duties.iterator(); iterator.hasNext(); ) {
+            Pending duty = iterator.next();
+            if (!chunk.isEmpty() && bytes + duty.encodedLength() > bytesMax) {
+                return chunk;
+            }
+            if (duty.kind == Command.Kind.SESSION_OPEN || witnessGate.admit(duty.kind, duty.payload.length)) {
+                iterator.remove();
+                chunk.add(number(duty));
+                bytes += duty.encodedLength();
+            }
+        }
+        while (mayFirstWaitingLeave()) {
+            int length = waiting.getFirst().encodedLength();
             if (!chunk.isEmpty() && bytes + length > bytesMax) {
                 return chunk;
             }
-            pending.sequence = nextSequence++;
-            sent.addLast(waiting.removeFirst());
-            chunk.add(commandOf(pending));
+            chunk.add(number(waiting.removeFirst()));
             bytes += length;
         }
         return chunk;
+    }
+
+    /** First refuses the leading commands for which a member is too old. */
+    private boolean mayFirstWaitingLeave() {
+        for (Pending first = waiting.peekFirst(); first != null; first = waiting.peekFirst()) {
+            Objection objection = first.requiredRelease == 0 ? null : releases.objectionTo(first.requiredRelease);
+            if (objection == null) {
+                return witnessGate.admit(first.kind, first.payload.length);
+            }
+            if (objection.isUndecided()) {
+                return false;
+            }
+            releaseCapacity(waiting.removeFirst());
+            finish(first, new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, objection.reason()));
+        }
+        return false;
+    }
+
+    private Command number(Pending pending) {
+        pending.sequence = nextSequence++;
+        sent.addLast(pending);
+        return commandOf(pending);
+    }
+
+    WitnessGate witnessGate() {
+        return witnessGate;
+    }
+
+    void setReleases(MemberReleases latest) {
+        releases = latest;
     }
 
     private Command commandOf(Pending pending) {
@@ -137,7 +188,7 @@ final class OwnCommands {
         while (newest != null && !newest.wasForwarded) {
             sent.removeLast();
             newest.command = null;
-            waiting.addFirst(newest);
+            (newest.kind == Command.Kind.COMMAND ? waiting : duties).addFirst(newest);
             nextSequence--;
             newest = sent.peekLast();
         }
@@ -231,13 +282,9 @@ final class OwnCommands {
                         new CommandOutcome.Unknown(id, boot, pending.sequence, NodeOutcomes.NODE_REMOVED, false));
             }
         }
-        for (Iterator<Pending> iterator = waiting.iterator(); iterator.hasNext(); ) {
-            Pending pending = iterator.next();
-            if (pending.kind == Command.Kind.COMMAND) {
-                iterator.remove();
-                releaseCapacity(pending);
-                finish(pending, NodeOutcomes.REMOVED);
-            }
+        for (Pending pending = waiting.pollFirst(); pending != null; pending = waiting.pollFirst()) {
+            releaseCapacity(pending);
+            finish(pending, NodeOutcomes.REMOVED);
         }
     }
 
@@ -250,6 +297,7 @@ final class OwnCommands {
         }
         sent.clear();
         waiting.clear();
+        duties.clear();
     }
 
     private void releaseCapacity(Pending pending) {
@@ -310,7 +358,7 @@ final class OwnCommands {
     }
 
     boolean isEmpty() {
-        return sent.isEmpty() && waiting.isEmpty();
+        return sent.isEmpty() && waiting.isEmpty() && duties.isEmpty();
     }
 
     /** Returns the earliest time at which {@link #expire} can have an effect. */
@@ -326,7 +374,7 @@ final class OwnCommands {
     boolean hasSentMoreThan(long bytesMax) {
         long bytes = 0;
         for (Pending pending : sent) {
-            bytes += Command.OVERHEAD_BYTES + pending.payload.length;
+            bytes += pending.encodedLength();
             if (bytes > bytesMax) {
                 return true;
             }
@@ -344,6 +392,7 @@ final class OwnCommands {
         /** Whether the caller received an unknown outcome and may ask again. */
         private boolean reportedUnknown;
 
+        private int requiredRelease;
         private long sequence;
         private @Nullable Command command;
         private boolean wasForwarded;
@@ -357,6 +406,10 @@ final class OwnCommands {
             this.payload = payload;
             this.completion = completion;
             this.deadlineMillis = deadlineMillis;
+        }
+
+        int encodedLength() {
+            return Command.OVERHEAD_BYTES + payload.length;
         }
     }
 }

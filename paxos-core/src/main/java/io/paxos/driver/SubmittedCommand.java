@@ -8,10 +8,20 @@ import io.paxos.session.client.CommandOutcome;
  *
  * @param payload the command; the driver takes ownership of the array
  * @param timeoutMillis how long the caller waits, counted from the moment when the driver accepts the command
+ * @param requiredRelease the release that all members must be known to have before the command is sent, or 0
  * @param completion receives the outcome once
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-public record SubmittedCommand(byte[] payload, long timeoutMillis, Completion completion) {
+public record SubmittedCommand(byte[] payload, long timeoutMillis, int requiredRelease, Completion completion) {
+
+    /** Creates a command that every member can apply. */
+    public SubmittedCommand(byte[] payload, long timeoutMillis, Completion completion) {
+        this(payload, timeoutMillis, 0, completion);
+    }
+
+    public SubmittedCommand with(Completion other) {
+        return new SubmittedCommand(payload, timeoutMillis, requiredRelease, other);
+    }
 
     /** Receives the outcome of a command. */
     @FunctionalInterface

@@ -6,24 +6,27 @@ import io.paxos.message.Message;
 import io.paxos.message.Message.WitnessLevel;
 import io.paxos.message.Message.WitnessState;
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Event;
 import io.paxos.protocol.Notice;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * In a cluster with a witness, keeps the log until every full voter has forced it as chosen. Suppose B is down, and A
- * continues with the witness W. If A is then lost, only the log of W lets B catch up. A keeps that log too. Otherwise B
- * would need a snapshot that only A has.
+ * In a cluster with a witness, keeps a slot until each quorum contains a full voter that has forced it as chosen.
+ * Suppose B is down, and A continues with the witness W. If A is then lost, only the log of W lets B catch up. A keeps
+ * that log too. Otherwise B would need a snapshot that only A has. With four full voters, any three are enough, because
+ * the fourth can fetch a snapshot in every quorum.
  *
  * <p>At its limit, a witness asks the leader to refuse commands. It still votes, because B needs it for an election,
  * and an operator for the removal of a lost voter. A witness that drops its log instead reports the risk.
  *
- * <p>Used only by the driver's thread, except for {@link #problems}.
+ * <p>Used only by the driver's thread, except for {@link #problems} and {@link #isFull}.
  */
 public final class WitnessLog {
 
@@ -31,6 +34,9 @@ public final class WitnessLog {
 
     /** A report counts for this number of polls. A witness that has failed must not pause the writes. */
     private static final int REPORT_POLLS = 4;
+
+    /** The state is never left on a single disk, even if the quorums would allow that. */
+    private static final int COPIES_MIN = 2;
 
     private record Report(NodeId witness, WitnessState state, long atMillis) {}
 
@@ -43,13 +49,14 @@ public final class WitnessLog {
     private final TreeMap<MemberId, Long> prefixes = new TreeMap<>();
 
     private final TreeMap<MemberId, Report> reports = new TreeMap<>();
+    private List<Membership> memberships = List.of();
     private List<MemberId> witnesses = List.of();
     private long pollAtMillis = Long.MIN_VALUE;
 
     /** The commit index at the last poll, or -1 if a full voter has advanced since. */
     private long polledSlot = -1;
 
-    private boolean isPaused;
+    private volatile boolean isPaused;
     private volatile List<String> problems = List.of();
 
     WitnessLog(DriverParts parts, RetainedLog log, DriverOptions options) {
@@ -61,7 +68,9 @@ public final class WitnessLog {
 
     /** The voters of a change in progress count too. */
     void onHistory(MembershipHistory history) {
-        List<MemberId> voters = Stream.concat(Stream.of(history.current()), Stream.ofNullable(history.previous()))
+        memberships = Stream.concat(Stream.of(history.current()), Stream.ofNullable(history.previous()))
+                .toList();
+        List<MemberId> voters = memberships.stream()
                 .flatMap(membership -> membership.voters().stream())
                 .distinct()
                 .toList();
@@ -91,11 +100,34 @@ public final class WitnessLog {
 
     /** Lowers a floor that the snapshots allow to the one that the full voters allow. */
     long limit(long allowed) {
-        return prefixes.isEmpty() ? allowed : Math.min(allowed, Math.max(storedByAll(), abandonedSlot()));
+        return prefixes.isEmpty() ? allowed : Math.min(allowed, Math.max(prefixOf(awaitedVoter()), abandonedSlot()));
     }
 
-    private long storedByAll() {
-        return prefixes.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
+    /** Returns the full voter whose progress decides how much log is kept. */
+    private MemberId awaitedVoter() {
+        return memberships.stream()
+                .map(this::awaitedVoterOf)
+                .min(Comparator.comparingLong(this::prefixOf))
+                .orElseThrow();
+    }
+
+    /** Starts with all voters, and sets the most advanced full voters aside until the others cannot elect a leader. */
+    private MemberId awaitedVoterOf(Membership membership) {
+        List<MemberId> advancedFirst = membership.fullVoters().stream()
+                .sorted(Comparator.comparingLong(this::prefixOf).reversed())
+                .toList();
+        List<MemberId> others = new ArrayList<>(membership.voters());
+        int copies = 0;
+        do {
+            others.remove(advancedFirst.get(copies++));
+        } while (copies < advancedFirst.size()
+                && (copies < COPIES_MIN || membership.isPhase1Quorum(membership.votersAmong(others))));
+        return advancedFirst.get(copies - 1);
+    }
+
+    /** This member has every slot that it could delete. */
+    private long prefixOf(MemberId fullVoter) {
+        return prefixes.getOrDefault(fullVoter, Long.MAX_VALUE);
     }
 
     /** Returns the slot up to which this member gives the log up, although a full voter may need it. */
@@ -153,19 +185,18 @@ public final class WitnessLog {
             }
         });
         if (witnesses.contains(parts.self)) {
-            NodeId slowest = prefixes.keySet().stream()
-                    .min(Comparator.comparing(prefixes::get))
-                    .map(MemberId::node)
-                    .orElse(NodeId.NONE);
-            var state = new WitnessState(log.floor(), ownLevel(coveredSlot), slowest);
+            MemberId awaited = awaitedVoter();
+            var state = new WitnessState(log.floor(), ownLevel(coveredSlot, prefixOf(awaited)), awaited.node());
             prefixes.keySet().forEach(voter -> parts.outbox.send(voter.node(), state));
+            if (state.level() == WitnessLevel.FULL) { // A learner takes commands too.
+                memberships.get(0).learners().forEach(learner -> parts.outbox.send(learner, state));
+            }
             reports.put(parts.self, new Report(parts.self.node(), state, parts.clock.iterationMillis()));
         }
         evaluateReports();
     }
 
-    private WitnessLevel ownLevel(long coveredSlot) {
-        long stored = storedByAll();
+    private WitnessLevel ownLevel(long coveredSlot, long stored) {
         long bytes = log.status().bytesFrom(log.floor() + 1);
         boolean isHeld = stored < coveredSlot;
         if (isHeld
@@ -219,6 +250,11 @@ public final class WitnessLog {
                         " lacks log that " + state.awaited() + " needs, so one more loss could lose writes";
                 }
                 + remedy;
+    }
+
+    /** Returns whether a witness has recently reported that it is full. Any thread may call this method. */
+    public boolean isFull() {
+        return isPaused;
     }
 
     /** Returns what an operator should know about the witnesses. Any thread may call this method. */

@@ -8,7 +8,9 @@ import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.ExchangeCommand.Submission;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
+import io.paxos.model.admission.Objection;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,56 +18,80 @@ import org.jspecify.annotations.Nullable;
  * Validates what an {@link ExchangeCommand} carries, before it enters the log. Replicas can validate differently during
  * an upgrade, so only the log makes a refusal final.
  *
- * @param validator returns why the state machine refuses a command, or null
+ * @param validator returns why a command of the application must not enter the log, or null
  * @param isTransactional whether the state machine has a check
  * @param commandBytesMax the size limit of one command in the group
  */
 public record ExchangeValidator(
-        Function<byte[], @Nullable String> validator, boolean isTransactional, int commandBytesMax) {
+        Function<byte[], @Nullable Objection> validator, boolean isTransactional, int commandBytesMax) {
 
     /** Begins the refusal of a transaction for its size. */
     public static final String TOO_LARGE = "the transaction is too large: ";
 
+    /**
+     * Returns the commands of the application that begin new work. Is empty if the payload only continues work that its
+     * group has accepted before.
+     */
+    public static List<byte[]> newCommandsOf(ExchangeCommand payload) {
+        if (payload instanceof Submission submission) {
+            return submission.parts().get(0).commands();
+        }
+        if (payload instanceof Delivery) {
+            return payload.entries();
+        }
+        return payload instanceof Requests all
+                ? all.requests().stream()
+                        .filter(request -> request.step() == Step.PREPARE)
+                        .flatMap(request -> request.commands().stream())
+                        .toList()
+                : List.of();
+    }
+
     /** Returns why a {@code TRANSACTION} or {@code EXCHANGE} command must not enter the log, or null. */
-    public @Nullable String problemOf(Command command) {
+    public @Nullable Objection objectionTo(Command command) {
         int bytesMax = commandBytesMax - (command.kind() == Command.Kind.TRANSACTION ? ExchangeCodec.SLACK_BYTES : 0);
         if (command.payload().length > bytesMax) {
-            return TOO_LARGE + command.payload().length + " bytes exceed the limit of " + bytesMax;
+            return Objection.invalid(TOO_LARGE + command.payload().length + " bytes exceed the limit of " + bytesMax);
         }
         try {
             return ExchangeCodec.decode(command) instanceof Submission submission
-                    ? problemOf(submission.parts().get(0).commands())
+                    ? objectionTo(newCommandsOf(submission))
                     : null;
         } catch (MalformedFrameException malformed) {
-            return "the transaction is malformed: " + malformed.getMessage();
+            return Objection.invalid("the transaction is malformed: " + malformed.getMessage());
         }
     }
 
-    private @Nullable String problemOf(List<byte[]> part) {
+    private @Nullable Objection objectionTo(List<byte[]> part) {
         if (!isTransactional) {
-            return "the state machine of a group does not implement TransactionalStateMachine";
+            return Objection.invalid("the state machine of a group does not implement TransactionalStateMachine");
         }
         for (byte[] command : part) {
-            String problem = validator.apply(command);
-            if (problem != null) {
-                return problem;
+            Objection objection = validator.apply(command);
+            if (objection != null) {
+                return objection;
             }
         }
         return null;
     }
 
-    /** Returns an {@code EXCHANGE} command without a problem, in which the invalid parts and messages are marked. */
-    public Command mark(Command command) {
+    /**
+     * Returns an {@code EXCHANGE} command without an objection, in which the invalid parts and messages are marked.
+     *
+     * @param temporary gets each objection that a later attempt can overcome. The result must then not enter the log
+     */
+    public Command mark(Command command, Consumer<Objection> temporary) {
         ExchangeCommand decoded = ExchangeCodec.decode(command);
         if (decoded instanceof Requests all) {
-            return mark(command, all);
+            return mark(command, all, temporary);
         }
-        return decoded instanceof Delivery delivery ? mark(command, delivery) : command;
+        return decoded instanceof Delivery delivery ? mark(command, delivery, temporary) : command;
     }
 
     /** The reasons are left out if they would make the command too large. */
-    private Command mark(Command original, Requests all) {
-        List<Request> marked = all.requests().stream().map(this::mark).toList();
+    private Command mark(Command original, Requests all, Consumer<Objection> temporary) {
+        List<Request> marked =
+                all.requests().stream().map(each -> mark(each, temporary)).toList();
         if (marked.equals(all.requests())) {
             return original;
         }
@@ -79,25 +105,35 @@ public record ExchangeValidator(
         return with(original, new Requests(all.coordinator(), all.oldestOpen(), bare));
     }
 
-    private Command mark(Command original, Delivery delivery) {
-        List<Envelope> marked = delivery.messages().stream().map(this::mark).toList();
+    private Command mark(Command original, Delivery delivery, Consumer<Objection> temporary) {
+        List<Envelope> marked =
+                delivery.messages().stream().map(each -> mark(each, temporary)).toList();
         return marked.equals(delivery.messages())
                 ? original
                 : with(original, new Delivery(delivery.sender(), delivery.route(), marked));
     }
 
-    private Request mark(Request request) {
-        String problem = request.step() == Step.PREPARE ? problemOf(request.commands()) : null;
-        return problem == null ? request : rejected(request, problem);
+    private Request mark(Request request, Consumer<Objection> temporary) {
+        Objection objection = request.step() == Step.PREPARE ? objectionTo(request.commands()) : null;
+        if (objection != null && !objection.isInvalid()) {
+            temporary.accept(objection);
+        }
+        return objection != null && objection.isInvalid() ? rejected(request, objection.reason()) : request;
     }
 
     private static Request rejected(Request request, String problem) {
         return new Request(request.transaction(), request.step(), List.of(), problem, null);
     }
 
-    private Envelope mark(Envelope message) {
-        boolean isInvalid = message.type() == Envelope.Type.COMMAND && validator.apply(message.command()) != null;
-        return isInvalid ? message.rejected() : message;
+    /** A refund cannot be refused, but it waits for an upgrade like any message. */
+    private Envelope mark(Envelope message, Consumer<Objection> temporary) {
+        boolean isCommand = message.type() == Envelope.Type.COMMAND;
+        Objection objection =
+                isCommand || message.type() == Envelope.Type.REFUND ? validator.apply(message.command()) : null;
+        if (objection != null && !objection.isInvalid()) {
+            temporary.accept(objection);
+        }
+        return isCommand && objection != null && objection.isInvalid() ? message.rejected() : message;
     }
 
     private static Command with(Command original, ExchangeCommand payload) {

@@ -794,7 +794,7 @@ public sealed interface Message {
      * A witness reports its log to the other voters. Needs frame version 5.
      *
      * @param floor the last slot that it has deleted
-     * @param awaited the full voter with the shortest log, or {@link NodeId#NONE}
+     * @param awaited the full voter for which it keeps the log, or {@link NodeId#NONE}
      */
     record WitnessState(long floor, WitnessLevel level, NodeId awaited) implements Message {
 

@@ -11,8 +11,14 @@ import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
+import io.paxos.model.admission.CommandRules;
+import io.paxos.model.admission.CommandRules.AtFullWitness;
+import io.paxos.model.admission.WitnessGate;
 import io.paxos.protocol.Notice.CommandsRefused;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Routes commands to the leader. A leader queues them, and a follower forwards them. A follower that cannot reach the
@@ -119,24 +125,39 @@ final class CommandForwarder {
         }
     }
 
-    /**
-     * Returns the refused commands. A full witness still admits sessions and addresses, which a repair needs. A node's
-     * session is applied in order, so the commands that travel with these are admitted too.
-     */
+    /** Returns the refused commands, or at least the first of each session. */
     private List<Command> offer(List<Command> commands) {
-        boolean isPaused = shared.isWitnessFull
-                && commands.stream().anyMatch(CommandForwarder::isWrite)
-                && commands.stream().noneMatch(CommandForwarder::isNeededForRepair);
-        return isPaused ? commands : pending.offer(commands);
+        if (WitnessGate.isVouchedFor(commands)) {
+            return pending.offer(commands.subList(0, commands.size() - 1));
+        }
+        return shared.witnessGate.isFull() ? offerAtFullWitness(commands) : pending.offer(commands);
     }
 
-    private static boolean isWrite(Command command) {
-        return command.kind() == Command.Kind.COMMAND || command.kind() == Command.Kind.TRANSACTION;
+    /** Admits or refuses the commands of each session together, as {@link PendingCommands} does. */
+    private List<Command> offerAtFullWitness(List<Command> commands) {
+        Map<SessionId, List<Command>> bySession = new LinkedHashMap<>();
+        for (Command command : commands) {
+            bySession
+                    .computeIfAbsent(command.session(), key -> new ArrayList<>())
+                    .add(command);
+        }
+        List<Command> refused = new ArrayList<>();
+        for (List<Command> ofSession : bySession.values()) {
+            refused.addAll(passesWitnessGate(ofSession) ? pending.offer(ofSession) : ofSession);
+        }
+        return refused;
     }
 
-    private static boolean isNeededForRepair(Command command) {
-        return command.kind() == Command.Kind.NODE_ADDRESS
-                || (command.kind() == Command.Kind.SESSION_OPEN
-                        && command.session().owner() != 0);
+    /** A node that cannot reach the witness does not vouch. The writes that travel with its repair pass once. */
+    private boolean passesWitnessGate(List<Command> ofSession) {
+        if (ofSession.stream().anyMatch(each -> treatmentOf(each) == AtFullWitness.PASSES)) {
+            return true;
+        }
+        return ofSession.stream().noneMatch(each -> treatmentOf(each) == AtFullWitness.REFUSED)
+                && ofSession.stream().allMatch(each -> shared.witnessGate.admit(each.kind(), each.payload().length));
+    }
+
+    private static AtFullWitness treatmentOf(Command command) {
+        return CommandRules.of(command.kind()).atFullWitness();
     }
 }

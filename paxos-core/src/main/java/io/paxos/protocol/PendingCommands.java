@@ -3,7 +3,7 @@ package io.paxos.protocol;
 
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
-import io.paxos.model.MembershipCommands;
+import io.paxos.model.admission.CommandRules;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,8 +105,8 @@ final class PendingCommands {
             if (command.encodedLength() + Batch.HEADER_BYTES > limits.batchBytesMax()) {
                 return false;
             }
-            if (MembershipCommands.includes(command.kind())) {
-                return false; // only the leader itself creates these commands
+            if (!CommandRules.of(command.kind()).mayComeFrom(CommandRules.Sender.MEMBER)) {
+                return false;
             }
             addedBytes += command.encodedLength();
         }

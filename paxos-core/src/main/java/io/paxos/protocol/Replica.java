@@ -171,7 +171,7 @@ public final class Replica {
             } else if (event instanceof Event.Closing) {
                 shared.localReader.onClosing();
             } else if (event instanceof Event.WitnessFull witness) {
-                shared.isWitnessFull = witness.isFull();
+                shared.witnessGate.setFull(witness.isFull());
             } else if (event instanceof Event.SnapshotLost) {
                 shared.onSnapshotLost();
             } else if (event instanceof Event.MarkWanted) {

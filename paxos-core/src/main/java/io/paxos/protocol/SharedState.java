@@ -14,6 +14,7 @@ import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.SlotRange;
+import io.paxos.model.admission.WitnessGate;
 import java.util.SplittableRandom;
 
 /**
@@ -44,7 +45,7 @@ final class SharedState {
     final boolean isNewDirectory;
 
     /** See {@link Event.WitnessFull}. */
-    boolean isWitnessFull;
+    final WitnessGate witnessGate = new WitnessGate();
 
     private Ballot reportedLeader = Ballot.NONE;
     private boolean reportedLeadsHere;

@@ -5,6 +5,7 @@ import io.paxos.courier.CourierSource;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
+import io.paxos.model.admission.Objection;
 import io.paxos.session.SessionReceiver;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +39,16 @@ public interface RelayTarget extends CourierSource {
     /** Returns the executor for {@link #validate}. */
     CheckExecutor checks();
 
-    /**
-     * Returns why the command must not enter the log, or null.
-     *
-     * @param requiredRelease the release that the command needs according to its sender, or 0
-     */
+    /** Returns why a command of the application must not enter the log, or null. */
     @Nullable
-    String validate(byte[] command, int requiredRelease);
+    Objection validate(byte[] command);
+
+    /** Returns why a command that needs this release must not enter the log, or null. */
+    @Nullable
+    Objection objectionToRelease(int required);
+
+    /** Returns whether the replica knows that a witness of its group is full. */
+    boolean isWitnessFull();
 
     /** Returns false if the replica is overloaded or has stopped, and has accepted none of the commands. */
     boolean submit(List<Command> commands);

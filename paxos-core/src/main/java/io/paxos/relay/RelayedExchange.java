@@ -6,6 +6,7 @@ import io.paxos.courier.CourierPorts;
 import io.paxos.courier.CourierSource;
 import io.paxos.courier.Couriers;
 import io.paxos.exchange.ExchangeCodec;
+import io.paxos.exchange.ExchangeCommand.Part;
 import io.paxos.exchange.TransactionReply;
 import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Command;
@@ -30,7 +31,7 @@ public final class RelayedExchange {
     /** The first byte of a call that waits for the outcome of a transaction. The id follows. */
     private static final int AWAIT_OUTCOME = 0xFF;
 
-    private static final CommandOutcome.Refused CLOSED =
+    static final CommandOutcome.Refused CLOSED =
             new CommandOutcome.Refused(CommandOutcome.Reason.CLOSED, "the host has stopped");
 
     private record Timer(long dueMillis, long number, Runnable action) {}
@@ -39,6 +40,7 @@ public final class RelayedExchange {
     private final RelayParts parts;
     private final RelayPorts ports;
     private final Couriers couriers;
+    private final PartReleases releases;
     private final TransactionPort transactions = new Transactions();
     private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
     private final PriorityQueue<Timer> timers =
@@ -56,6 +58,12 @@ public final class RelayedExchange {
         this.parts = parts;
         this.ports = parts.ports();
         this.couriers = new Couriers(new OfCouriers(), parts.settings().timeoutMillis());
+        this.releases = new PartReleases(parts, new CallsForReleases());
+    }
+
+    /** Any thread may use the result. */
+    public PartReleases releases() {
+        return releases;
     }
 
     /** Reports that this host's replica of the group has work for a courier. */
@@ -94,6 +102,10 @@ public final class RelayedExchange {
         return timers.isEmpty() ? dueMillis : Math.min(dueMillis, timers.element().dueMillis);
     }
 
+    boolean isClosed() {
+        return isClosed;
+    }
+
     boolean hasReadyActions() {
         return !ready.isEmpty();
     }
@@ -113,8 +125,11 @@ public final class RelayedExchange {
         runReady();
     }
 
-    /** Answers a call for an outcome, and returns the action that cancels it. Returns null for any other call. */
+    /** Answers a call about a transaction, and returns the action that cancels it. Returns null for any other call. */
     static @Nullable Runnable serve(byte[] request, RelayTarget replica, RelayTarget.Reply reply) {
+        if (PartReleases.serve(request, replica, reply)) {
+            return () -> {};
+        }
         if (request.length == 0 || Byte.toUnsignedInt(request[0]) != AWAIT_OUTCOME) {
             return null;
         }
@@ -179,6 +194,29 @@ public final class RelayedExchange {
         }
     }
 
+    /** Passes on a replica's answer, or null if none comes by the deadline. */
+    private void call(int group, byte[] request, long deadlineMillis, Consumer<byte @Nullable []> completion) {
+        Consumer<RelayCall.Result> decoder = result -> execute(
+                () -> completion.accept(result instanceof RelayCall.Answered answered ? answered.answer() : null));
+        relay.call(
+                new RelayCall(- ++lastNumber, group, FoundingId.NONE, NodeId.NONE, request, 0, deadlineMillis, decoder),
+                nowMillis);
+    }
+
+    private final class CallsForReleases implements PartReleases.Calls {
+        @Override
+        public void call(int group, byte[] request, Consumer<byte @Nullable []> completion) {
+            ports.execute(() -> execute(() -> RelayedExchange.this.call(
+                    group, request, nowMillis + parts.settings().answerMillis(), completion)));
+        }
+
+        @Override
+        public void runLater(Runnable action) {
+            ports.execute(
+                    () -> execute(() -> transactions.schedule(parts.settings().timeoutMillis(), action)));
+        }
+    }
+
     private final class Transactions implements TransactionPort, TransactionPort.Routes {
         @Override
         public long nowMillis() {
@@ -238,6 +276,16 @@ public final class RelayedExchange {
         }
 
         @Override
+        public void checkReleases(
+                List<Part> all, long deadlineMillis, Runnable onPassed, Consumer<CommandOutcome.Refused> onFailed) {
+            if (releases.needNoCheck(all)) {
+                onPassed.run();
+            } else {
+                new ReleaseCheck(RelayedExchange.this, parts, all, deadlineMillis, onPassed, onFailed).run();
+            }
+        }
+
+        @Override
         public void submit(int group, PendingCommand command) {
             relay.submit(group, command, nowMillis);
         }
@@ -259,12 +307,11 @@ public final class RelayedExchange {
                 int group, Position id, long deadlineMillis, Consumer<@Nullable TransactionReply> completion) {
             byte[] request =
                     FieldBuffer.empty().putByte(AWAIT_OUTCOME).putPosition(id).toArray();
-            Consumer<RelayCall.Result> decoder = result -> execute(() -> completion.accept(
-                    result instanceof RelayCall.Answered answered ? TransactionReply.decode(answered.answer()) : null));
-            relay.call(
-                    new RelayCall(
-                            - ++lastNumber, group, FoundingId.NONE, NodeId.NONE, request, 0, deadlineMillis, decoder),
-                    nowMillis);
+            call(
+                    group,
+                    request,
+                    deadlineMillis,
+                    answer -> completion.accept(answer == null ? null : TransactionReply.decode(answer)));
         }
     }
 }

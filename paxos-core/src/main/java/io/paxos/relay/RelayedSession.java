@@ -238,7 +238,7 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
         if (isHomeOlder) {
             check(unsentBytes, machine -> {
                 List<Integer> required = commands.stream()
-                        .map(each -> each.kind() == Command.Kind.COMMAND ? machine.requiredRelease(each.payload()) : 0)
+                        .map(each -> RelayAdmission.requiredRelease(machine, each))
                         .toList();
                 return () -> hosts.send(home, new Submit(linkId, commands, required));
             });

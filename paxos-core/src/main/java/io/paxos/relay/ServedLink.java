@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.relay;
 
-import io.paxos.exchange.ExchangeValidator;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
+import io.paxos.model.admission.CommandRules;
+import io.paxos.model.admission.Objection;
 import io.paxos.relay.CheckExecutor.Admission;
 import io.paxos.relay.RelayMessage.Attached;
 import io.paxos.relay.RelayMessage.Ended;
@@ -16,25 +17,18 @@ import io.paxos.relay.RelayMessage.Results;
 import io.paxos.relay.RelayMessage.Submit;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
-import io.paxos.session.client.ClientRefusals;
 import io.paxos.session.client.ClientSession;
 import io.paxos.session.client.RejectionFence;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The link of one host's session to a replica of this host. */
 final class ServedLink {
 
-    private static final Set<Command.Kind> KINDS_OF_CLIENTS = EnumSet.of(
-            Command.Kind.SESSION_OPEN,
-            Command.Kind.COMMAND,
-            Command.Kind.SESSION_CLOSE,
-            Command.Kind.TRANSACTION,
-            Command.Kind.EXCHANGE);
+    private static final Objection HANGS =
+            Objection.invalid("the state machine's validation of this command does not return");
 
     private final long id;
     private final RelayTarget replica;
@@ -95,7 +89,7 @@ final class ServedLink {
     private static boolean mayComeFrom(SessionId session, Command command) {
         return command.session().equals(session)
                 && command.boot() == ClientSession.BOOT
-                && KINDS_OF_CLIENTS.contains(command.kind());
+                && CommandRules.of(command.kind()).mayComeFrom(CommandRules.Sender.HOST);
     }
 
     void close() {
@@ -122,60 +116,35 @@ final class ServedLink {
             }
             List<Command> commands = submit.commands();
             List<Command> accepted = new ArrayList<>(commands.size());
-            for (int index = 0; index < commands.size(); index++) {
+            Command undecided = null;
+            for (int index = 0; index < commands.size() && undecided == null; index++) {
                 Command command = commands.get(index);
-                boolean isSessionStep =
-                        command.kind() == Command.Kind.SESSION_OPEN || command.kind() == Command.Kind.SESSION_CLOSE;
-                Admission admission =
-                        isSessionStep ? Admission.VALIDATE : replica.checks().admit(command.payload());
+                long sequence = command.sequence();
+                Admission admission = CommandRules.of(command.kind()).content() == CommandRules.Content.NOTHING
+                        ? Admission.VALIDATE
+                        : replica.checks().admit(command.payload());
                 if (admission == Admission.DROP) {
                     break;
                 }
-                if (accepts(command, submit.requiredRelease(index), admission == Admission.REJECT)) {
-                    accepted.add(
-                            command.kind() == Command.Kind.EXCHANGE
-                                    ? exchangeValidator().mark(command)
-                                    : command);
+                if (fence.isBlocked(sequence)) {
+                    continue;
+                }
+                Objection objection = admission == Admission.REJECT
+                        ? HANGS
+                        : RelayAdmission.check(replica, command, submit.requiredRelease(index), accepted);
+                if (objection == null) {
+                    fence.onForwarded(sequence);
+                } else if (objection.isUndecided()) {
+                    undecided = command;
+                } else {
+                    answer(new Rejected(id, session, sequence, fence.block(sequence), objection.reason()));
                 }
             }
             if (!accepted.isEmpty() && !replica.submit(accepted)) {
                 refused(accepted.get(0).sequence(), Refusal.OVERLOADED);
+            } else if (undecided != null) {
+                refused(undecided.sequence(), Refusal.OVERLOADED);
             }
-        }
-
-        private boolean accepts(Command command, int requiredRelease, boolean hangs) {
-            long sequence = command.sequence();
-            if (fence.isBlocked(sequence)) {
-                return false;
-            }
-            String problem = hangs
-                    ? "the state machine's validation of this command does not return"
-                    : switch (command.kind()) {
-                        case COMMAND -> problemOf(command.payload(), requiredRelease);
-                        case TRANSACTION, EXCHANGE -> exchangeValidator().problemOf(command);
-                        default -> null;
-                    };
-            if (problem == null) {
-                fence.onForwarded(sequence);
-            } else {
-                answer(new Rejected(id, session, sequence, fence.block(sequence), problem));
-            }
-            return problem == null;
-        }
-
-        private ExchangeValidator exchangeValidator() {
-            return new ExchangeValidator(
-                    command -> replica.validate(command, 0),
-                    replica.exchange().isTransactional(),
-                    replica.commandBytesMax());
-        }
-
-        /** A command that another replica has accepted can exceed this one's limit. */
-        private @Nullable String problemOf(byte[] command, int requiredRelease) {
-            return command.length > replica.commandBytesMax()
-                    ? ClientRefusals.tooLarge(command.length, replica.commandBytesMax())
-                            .detail()
-                    : replica.validate(command, requiredRelease);
         }
 
         private void answer(RelayMessage answer) {

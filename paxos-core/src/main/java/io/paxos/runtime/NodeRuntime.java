@@ -300,18 +300,16 @@ public final class NodeRuntime {
     /**
      * Submits a command.
      *
-     * @param payload the node takes ownership of the array
-     * @param completion receives the outcome of an accepted command once, on the completion executor
+     * @param submission its completion receives the outcome of an accepted command once, on the completion executor
      * @return the refusal, or null if the node accepted the command
      */
-    public @Nullable CommandOutcome submit(byte[] payload, long timeoutMillis, SubmittedCommand.Completion completion) {
-        return submit(payload, timeoutMillis, completion, !submissions.willRunCore());
+    public @Nullable CommandOutcome submit(SubmittedCommand submission) {
+        return submit(submission, !submissions.willRunCore());
     }
 
     /** Works like {@link #submit}, but the command may wait for {@link #flushSubmissions} or the core's next tick. */
-    public @Nullable CommandOutcome submitWithoutFlush(
-            byte[] payload, long timeoutMillis, SubmittedCommand.Completion completion) {
-        return submit(payload, timeoutMillis, completion, false);
+    public @Nullable CommandOutcome submitWithoutFlush(SubmittedCommand submission) {
+        return submit(submission, false);
     }
 
     /** Lets the core take the submitted commands. */
@@ -321,19 +319,20 @@ public final class NodeRuntime {
         }
     }
 
-    private @Nullable CommandOutcome submit(
-            byte[] payload, long timeoutMillis, SubmittedCommand.Completion completion, boolean wakesCore) {
+    private @Nullable CommandOutcome submit(SubmittedCommand submission, boolean wakesCore) {
         StopSignal.Stop earlierStop = stop.reason();
         if (earlierStop != null) {
             instruments.commands().onRefused();
             return earlierStop.outcome();
         }
-        if (callbacks.isOverloaded() || inbox.limits().refusesCommands() || !limiter.tryReserve(payload.length)) {
+        if (callbacks.isOverloaded()
+                || inbox.limits().refusesCommands()
+                || !limiter.tryReserve(submission.payload().length)) {
             instruments.commands().onRefused();
             return NodeOutcomes.OVERLOADED;
         }
-        OpenSubmissions.Ticket ticket = submissions.open(completion);
-        DriverInput input = driver -> driver.submit(new SubmittedCommand(payload, timeoutMillis, ticket));
+        OpenSubmissions.Ticket ticket = submissions.open(submission.completion());
+        DriverInput input = driver -> driver.submit(submission.with(ticket));
         if (wakesCore) {
             inbox.put(input);
         } else {
@@ -381,6 +380,11 @@ public final class NodeRuntime {
     /** Only the applying thread may use the result. */
     public InFlightGuard inFlight() {
         return inFlight;
+    }
+
+    /** See {@link WitnessLog#isFull}. */
+    public boolean isWitnessFull() {
+        return witnessLog.isFull();
     }
 
     /** See {@link WitnessLog#problems}. */

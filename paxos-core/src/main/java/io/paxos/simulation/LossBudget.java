@@ -77,7 +77,17 @@ final class LossBudget {
                 intact = membership.add(intact, voter);
             }
         }
-        return membership.isPhase1Quorum(intact) && membership.isPhase2Quorum(intact) && canChange(membership, intact);
+        return membership.isPhase1Quorum(intact)
+                && membership.isPhase2Quorum(intact)
+                && canChange(membership, intact)
+                && canTrim(membership, intact);
+    }
+
+    /** A tiny witness pauses the writes permanently, unless the intact full voters let it delete its log. */
+    private boolean canTrim(Membership membership, VoterSet intact) {
+        return !cluster.config().hasTinyWitness()
+                || !membership.hasWitness()
+                || WitnessChecks.areEnough(membership, voter -> intact.contains(membership.indexOf(voter)));
     }
 
     /** With a witness, a change completes only with a majority of the full voters. */

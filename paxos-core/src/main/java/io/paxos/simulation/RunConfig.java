@@ -34,6 +34,7 @@ final class RunConfig {
     private static final int FULL_RESTART_ONE_IN = 4;
 
     private static final long STALL_MILLIS = 5_000;
+    private static final long TINY_WITNESS_BYTES = 1_000;
     private static final int LEARNERS_MAX = 2;
     private static final int SPARE_NODES_MAX = 3;
     private static final int FRAME_OVERHEAD_BYTES = 64 << 10;
@@ -61,6 +62,7 @@ final class RunConfig {
     private final int readers;
     private final LeaseTerms leases;
     private final NodeId witness;
+    private final boolean hasTinyWitness;
     private final PreferredLeaders preferredLeaders;
     private final LogRetention retention;
 
@@ -151,6 +153,7 @@ final class RunConfig {
             faults.add(FaultClass.WITNESS);
         }
         this.witness = has(FaultClass.WITNESS) && !overrides.hosts() ? new NodeId(voterCount) : NodeId.NONE;
+        this.hasTinyWitness = has(FaultClass.WITNESS) && separateRandom.nextBoolean();
     }
 
     /** Makes most nodes local readers, if the run has any. */
@@ -168,6 +171,15 @@ final class RunConfig {
     /** Returns whether the node is the witness of one log. See {@link HostCluster#isWitness} for hosts. */
     boolean isWitness(NodeId node) {
         return node.equals(witness);
+    }
+
+    /** Returns whether a short absence of a full voter can fill a witness. */
+    boolean hasTinyWitness() {
+        return hasTinyWitness;
+    }
+
+    LogRetention witnessRetention() {
+        return LogRetention.ofWitness(hasTinyWitness ? TINY_WITNESS_BYTES : 1L << 30, false);
     }
 
     boolean hasStores() {
@@ -410,6 +422,7 @@ final class RunConfig {
         return voterCount + " nodes, " + (learners == 0 ? "" : learners + " learners, ") + quorums + ", alpha " + alpha
                 + ", " + clients + " clients"
                 + (openLoop ? " in an open loop" : "") + (hasRemoteClients ? ", half of them remote" : "")
+                + (hasTinyWitness ? ", a tiny witness" : "")
                 + (readers > 0 ? ", " + readers + " readers" : "")
                 + (has(FaultClass.LOG_READERS) ? ", " + retention : "")
                 + (leases.equals(LeaseTerms.OFF) ? "" : ", " + leases)

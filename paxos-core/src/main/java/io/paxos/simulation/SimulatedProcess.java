@@ -17,7 +17,6 @@ import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.DropReason;
 import io.paxos.driver.JournalRead;
-import io.paxos.driver.LogRetention;
 import io.paxos.driver.MembersView;
 import io.paxos.driver.MembershipEdits;
 import io.paxos.driver.NodeOutcomes;
@@ -163,7 +162,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
     private static DriverOptions optionsOf(SimulatedNode node, SimulatedCluster cluster) {
         DriverOptions options = cluster.driverOptions();
         return node.isWitness()
-                ? options.with(options.leases(), LogRetention.ofWitness(1L << 30, false), options.preferredLeaders())
+                ? options.with(options.leases(), cluster.config().witnessRetention(), options.preferredLeaders())
                 : options;
     }
 
@@ -502,6 +501,10 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
 
     KeyCounts keyCounts() {
         return application.counts();
+    }
+
+    boolean isWitnessFull() {
+        return driver.snapshots().witnessLog().isFull();
     }
 
     Exchange exchange() {

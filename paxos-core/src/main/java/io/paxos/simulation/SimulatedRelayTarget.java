@@ -7,6 +7,7 @@ import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
+import io.paxos.model.admission.Objection;
 import io.paxos.relay.CheckExecutor;
 import io.paxos.relay.RelayTarget;
 import io.paxos.session.SessionReceiver;
@@ -101,16 +102,27 @@ final class SimulatedRelayTarget implements RelayTarget {
     }
 
     @Override
-    public @Nullable String validate(byte[] command, int requiredRelease) {
-        return requiredRelease > release() || clients.rejects(replica.node().id(), command)
-                ? "a simulated rejection"
-                : null;
+    public @Nullable Objection validate(byte[] command) {
+        return clients.rejects(replica.node().id(), command) ? Objection.invalid("a simulated rejection") : null;
+    }
+
+    @Override
+    public @Nullable Objection objectionToRelease(int required) {
+        return required > release() ? Objection.needsRelease(required, "a simulated replica") : null;
+    }
+
+    @Override
+    public boolean isWitnessFull() {
+        return process.isWitnessFull();
     }
 
     @Override
     public boolean submit(List<Command> commands) {
         if (process.isDead() || clients.drawsOverload()) {
             return false;
+        }
+        if (process.isWitnessFull()) {
+            WitnessChecks.checkRelayed(replica.cluster(), replica.node(), commands);
         }
         commands.forEach(clients::onForwarded);
         commands.forEach(clients::maybeRepeatLate);

@@ -5,8 +5,13 @@ import io.paxos.driver.Driver;
 import io.paxos.driver.MembershipEdits;
 import io.paxos.driver.MembershipEdits.Edit;
 import io.paxos.driver.MembershipEdits.EditKind;
+import io.paxos.exchange.ExchangeCodec;
+import io.paxos.exchange.ExchangeCommand;
+import io.paxos.model.Command;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The rules of a run with {@link FaultClass#WITNESS}:
@@ -14,7 +19,8 @@ import io.paxos.model.Membership;
  * <ul>
  *   <li>{@code WitnessNeverLeads}: no member follows the witness.
  *   <li>{@code WitnessKeepsLog}: until the members change or a disk is damaged, the witness deletes only slots that
- *       every full voter has forced as chosen.
+ *       enough full voters have forced as chosen.
+ *   <li>{@code WitnessLimitHolds}: a replica that knows of a full witness takes no new work from a relay.
  * </ul>
  */
 final class WitnessChecks {
@@ -32,16 +38,51 @@ final class WitnessChecks {
             return;
         }
         long floor = driver.log().firstSlot() - 1;
-        for (MemberId voter : membership.fullVoters()) {
+        Predicate<MemberId> hasSlot = voter -> {
             SimulatedNode full = cluster.node(voter.node());
-            if (Math.max(full.knownChosenDurably(), full.knownChosenAtStart()) < floor) {
+            return Math.max(full.knownChosenDurably(), full.knownChosenAtStart()) >= floor;
+        };
+        if (!areEnough(membership, hasSlot)) {
+            List<MemberId> lagging =
+                    membership.fullVoters().stream().filter(hasSlot.negate()).toList();
+            cluster.recorder()
+                    .reportViolation(
+                            "WitnessKeepsLog",
+                            witness.id() + " has deleted slot " + floor + ", but " + lagging + " have not forced it");
+        }
+    }
+
+    /** Returns whether every election needs one of the selected full voters, and whether two are selected. */
+    static boolean areEnough(Membership membership, Predicate<MemberId> selection) {
+        List<MemberId> selected =
+                membership.fullVoters().stream().filter(selection).toList();
+        List<MemberId> others = membership.voters().stream()
+                .filter(voter -> !selected.contains(voter))
+                .toList();
+        return selected.size() >= Math.min(2, membership.fullVoters().size())
+                && !membership.isPhase1Quorum(membership.votersAmong(others));
+    }
+
+    /** Checks the commands that a replica takes from a relay while it knows of a full witness. */
+    static void checkRelayed(SimulatedCluster cluster, SimulatedNode replica, List<Command> commands) {
+        for (Command command : commands) {
+            if (beginsWork(command)) {
                 cluster.recorder()
                         .reportViolation(
-                                "WitnessKeepsLog",
-                                witness.id() + " has deleted slot " + floor + ", but " + full.id() + " has forced only "
-                                        + full.knownChosenDurably());
+                                "WitnessLimitHolds",
+                                replica.id() + " takes " + command + " although a witness is full");
             }
         }
+    }
+
+    private static boolean beginsWork(Command command) {
+        if (command.kind() != Command.Kind.EXCHANGE) {
+            return command.kind() == Command.Kind.COMMAND || command.kind() == Command.Kind.TRANSACTION;
+        }
+        ExchangeCommand payload = ExchangeCodec.decode(command);
+        return payload instanceof ExchangeCommand.Requests all
+                ? all.requests().stream().anyMatch(request -> request.step() == ExchangeCommand.Step.PREPARE)
+                : payload instanceof ExchangeCommand.Delivery;
     }
 
     /** Returns the request of an operator who knows which node is the witness. */

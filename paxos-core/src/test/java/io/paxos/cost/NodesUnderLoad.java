@@ -7,6 +7,7 @@ import io.paxos.driver.DiskTimeouts;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverStatus;
+import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.model.Ballot;
@@ -119,11 +120,11 @@ final class NodesUnderLoad implements Closeable {
     void round(int commands, int bytes) throws InterruptedException {
         CountDownLatch answered = new CountDownLatch(commands);
         for (int i = 0; i < commands; i++) {
-            CommandOutcome refused = nodes.get(leader).submit(new byte[bytes], 60_000, outcome -> {
+            CommandOutcome refused = nodes.get(leader).submit(new SubmittedCommand(new byte[bytes], 60_000, outcome -> {
                 if (outcome instanceof CommandOutcome.Applied) {
                     answered.countDown();
                 }
-            });
+            }));
             if (refused != null) {
                 throw new IllegalStateException(String.valueOf(refused));
             }

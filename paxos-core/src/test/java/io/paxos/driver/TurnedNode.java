@@ -247,10 +247,14 @@ final class TurnedNode implements DriverPorts {
     }
 
     List<CommandOutcome> submit(String command, long timeoutMillis) {
+        return submit(command, timeoutMillis, 0);
+    }
+
+    List<CommandOutcome> submit(String command, long timeoutMillis, int requiredRelease) {
         byte[] payload = command.getBytes(StandardCharsets.UTF_8);
         List<CommandOutcome> outcomes = new ArrayList<>();
         if (limiter.tryReserve(payload.length)) {
-            driver.submit(new SubmittedCommand(payload, timeoutMillis, outcomes::add));
+            driver.submit(new SubmittedCommand(payload, timeoutMillis, requiredRelease, outcomes::add));
         } else {
             outcomes.add(NodeOutcomes.OVERLOADED);
         }

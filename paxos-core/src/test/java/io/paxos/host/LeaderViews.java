@@ -21,7 +21,7 @@ final class LeaderViews {
                 answering.stream().map(node -> new MemberProgress(node, 9, 0)).toList(),
                 Map.of(),
                 wipedVoters,
-                new MemberReleases(Map.of(), false),
+                MemberReleases.NONE,
                 List.of());
         return new LeaderView(HolderStatuses.of(membership.voters().get(0), false), members, answering::contains, 100);
     }

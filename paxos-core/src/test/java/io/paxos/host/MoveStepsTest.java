@@ -69,7 +69,7 @@ class MoveStepsTest {
                 progress,
                 Map.of(),
                 List.of(),
-                new MemberReleases(Map.of(), false),
+                MemberReleases.NONE,
                 fullDisks);
         DriverStatus status = HolderStatuses.of(BASE.voters().get(0), false);
         var leader = new LeaderView(status, members, answering::contains, TIMEOUT_MILLIS);

@@ -83,8 +83,7 @@ class WitnessMoveTest {
     private List<MembershipEdits> due(List<NodeId> answering, long nowMillis) {
         List<MemberProgress> progress =
                 answering.stream().map(node -> new MemberProgress(node, 9, 0)).toList();
-        var members = new MembersView(
-                history, Map.of(), progress, Map.of(), wiped, new MemberReleases(Map.of(), false), List.of());
+        var members = new MembersView(history, Map.of(), progress, Map.of(), wiped, MemberReleases.NONE, List.of());
         var leader = new LeaderView(HolderStatuses.of(member(n(1)), false), members, host -> true, TIMEOUT_MILLIS);
         GroupRecord group = placement.groups().get(1);
         absences.observe(placement.hosts().keySet(), host -> true, nowMillis);

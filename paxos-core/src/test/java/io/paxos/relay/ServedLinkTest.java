@@ -3,10 +3,16 @@ package io.paxos.relay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.exchange.Envelope;
 import io.paxos.exchange.Exchange;
+import io.paxos.exchange.ExchangeCodec;
+import io.paxos.exchange.ExchangeCommand;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import io.paxos.model.admission.Objection;
 import io.paxos.relay.RelayMessage.Rejected;
 import io.paxos.relay.RelayMessage.Submit;
 import io.paxos.session.SessionReceiver;
@@ -21,6 +27,7 @@ class ServedLinkTest {
 
     private static final SessionId SESSION = new SessionId(0, 7);
     private static final byte INVALID = 1;
+    private static final int UNDECIDED = 77;
 
     private final List<Long> forwarded = new ArrayList<>();
     private final List<RelayMessage> answers = new ArrayList<>();
@@ -49,6 +56,35 @@ class ServedLinkTest {
         link.submit(new Submit(1, List.of(command(2, INVALID)), List.of()));
 
         assertEquals(List.of(new Rejected(1, SESSION, 2, false, "invalid")), answers);
+    }
+
+    @Test
+    void aCommandWhoseReleaseIsUndecidedIsSentAgainWithThoseAfterIt() {
+        link.attach(SESSION);
+        link.submit(new Submit(1, List.of(command(2, 0), command(3, UNDECIDED), command(4, 0)), List.of()));
+
+        assertEquals(List.of(2L), forwarded);
+        assertEquals(List.of(new RelayMessage.Refused(1, SESSION, 3, true)), answers);
+    }
+
+    /** The replica's old code would call the message invalid, and its sender would then drop it. */
+    @Test
+    void aMessageForALaterReleaseIsRejectedAsAWholeSoThatItWaits() {
+        var message =
+                new Envelope(Position.FIRST, Envelope.Type.COMMAND, new Envelope.Target(0), new byte[] {INVALID}, null);
+        byte[] delivery = ExchangeCodec.encode(new ExchangeCommand.Delivery(
+                new ExchangeCommand.Sender(1, 1),
+                new ExchangeCommand.Route(2, HashSlotRange.ALL, false),
+                List.of(message)));
+        link.attach(SESSION);
+
+        link.submit(new Submit(1, List.of(new Command(Command.Kind.EXCHANGE, SESSION, 1, 2, 0, delivery)), List.of(2)));
+
+        assertEquals(List.of(), forwarded);
+        assertEquals(
+                List.of(new Rejected(
+                        1, SESSION, 2, true, Objection.needsRelease(2, "[n1]").reason())),
+                answers);
     }
 
     private static Submit valid(long... sequences) {
@@ -87,7 +123,7 @@ class ServedLinkTest {
 
         @Override
         public int commandBytesMax() {
-            return 1;
+            return 1_000;
         }
 
         @Override
@@ -115,8 +151,21 @@ class ServedLinkTest {
         }
 
         @Override
-        public @Nullable String validate(byte[] command, int requiredRelease) {
-            return command[0] == INVALID ? "invalid" : null;
+        public @Nullable Objection objectionToRelease(int required) {
+            return Objection.needsRelease(required, "[n1]");
+        }
+
+        @Override
+        public boolean isWitnessFull() {
+            return false;
+        }
+
+        @Override
+        public @Nullable Objection validate(byte[] command) {
+            if (command[0] == UNDECIDED) {
+                return new Objection(Objection.Cause.UNDECIDED, "undecided");
+            }
+            return command[0] == INVALID ? Objection.invalid("invalid") : null;
         }
 
         @Override

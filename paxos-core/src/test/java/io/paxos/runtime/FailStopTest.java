@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.RecordLog;
+import io.paxos.driver.SubmittedCommand;
 import io.paxos.model.SlotRange;
 import io.paxos.runtime.FaultyParts.Place;
 import io.paxos.session.client.CommandOutcome;
@@ -220,7 +221,7 @@ class FailStopTest {
     }
 
     private CommandOutcome submit(NodeRuntime node, String command) {
-        return node.submit(command.getBytes(StandardCharsets.UTF_8), 60_000, outcomes::add);
+        return node.submit(new SubmittedCommand(command.getBytes(StandardCharsets.UTF_8), 60_000, outcomes::add));
     }
 
     /** The outcome of the second command; the first may have been applied before the node failed. */

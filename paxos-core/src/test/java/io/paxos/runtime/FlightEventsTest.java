@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.RecordLog;
+import io.paxos.driver.SubmittedCommand;
 import io.paxos.session.client.CommandOutcome;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +37,7 @@ class FlightEventsTest {
                 node.instruments().stalls().check();
             };
             CompletableFuture<CommandOutcome> outcome = new CompletableFuture<>();
-            assertNull(node.submit(new byte[1_000], 30_000, outcome::complete));
+            assertNull(node.submit(new SubmittedCommand(new byte[1_000], 30_000, outcome::complete)));
             outcome.join();
             snapshotSlot = node.snapshot().join();
             recording.dump(file);

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.NodeOutcomes;
+import io.paxos.driver.SubmittedCommand;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.CommandOutcome;
@@ -43,7 +44,7 @@ class HandOverTest {
     }
 
     private void applied(NodeRuntime node, String command) throws InterruptedException {
-        assertNull(node.submit(command.getBytes(StandardCharsets.UTF_8), 60_000, outcomes::add));
+        assertNull(node.submit(new SubmittedCommand(command.getBytes(StandardCharsets.UTF_8), 60_000, outcomes::add)));
         assertInstanceOf(CommandOutcome.Applied.class, outcomes.poll(30, TimeUnit.SECONDS));
     }
 

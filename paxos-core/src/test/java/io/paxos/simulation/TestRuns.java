@@ -55,6 +55,11 @@ public final class TestRuns {
             .withFaults(FaultPlan.only(FaultClass.WITNESS, FaultClass.SNAPSHOTS, FaultClass.PARTITIONS)
                     .withDrawn(FaultClass.POWER_LOSS));
 
+    /** Four full voters and a witness, of which some lose their votes. */
+    public static final SimulationOptions WITNESS_OF_FIVE = SimulationOptions.DEFAULT
+            .withNodes(5, 5)
+            .withFaults(FaultPlan.only(FaultClass.WITNESS, FaultClass.SNAPSHOTS, FaultClass.WIPED_DIRECTORY));
+
     /** For {@link Simulation#withHosts}: few faults, so that many moves complete and overtake each other. */
     public static final SimulationOptions HOSTS = SimulationOptions.DEFAULT
             .withLoad(30, 2_000)

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.commit.run;
 
+import io.paxos.exchange.ExchangeCommand.Part;
 import io.paxos.exchange.TransactionReply;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.OutcomeQuery;
 import io.paxos.session.client.PendingCommand;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,15 @@ public interface TransactionPort {
             long deadlineMillis,
             Consumer<Routes> onLoaded,
             Consumer<CommandOutcome.Refused> onFailed);
+
+    /**
+     * Calls one of the two callbacks by the deadline, depending on whether each group has the release that its part
+     * needs. A client has no state machine, and leaves that check to its host.
+     */
+    default void checkReleases(
+            List<Part> parts, long deadlineMillis, Runnable onPassed, Consumer<CommandOutcome.Refused> onFailed) {
+        onPassed.run();
+    }
 
     /** Submits a command in the caller's session with the group. */
     void submit(int group, PendingCommand command);

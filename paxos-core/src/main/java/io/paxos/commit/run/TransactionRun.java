@@ -124,7 +124,8 @@ public final class TransactionRun {
         Seniority seniority =
                 attempts++ < ATTEMPTS_BEFORE_CLAIM ? null : new Seniority(token, (int) (beganMillis - startMillis));
         byte[] payload = ExchangeCodec.encode(new Submission(parts, seniority));
-        port.submit(coordinator, new PendingCommand(Command.Kind.TRANSACTION, payload, deadlineMillis, this::onResult));
+        var command = new PendingCommand(Command.Kind.TRANSACTION, payload, deadlineMillis, this::onResult);
+        port.checkReleases(parts, deadlineMillis, () -> port.submit(coordinator, command), this::onRefused);
     }
 
     /** A session calls this method, and must not be called back. */

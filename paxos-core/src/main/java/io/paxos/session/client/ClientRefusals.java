@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session.client;
 
+import io.paxos.model.admission.WitnessGate;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionTable;
@@ -38,6 +39,11 @@ public final class ClientRefusals {
                         Reason.NO_LEADER,
                         "no leader accepted the command before the deadline; check that a quorum of voters is up");
         };
+    }
+
+    /** Returns the refusal of a command that the home has kept out of the log. */
+    static Refused byRejection(String detail) {
+        return new Refused(detail.equals(WitnessGate.FULL.reason()) ? Reason.OVERLOADED : Reason.INVALID, detail);
     }
 
     static Refused bySessionTable(SessionResult.Status status) {

@@ -96,6 +96,16 @@ record Mutant(
         return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.WITNESS);
     }
 
+    /** Returns a copy for a bug that needs a witness among five voters. */
+    Mutant inRunsWithWitnessOfFive() {
+        return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.WITNESS_OF_FIVE);
+    }
+
+    /** Returns a copy for a bug that needs a witness, and messages or transactions. */
+    Mutant inRunsWithWitnessHosts() {
+        return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.WITNESS_HOSTS);
+    }
+
     /** Returns a copy for a bug that needs hosts with groups. */
     Mutant inRunsWithHosts() {
         return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.HOSTS);

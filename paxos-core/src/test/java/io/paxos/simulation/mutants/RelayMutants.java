@@ -15,10 +15,23 @@ final class RelayMutants {
                                 "C7",
                                 "commands after a rejected one reach the log with their old numbers")
                         .in("relay/ServedLink", "if (fence.isBlocked(sequence)) {", "if (sequence < 0) {")
-                        .in("relay/ServedLink", "fence.block(sequence), problem", "true, problem")
+                        .in("relay/ServedLink", "fence.block(sequence), objection", "true, objection")
                         .caughtBy(
                                 "io.paxos.relay.ServedLinkTest#commandsAfterARejectedOneWaitForTheNextAttachment",
                                 "fewer than one in 400 seeds has a renumbered command that the copy overtakes"),
+                Mutant.of("unknown-release-is-new", "V12", "a member whose release is unknown counts as upgraded")
+                        .in("driver/MemberStates", "knowsAll ? lowest : Math.min(lowest, releases.common())", "lowest")
+                        .caughtBy(
+                                "io.paxos.driver.UnknownReleaseTest#aMemberThatIsDownAtTheStartCountsAsTooOld",
+                                "simulated commands declare no release"),
+                Mutant.of("message-skips-release", "V12", "an old replica drops a message of a later release")
+                        .in(
+                                "relay/RelayAdmission",
+                                "statedRelease > replica.release() ?",
+                                "statedRelease > replica.release() && command.kind() == Command.Kind.COMMAND ?")
+                        .caughtBy(
+                                "io.paxos.relay.ServedLinkTest#aMessageForALaterReleaseIsRejectedAsAWholeSoThatItWaits",
+                                "all simulated releases apply a message alike"),
                 Mutant.of("relay-accepts-duplicates", "C7", "a repeated chunk of a stream counts as new bytes")
                         .in("relay/RelayStream", "frame.offset() >= receivedOffset && ", "")
                         .in(

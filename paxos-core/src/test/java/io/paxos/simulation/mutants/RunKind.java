@@ -16,6 +16,8 @@ enum RunKind {
     LOCAL_READERS,
     KEYED_READERS,
     WITNESS,
+    WITNESS_OF_FIVE,
+    WITNESS_HOSTS,
     HOSTS,
     SPLITS,
     TRANSACTIONS;
@@ -27,6 +29,9 @@ enum RunKind {
             case LOG_READERS -> TestRuns.LOG_READERS;
             case STORES -> TestRuns.STORES;
             case WITNESS -> TestRuns.WITNESS;
+            case WITNESS_OF_FIVE -> TestRuns.WITNESS_OF_FIVE;
+            case WITNESS_HOSTS ->
+                TestRuns.TRANSACTIONS.withFaults(TestRuns.TRANSACTIONS.faults().with(FaultClass.WITNESS));
             case LOCAL_READERS -> TestRuns.LOCAL_READERS;
             case KEYED_READERS -> TestRuns.HOSTS.withFaults(FaultPlan.only(FaultClass.LOCAL_READERS, FaultClass.DELAY));
             case COMMIT_TIME -> TestRuns.FIXED_MEMBERS;

@@ -26,7 +26,7 @@ public final class SeedRunner implements BiFunction<Long, String, String[]> {
                     case COMMIT_TIME -> simulation.withCommitTime();
                     case HOSTS -> simulation.withHosts();
                     case SPLITS, KEYED_READERS -> simulation.withSplittingHosts();
-                    case TRANSACTIONS -> simulation.withTransactions();
+                    case TRANSACTIONS, WITNESS_HOSTS -> simulation.withTransactions();
                     default -> simulation;
                 };
         SimulationResult result = ofKind.run(seed);

@@ -8,6 +8,7 @@ final class WitnessMutants {
 
     private static final String STEPS = "io.paxos.protocol.WitnessChangesTest#";
     private static final String DRIVERS = "io.paxos.driver.WitnessDriverTest#";
+    private static final String LIMITS = "io.paxos.driver.FullWitnessTest#";
     private static final String HASHES = "io.paxos.driver.DivergenceDetectorTest#";
     private static final String MARKS = "io.paxos.node.WitnessMarkTest#";
     private static final String NODES = "io.paxos.WitnessTest#";
@@ -26,8 +27,36 @@ final class WitnessMutants {
                                 "mayVote && !blocksOthers")
                         .inRunsWithWitness(),
                 Mutant.of("witness-trims-early", "M15", "a witness deletes log that only one full voter has")
-                        .in("driver/WitnessLog", ".min(Long::compare)", ".max(Long::compare)")
+                        .in("driver/WitnessLog", "advancedFirst.get(copies - 1)", "advancedFirst.get(0)")
                         .inRunsWithWitness(),
+                Mutant.of("witness-trims-for-two", "M15", "a witness deletes log although a quorum lacks it")
+                        .in("driver/WitnessLog", "|| membership.isPhase1Quorum(membership.votersAmong(others))", "")
+                        .caughtBy(
+                                LIMITS + "theLogIsKeptUntilEachElectionNeedsAFullVoterThatHasIt",
+                                "few runs leave two of four full voters behind a snapshot"),
+                Mutant.of("witness-awaits-every-voter", "M15", "the loss of one of five voters stops all writes")
+                        .in("driver/WitnessLog", "copies < COPIES_MIN ||", "true ||")
+                        .thatStalls()
+                        .inRunsWithWitnessOfFive(),
+                Mutant.of("witness-passes-messages", "V1", "messages and transactions pass a full witness")
+                        .in(
+                                "relay/RelayAdmission",
+                                "replica.isWitnessFull() &&",
+                                "replica.isWitnessFull() && command.kind() != Command.Kind.EXCHANGE &&")
+                        .inRunsWithWitnessHosts(),
+                Mutant.of("witness-blocks-repair", "M7", "a repair waits behind the writes that a full witness refuses")
+                        .in("driver/CommandFeeder", "session.forLeader(chunk)", "chunk")
+                        .caughtBy(
+                                LIMITS + "aRepairThroughAFollowerDoesNotWaitBehindItsRefusedWrites",
+                                "it needs many refused writes on the node that the operator asks"),
+                Mutant.of(
+                                "witness-trusts-followers",
+                                "V1",
+                                "a leader takes the writes of a follower that ignores the limit")
+                        .in("protocol/CommandForwarder", "shared.witnessGate.isFull() ?", "false ?")
+                        .caughtBy(
+                                LIMITS + "theLeaderRefusesTheWritesOfAFollowerThatCannotReachTheWitness",
+                                "a run cannot tell these writes from delayed ones"),
                 Mutant.of("witness-trusts-unforced", "M15", "a witness deletes log that a full voter has not forced")
                         .in("driver/WitnessLog", "(from, progress.knownChosen());", "(from, parts.feed.knownChosen());")
                         .inRunsWithWitness(),
