@@ -40,7 +40,7 @@ public final class TransactionRun {
     /** Pauses grow with the transaction's age. Otherwise a stuck lock would fill the log with attempts. */
     private static final int AGE_PER_PAUSE = 16;
 
-    /** If current routes fail this often, no split is the cause: the caller has named the wrong group. */
+    /** If equal routes fail this often in a row, no split is the cause: the caller has named the wrong group. */
     private static final int MOVES_MAX = 3;
 
     /** Stays well below the life of a claim. */
@@ -59,6 +59,7 @@ public final class TransactionRun {
     private int moves;
     private long beganMillis;
     private int coordinator;
+    private Map<Integer, List<Integer>> routed = new LinkedHashMap<>();
 
     /** The indexes of the items in the order of the parts, which is that of the results. */
     private List<Integer> order = List.of();
@@ -114,6 +115,8 @@ public final class TransactionRun {
             }
             indexesByGroup.computeIfAbsent(group, key -> new ArrayList<>()).add(index);
         }
+        moves = indexesByGroup.equals(routed) ? moves : 0;
+        routed = indexesByGroup;
         List<Part> parts = new ArrayList<>();
         indexesByGroup.forEach((group, indexes) -> parts.add(new Part(
                 group, indexes.stream().map(index -> items.get(index).command()).toList())));
@@ -172,6 +175,7 @@ public final class TransactionRun {
 
     private void onReply(TransactionReply reply) {
         resumption = null;
+        moves = reply.status() == Status.MOVED ? moves + 1 : 0;
         switch (reply.status()) {
             case COMMITTED -> completion.accept(new TransactionOutcome.Committed(inOrderOfItems(reply.results())));
             case RESULTS_GONE -> completion.accept(new TransactionOutcome.CommittedResultsGone());
@@ -182,10 +186,10 @@ public final class TransactionRun {
             case CONFLICT -> retry(false, Reason.CONFLICT, reply.reason());
             case UNREACHABLE -> retry(false, Reason.UNAVAILABLE, reply.reason());
             case MOVED -> {
-                if (++moves > MOVES_MAX) {
+                if (moves > MOVES_MAX) {
                     refuse(Reason.INVALID, reply.reason());
                 } else {
-                    retry(true, Reason.INVALID, reply.reason());
+                    retry(true, Reason.UNAVAILABLE, reply.reason());
                 }
             }
             case PENDING, PREPARED, ABORTED, FORGOTTEN -> endAsUnknowable("its coordinator no longer has the outcome");

@@ -31,6 +31,7 @@ class TransactionRunTest implements TransactionPort, TransactionPort.Routes {
     private final TransactionRun run = new TransactionRun(
             List.of(new TransactionItem(1, 0, new byte[1]), new TransactionItem(2, 0, new byte[1])), this);
     private FoundingId log = new FoundingId(1, 1);
+    private int owner = 1;
     private long nowMillis;
 
     private void answerSubmission(Status status) {
@@ -70,6 +71,35 @@ class TransactionRunTest implements TransactionPort, TransactionPort.Routes {
 
         assertEquals(List.of(new TransactionOutcome.Refused(TransactionOutcome.Reason.INVALID, "")), outcomes);
         assertEquals(30, nowMillis);
+    }
+
+    @Test
+    void aMovedKeyAtTheDeadlineDoesNotMakeTheTransactionInvalid() {
+        run.start(10, outcomes::add);
+        answerSubmission(Status.MOVED);
+
+        assertEquals(List.of(new TransactionOutcome.Refused(TransactionOutcome.Reason.UNAVAILABLE, "")), outcomes);
+    }
+
+    @Test
+    void movesBetweenOtherRepliesDoNotAddUp() {
+        run.start(5_000, outcomes::add);
+        for (int split = 0; split < 10; split++) {
+            answerSubmission(Status.CONFLICT);
+            answerSubmission(Status.MOVED);
+        }
+
+        assertEquals(List.of(), outcomes);
+    }
+
+    @Test
+    void aKeyMayMoveAgainAfterEachNewRoute() {
+        new TransactionRun(List.of(new TransactionItem(0, 7, new byte[1])), this).start(5_000, outcomes::add);
+        for (owner = 2; owner < 10; owner++) {
+            answerSubmission(Status.MOVED);
+        }
+
+        assertEquals(List.of(), outcomes);
     }
 
     @Test
@@ -113,7 +143,7 @@ class TransactionRunTest implements TransactionPort, TransactionPort.Routes {
 
     @Override
     public int ownerOf(int hashSlot) {
-        return 1;
+        return owner;
     }
 
     @Override
