@@ -12,18 +12,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Entry;
 import io.paxos.testing.TestHostCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class GroupSplitTest {
@@ -181,6 +188,54 @@ class GroupSplitTest {
             fails.set(false);
             assertEquals(2, host.splitGroup(1, TIMEOUT));
             assertEquals(2, count(host.log(2), HIGH));
+        }
+    }
+
+    @Test
+    void aCopyThatEndsItsProcessAtEachStartEndsTheSeries(@TempDir Path images) throws Exception {
+        AtomicReference<CompletableFuture<Boolean>> death = new AtomicReference<>(new CompletableFuture<>());
+        Semaphore copies = new Semaphore(0);
+        IntFunction<KeyedCounters> machines = group -> new KeyedCounters() {
+            @Override
+            public Snapshot snapshot() {
+                Snapshot captured = super.snapshot();
+                return out -> {
+                    copies.release();
+                    death.get().join();
+                    captured.writeTo(out);
+                };
+            }
+        };
+        try (var hosts = TestHostCluster.builder(machines).hosts(1).groups(1).start()) {
+            hosts.host(1).submit(bytes(HIGH)).join();
+            assertThrows(NoLeaderException.class, () -> hosts.host(1).splitUntil(4, Duration.ofSeconds(1)));
+            for (int start = 1; start <= 6; start++) {
+                copies.acquire();
+                Path image = images.resolve("crash-" + start);
+                copyWithoutLocks(hosts.directory(1), image);
+                death.get().complete(true);
+                hosts.stop(hosts.host(1));
+                Files.move(hosts.directory(1), images.resolve("survivor-" + start));
+                copyWithoutLocks(image, hosts.directory(1));
+                copies.drainPermits();
+                death.set(new CompletableFuture<>());
+                hosts.start(1).awaitReady(TIMEOUT);
+            }
+
+            assertEquals(2, numberOf(hosts.host(1).forKey(HIGH).submitAndWait(bytes(HIGH), TIMEOUT)));
+            hosts.awaitSettled();
+            assertEquals(List.of(1), hosts.host(1).groupNumbers().join());
+            death.get().complete(true);
+            assertEquals(2, hosts.host(1).splitGroup(1, TIMEOUT));
+        }
+    }
+
+    /** Closing a lock file would release this process's lock on it. */
+    private static void copyWithoutLocks(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.filter(each -> !each.endsWith("lock")).toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
         }
     }
 

@@ -92,7 +92,7 @@ public final class HostAgent {
         this.changes = new ChangeRequests(settings.electionTimeoutMillis());
         this.usage = new UsageMeter(self, ports.capacity(), settings.electionTimeoutMillis());
         this.starts = new StartQueue(settings.startsMax());
-        this.splits = new HostSplits(self, ports, replicas, settings.electionTimeoutMillis());
+        this.splits = new HostSplits(self, ports, directories, replicas, settings.electionTimeoutMillis());
         this.plans = new AgentPlans(self, settings, ports);
         work.directories().open().forEach((group, found) -> replicas.put(group, newReplica(group, found)));
         requireRoleOfDirectories();

@@ -41,6 +41,8 @@ final class HostSplits {
     private static final class Birth {
         private final long assignment;
         private @Nullable CompletableFuture<String> obstacle;
+        private @Nullable SplitAttempts attempts;
+        private CompletableFuture<Boolean> isPermitted = CompletableFuture.completedFuture(true);
         private long forkDeadlineMillis = Long.MAX_VALUE;
         private String failure = "";
         private boolean isFailureTransient;
@@ -55,7 +57,7 @@ final class HostSplits {
             isFailureTransient = false;
         }
 
-        /** Sets a failure that a crash has caused. A series of splits tries again. */
+        /** Sets a failure that a crash has caused. A series of splits tries again, within the {@link SplitAttempts}. */
         void setTransientFailure(String reason) {
             failure = reason;
             isFailureTransient = true;
@@ -64,6 +66,7 @@ final class HostSplits {
 
     private final NodeId self;
     private final HostPorts ports;
+    private final ReplicaDirectories directories;
     private final SortedMap<Integer, LocalReplica> replicas;
     private final long timeoutMillis;
 
@@ -73,9 +76,15 @@ final class HostSplits {
     private final SortedMap<Integer, Birth> births = new TreeMap<>();
 
     /** @param replicas the agent's replicas by group, which this object only reads */
-    HostSplits(NodeId self, HostPorts ports, SortedMap<Integer, LocalReplica> replicas, long timeoutMillis) {
+    HostSplits(
+            NodeId self,
+            HostPorts ports,
+            ReplicaDirectories directories,
+            SortedMap<Integer, LocalReplica> replicas,
+            long timeoutMillis) {
         this.self = self;
         this.ports = ports;
+        this.directories = directories;
         this.replicas = replicas;
         this.timeoutMillis = timeoutMillis;
     }
@@ -117,7 +126,13 @@ final class HostSplits {
 
     /** Releases the forks and births that no directory waits for. Call it at the end of each step. */
     void forgetUnneeded(Placement placement) {
-        births.keySet().removeIf(child -> originAwaitedBy(child, placement) == null);
+        births.entrySet().removeIf(each -> {
+            boolean hasEnded = originAwaitedBy(each.getKey(), placement) == null;
+            if (hasEnded) {
+                onEnded(each.getKey(), each.getValue(), placement);
+            }
+            return hasEnded;
+        });
         forks.values().removeIf(fork -> {
             // The placement may not show the cut yet, or the agent may not have visited the child yet.
             boolean isNeeded = placement.revision() < fork.version()
@@ -129,6 +144,21 @@ final class HostSplits {
             }
             return !isNeeded;
         });
+    }
+
+    /** Only a series that repeats a cancelled split continues the count of its attempts. */
+    private void onEnded(int child, Birth birth, Placement placement) {
+        ReplicaRecord replica = placement.replicaOf(child, self);
+        boolean isCancelled = replica == null || replica.assignment() != birth.assignment;
+        SplitAttempts attempts = birth.attempts;
+        if (attempts != null
+                && !(isCancelled
+                        && placement.groupsWanted() > placement.owners().size())) {
+            var unused = ports.runInBackground(() -> {
+                attempts.reset();
+                return true;
+            });
+        }
     }
 
     private void release(@Nullable Fork fork) {
@@ -178,6 +208,14 @@ final class HostSplits {
         if (founding == null) {
             return mayFormat(birth, child, parentNode);
         }
+        countAttempt(birth, parent);
+        if (!birth.isPermitted.isDone()) {
+            return false;
+        } else if (!birth.isPermitted.join()) {
+            birth.setLastingFailure(SplitAttempts.ATTEMPTS_MAX + " attempts were interrupted; check whether the copy"
+                    + " ends the process of a host, for example for a lack of memory");
+            return !group.isUnborn();
+        }
         if (placement.isWitness(self)) {
             watchFullHosts(birth, group, origin, nowMillis);
             return !group.isUnborn();
@@ -204,6 +242,15 @@ final class HostSplits {
         }
         birth.forkDeadlineMillis = Math.min(birth.forkDeadlineMillis, nowMillis + FORK_TIMEOUTS_MAX * timeoutMillis);
         return parent == null || hasMissedCut || nowMillis >= birth.forkDeadlineMillis;
+    }
+
+    private void countAttempt(Birth birth, @Nullable LocalReplica parent) {
+        ReplicaDirectory directory = parent == null ? null : parent.directory();
+        if (birth.attempts == null && directory != null) {
+            SplitAttempts attempts = directories.splitAttemptsOf(directory);
+            birth.attempts = attempts;
+            birth.isPermitted = ports.runInBackground(attempts::tryBegin).exceptionally(failed -> true);
+        }
     }
 
     private void watchFullHosts(Birth birth, GroupRecord child, Lineage.Origin origin, long nowMillis) {

@@ -174,6 +174,10 @@ public final class ReplicaDirectories {
         fork.content().writeTo(founding, storage.directory(directory.name()), storage.storesIn(directory.name()));
     }
 
+    SplitAttempts splitAttemptsOf(ReplicaDirectory parent) {
+        return new SplitAttempts(storage.directory(parent.name()));
+    }
+
     /** Marks a directory that the founding does not name. It gets a vote only by a membership change. */
     void renounceVote(ReplicaDirectory directory) throws IOException {
         journals.renounceVote(logIn(directory));
