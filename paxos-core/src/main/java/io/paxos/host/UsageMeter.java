@@ -84,7 +84,7 @@ final class UsageMeter {
                     || isFull(reported, sizes.keySet()) != isFull(measured, sizes.keySet());
         }
         boolean isUsed = placement.hosts().values().stream()
-                .anyMatch(other -> other.services().containsKey(HostUsage.SERVICE));
+                .anyMatch(other -> !other.usage().equals(HostUsage.UNKNOWN));
         toReport = areSizesDue || (isUsed && hasOtherLimits(reported)) ? measured : null;
     }
 

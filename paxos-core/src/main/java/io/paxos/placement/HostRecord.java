@@ -19,6 +19,12 @@ public record HostRecord(PlannedHost plan, long replaceOrder, SortedMap<String, 
     /** Maximum number of services of one host. */
     static final int SERVICES_MAX = 8;
 
+    /**
+     * Precedes the usage of a host that knows version 2 of the exchange. Release 0.4.0 reads it as a number's sign.
+     * It advertises its usage again without the sign, so a rollback withdraws the statement.
+     */
+    private static final String EXCHANGE_2_SIGN = "+";
+
     public HostRecord {
         services = checkedCopy(services);
     }
@@ -52,11 +58,16 @@ public record HostRecord(PlannedHost plan, long replaceOrder, SortedMap<String, 
         return HostUsage.parse(services.get(HostUsage.SERVICE));
     }
 
+    /** Returns whether the release that last ran on the host knows version 2 of the exchange. */
+    public boolean knowsExchange2() {
+        return services.getOrDefault(HostUsage.SERVICE, "").startsWith(EXCHANGE_2_SIGN);
+    }
+
     /** Returns the services that store these addresses and this usage. The usage is omitted if no service is free. */
     public static SortedMap<String, String> servicesOf(SortedMap<String, String> addresses, HostUsage usage) {
         SortedMap<String, String> services = new TreeMap<>(addresses);
-        if (!usage.equals(HostUsage.UNKNOWN) && services.size() < SERVICES_MAX) {
-            services.put(HostUsage.SERVICE, usage.toText());
+        if (services.size() < SERVICES_MAX) {
+            services.put(HostUsage.SERVICE, EXCHANGE_2_SIGN + usage.toText());
         }
         return services;
     }

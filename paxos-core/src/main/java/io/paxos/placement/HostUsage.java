@@ -27,7 +27,7 @@ public record HostUsage(long stateBytesMax, long diskFreeBytes, SortedMap<Intege
     /** The usage of a host that has reported none. */
     public static final HostUsage UNKNOWN = new HostUsage(BYTES_MAX, BYTES_MAX, new TreeMap<>(), 0);
 
-    /** The length of the first three numbers, with their commas. */
+    /** The length of the first three numbers, with their commas and a sign. */
     private static final int HEAD_LENGTH_MAX = 3 * 16;
 
     public HostUsage {
