@@ -6,6 +6,7 @@ import static io.paxos.Accounts.balanceIn;
 import static io.paxos.Accounts.get;
 import static io.paxos.Accounts.send;
 import static io.paxos.Accounts.sum;
+import static io.paxos.exchange.ExchangeLimits.STANDARD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,7 +14,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.backup.RestoreSource;
-import io.paxos.exchange.Outbox;
 import io.paxos.model.Entry;
 import io.paxos.model.GroupMessage;
 import io.paxos.model.HashSlotRange;
@@ -183,7 +183,7 @@ class AcrossGroupsOperationsTest {
                 .start()) {
             PaxosHost<Accounts> host = hosts.host(1);
             hosts.stop(hosts.host(3));
-            for (int sent = 0; sent < Outbox.MESSAGES_MAX; sent += 1_024) {
+            for (int sent = 0; sent < STANDARD.outboxMessagesMax(); sent += 1_024) {
                 Stream.generate(() -> host.submit(send(CAT, 1, ANN)))
                         .limit(1_024)
                         .toList()

@@ -3,6 +3,7 @@ package io.paxos.apply;
 
 import io.paxos.exchange.Exchange;
 import io.paxos.exchange.ExchangeCommand;
+import io.paxos.exchange.ExchangeLimits;
 import io.paxos.exchange.ExchangeMachine;
 import io.paxos.exchange.ExchangeTables;
 import io.paxos.exchange.SentMessage;
@@ -46,6 +47,8 @@ final class ExchangeApplier implements ExchangeMachine {
     @Nullable
     GroupName group;
 
+    ExchangeLimits limits = ExchangeLimits.STANDARD;
+
     // The current slot.
     private ReplicatedTables tables = new ReplicatedTables();
     private long slot;
@@ -81,7 +84,7 @@ final class ExchangeApplier implements ExchangeMachine {
     private ExchangeTables tablesInUse() {
         ExchangeTables inUse = tables.exchange;
         if (inUse == null) {
-            inUse = new ExchangeTables(31 * (session.tag() + session.owner()) + agreedTimeMillis);
+            inUse = new ExchangeTables(31 * (session.tag() + session.owner()) + agreedTimeMillis, limits);
             tables.exchange = inUse;
         }
         return inUse;

@@ -3,6 +3,7 @@ package io.paxos.apply;
 
 import io.paxos.event.EventLog;
 import io.paxos.exchange.Exchange;
+import io.paxos.exchange.ExchangeLimits;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;
@@ -124,6 +125,12 @@ public final class LogApplier {
     /** Sets the name, from which a group derives whether it owns keys. Call it before the start. */
     public LogApplier withClusterName(ClusterId cluster) {
         commands.exchange.group = GroupName.parse(cluster).orElse(null);
+        return this;
+    }
+
+    /** Replaces the standard limits, in a simulation. Call it before the start, with equal limits in all groups. */
+    public LogApplier withExchangeLimits(ExchangeLimits limits) {
+        commands.exchange.limits = limits;
         return this;
     }
 
@@ -440,7 +447,7 @@ public final class LogApplier {
         boolean older = id.slot() <= applied;
         if (!older) {
             broken = true;
-            tables = ReplicatedTables.decode(table);
+            tables = ReplicatedTables.decode(table, commands.exchange.limits);
             state.run();
             agreedTimeMillis = slotTimeMillis;
             continueAfter(id.slot(), snapshotChain);
@@ -456,7 +463,9 @@ public final class LogApplier {
     /** Replaces the tables with the base of a store. The slots up to the store's are then replayed from its results. */
     void continueAt(StoreBase base, ResultBatches results) throws IOException {
         broken = true;
-        tables = base.slot() == 0 ? new ReplicatedTables() : ReplicatedTables.decode(base.tables());
+        tables = base.slot() == 0
+                ? new ReplicatedTables()
+                : ReplicatedTables.decode(base.tables(), commands.exchange.limits);
         agreedTimeMillis = base.agreedTimeMillis();
         stored = results;
         continueAfter(base.slot(), 0); // only snapshots of a state in memory need the chain
@@ -545,7 +554,9 @@ public final class LogApplier {
         broken = true;
         isInOldLog = true;
         stored = null;
-        tables = encoded.length == 0 ? new ReplicatedTables() : ReplicatedTables.decodeWithoutMembers(encoded);
+        tables = encoded.length == 0
+                ? new ReplicatedTables()
+                : ReplicatedTables.decodeWithoutMembers(encoded, commands.exchange.limits);
         agreedTimeMillis = timeMillis;
     }
 

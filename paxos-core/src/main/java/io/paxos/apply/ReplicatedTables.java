@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.exchange.ExchangeLimits;
 import io.paxos.exchange.ExchangeTables;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
@@ -58,22 +59,29 @@ final class ReplicatedTables {
         this.processes = processes;
     }
 
+    /** Decodes tables to which no slot is applied. */
     static ReplicatedTables decode(byte[] encoded) throws IOException {
-        return decode(encoded, true);
+        return decode(encoded, ExchangeLimits.STANDARD);
     }
 
-    static ReplicatedTables decodeWithoutMembers(byte[] encoded) throws IOException {
-        return decode(encoded, false);
+    static ReplicatedTables decode(byte[] encoded, ExchangeLimits limits) throws IOException {
+        return decode(encoded, limits, true);
     }
 
-    private static ReplicatedTables decode(byte[] encoded, boolean withMembers) throws IOException {
+    static ReplicatedTables decodeWithoutMembers(byte[] encoded, ExchangeLimits limits) throws IOException {
+        return decode(encoded, limits, false);
+    }
+
+    private static ReplicatedTables decode(byte[] encoded, ExchangeLimits limits, boolean withMembers)
+            throws IOException {
         GroupRange range;
         ExchangeTables exchange;
         long commitMicros;
         ByteBuffer sections = ByteBuffer.wrap(encoded);
         try {
             range = GroupRange.ofTables(encoded);
-            exchange = ExchangeTables.readSection(sections.position(range == null ? 0 : GroupRange.SECTION_BYTES));
+            exchange =
+                    ExchangeTables.readSection(sections.position(range == null ? 0 : GroupRange.SECTION_BYTES), limits);
             commitMicros = CommitTimeSection.read(sections);
         } catch (CorruptValueException | MalformedFrameException malformed) {
             throw new IOException(malformed.getMessage(), malformed);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.courier;
 
-import io.paxos.exchange.Coordinator;
+import io.paxos.exchange.Envelope;
 import io.paxos.exchange.Exchange;
 import io.paxos.exchange.ExchangeCodec;
 import io.paxos.exchange.ExchangeCommand;
@@ -18,18 +18,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /**
  * Works through the outbox and the open transactions of one replica.
  *
  * <p>The leader's courier does the work. Without a known leader, every replica's does, and its commands cause an
- * election. The logs skip what arrives twice.
+ * election. A follower's courier also serves a target whose work is overdue, because the leader may lack the links to
+ * it. The logs skip what arrives twice.
  */
 final class Courier {
     /** A scan of the outbox takes about a millisecond for this many messages. Scans keep that distance. */
     private static final int MESSAGES_PER_MILLI = 1_024;
-
-    private static final int PAYLOAD_BYTES_MAX = 256 << 10;
 
     final int group;
     final CourierPorts ports;
@@ -39,10 +39,15 @@ final class Courier {
     private final Runnable wake;
     private final TreeMap<Integer, RequestLane> requestLanes = new TreeMap<>();
     private final TreeMap<Integer, MessageLane> messageLanes = new TreeMap<>();
+    private final OverdueTargets overdueRequests;
+    private final OverdueTargets overdueMessages;
+    private final FailureIsolation isolation = new FailureIsolation(this);
 
     private long nowMillis;
     private long dueMillis = Long.MAX_VALUE;
     private long nextScanMillis = Long.MIN_VALUE;
+    private long nextCheckMillis = Long.MIN_VALUE;
+    private long nextTakeoverMillis = Long.MIN_VALUE;
     private long nextOrphanScanMillis = Long.MIN_VALUE;
     private long pauseEndsMillis = Long.MAX_VALUE;
     private int openCommands;
@@ -54,6 +59,8 @@ final class Courier {
         this.ports = ports;
         this.timeoutMillis = timeoutMillis;
         this.wake = wake;
+        this.overdueRequests = new OverdueTargets(timeoutMillis);
+        this.overdueMessages = new OverdueTargets(timeoutMillis);
     }
 
     boolean serves(CourierSource current) {
@@ -77,21 +84,59 @@ final class Courier {
         ExchangeTables tables = exchange.tables();
         if (tables != null && exchange.hasWork()) {
             runAt(nowMillis + retryMillis());
-            if (isWorking && ports.ensureEnabled()) {
-                sendRequests(tables.coordinator());
-                sendMessages(tables.outbox());
-                unlockOrphans(tables);
+            checkProgress(tables, isWorking);
+            if (isWorking) {
+                work(tables, target -> true, target -> true);
+            } else if (hasOverdueTargets() && !waitsUntil(nextTakeoverMillis)) {
+                // A follower whose tables lag would otherwise repeat finished work without a pause.
+                nextTakeoverMillis = nowMillis + retryMillis();
+                work(tables, overdueRequests::contains, overdueMessages::contains);
             }
+            unlockOrphans(tables);
         }
         pauseLocksIfWanted();
-        if (openCommands > 0) {
+        if (openCommands > 0 || hasOverdueTargets()) {
             runAt(nowMillis + timeoutMillis);
         }
     }
 
-    private void sendRequests(Coordinator coordinator) {
-        for (int participant : coordinator.awaitedGroups()) {
-            requestLaneOf(participant).send(coordinator);
+    private boolean hasOverdueTargets() {
+        overdueRequests.expire(nowMillis);
+        overdueMessages.expire(nowMillis);
+        return !overdueRequests.isEmpty() || !overdueMessages.isEmpty();
+    }
+
+    /** Checks once per timeout, beginning one timeout after the work, because most work ends long before that. */
+    private void checkProgress(ExchangeTables tables, boolean isWorking) {
+        if (nowMillis < nextCheckMillis) {
+            return;
+        }
+        boolean isFirst = nextCheckMillis == Long.MIN_VALUE;
+        nextCheckMillis = nowMillis + timeoutMillis;
+        if (isFirst) {
+            return;
+        }
+        isolation.check(tables, isWorking);
+        if (!isWorking) {
+            TreeMap<Integer, Position> requests = new TreeMap<>();
+            for (int participant : tables.coordinator().awaitedGroups()) {
+                requests.computeIfAbsent(participant, tables.coordinator()::oldestDue);
+            }
+            overdueRequests.observe(requests, nowMillis);
+            TreeMap<Integer, Position> messages = new TreeMap<>();
+            tables.outbox().firstByTarget().forEach((target, first) -> messages.putIfAbsent(groupOf(target), first));
+            overdueMessages.observe(messages, nowMillis);
+        }
+    }
+
+    private void work(ExchangeTables tables, IntPredicate getsRequests, IntPredicate getsMessages) {
+        if (ports.ensureEnabled()) {
+            for (int participant : tables.coordinator().awaitedGroups()) {
+                if (getsRequests.test(participant)) {
+                    requestLaneOf(participant).send(tables.coordinator());
+                }
+            }
+            sendMessages(tables.outbox(), getsMessages);
         }
     }
 
@@ -99,7 +144,7 @@ final class Courier {
         return requestLanes.computeIfAbsent(participant, key -> new RequestLane(this, participant));
     }
 
-    private void sendMessages(Outbox outbox) {
+    private void sendMessages(Outbox outbox, IntPredicate getsMessages) {
         if (!outbox.hasDueMessages() || waitsUntil(nextScanMillis)) {
             return;
         }
@@ -110,9 +155,9 @@ final class Courier {
             if (target.group() != 0) {
                 lastByNumber.put(target.group(), last);
             }
-            targets.add(
-                    target.isHashSlot() ? ports.ownerOf(target.code()) : target.group() == 0 ? group : target.group());
+            targets.add(groupOf(target));
         });
+        targets.removeIf(target -> !getsMessages.test(target));
         for (int target : targets.tailSet(1)) {
             messageLanes
                     .computeIfAbsent(target, key -> new MessageLane(this, target))
@@ -120,10 +165,18 @@ final class Courier {
         }
     }
 
-    /** A deleted coordinator never ends its transactions, and its number is never used again. */
+    /** Returns 0 if the owner of a hash slot is unknown. */
+    int groupOf(Envelope.Target target) {
+        return target.isHashSlot() ? ports.ownerOf(target.code()) : target.group() == 0 ? group : target.group();
+    }
+
+    /**
+     * A deleted coordinator never ends its transactions, and its number is never used again. Followers do this too,
+     * because the leader's host may not learn of the deletion.
+     */
     private void unlockOrphans(ExchangeTables tables) {
         Set<Integer> deleted = ports.placement().deletedGroups();
-        if (!deleted.isEmpty() && !waitsUntil(nextOrphanScanMillis)) {
+        if (!deleted.isEmpty() && !waitsUntil(nextOrphanScanMillis) && ports.ensureEnabled()) {
             nextOrphanScanMillis = nowMillis + timeoutMillis;
             tables.lockingGroups().stream()
                     .filter(deleted::contains)
@@ -185,7 +238,7 @@ final class Courier {
 
     /** Returns the size that the requests, answers or messages of one command should not exceed together. */
     int bytesMax() {
-        return Math.min(PAYLOAD_BYTES_MAX, limitBytes());
+        return Math.min(Objects.requireNonNull(exchange.tables()).limits().payloadBytesMax(), limitBytes());
     }
 
     /** Returns the size that a single one must not exceed. */

@@ -23,6 +23,11 @@ final class LaneBackoff {
         hasNewFailure = true;
     }
 
+    /** Returns whether the commands have failed for about one timeout, or longer. */
+    boolean isAtLongestPause() {
+        return failures == DOUBLINGS_MAX;
+    }
+
     /** Returns whether the lane must wait. A new pause begins here, where the courier's time is current. */
     boolean waits() {
         if (hasNewFailure) {

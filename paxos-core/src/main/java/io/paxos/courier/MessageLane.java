@@ -27,6 +27,9 @@ final class MessageLane {
     private final LaneBackoff backoff;
     private boolean isBusy;
 
+    /** Whether the target has let a message wait for long. Only then do deliveries have pressure, a newer format. */
+    private boolean wasHeldBack;
+
     /** The message that exceeds the target's size limit, or null. */
     private @Nullable Position oversized;
 
@@ -52,7 +55,7 @@ final class MessageLane {
             record(new Lookup(target, Existence.EXISTS, lastByNumber));
         } else {
             var route = new Route(target, listed.hashSlots(), target == courier.group);
-            deliver(route, outbox.next(route, backoff.bytesMax()));
+            deliver(outbox, route, outbox.next(route, backoff.bytesMax()));
         }
     }
 
@@ -71,25 +74,36 @@ final class MessageLane {
         });
     }
 
-    private void deliver(Route route, List<Envelope> next) {
+    private void deliver(Outbox outbox, Route route, List<Envelope> next) {
         if (next.isEmpty()) {
+            return;
+        }
+        if (route.isSender() && outbox.postpones(route, next)) {
+            backoff.onFailure();
             return;
         }
         Envelope first = next.get(0);
         boolean isOversized = first.number().equals(oversized) || first.bytes() > courier.limitBytes();
         // A refund cannot be refused. It waits until an operator raises the limit.
-        List<Envelope> messages =
-                isOversized && first.type() == Envelope.Type.COMMAND ? List.of(first.rejected()) : next;
+        var plain = new Delivery(
+                courier.sender(),
+                route,
+                isOversized && first.type() == Envelope.Type.COMMAND ? List.of(first.rejected()) : next);
+        boolean mayPress =
+                wasHeldBack && !route.isSender() && courier.ports.placement().allowsExchange2();
+        Delivery delivery = mayPress ? outbox.withPressure(plain) : plain;
+        List<Envelope> messages = delivery.messages();
         isBusy = true;
-        courier.submit(target, new Delivery(courier.sender(), route, messages), outcome -> {
+        courier.submit(target, delivery, outcome -> {
             isBusy = false;
             Position last = outcome instanceof CommandOutcome.Applied applied && applied.result().length > 0
                     ? ExchangeCodec.decodePosition(applied.result())
                     : null;
-            if (messages.get(messages.size() - 1).number().equals(last)) {
+            if (messages.get(messages.size() - 1).number().equals(last) || (last != null && delivery.pressure() > 0)) {
                 backoff.onSuccess();
             } else {
                 backoff.onFailure();
+                wasHeldBack |= outcome instanceof CommandOutcome.Applied && backoff.isAtLongestPause();
             }
             if (last != null && !route.isSender()) {
                 record(new Receipt(route, last));

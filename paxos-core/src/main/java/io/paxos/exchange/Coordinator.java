@@ -19,17 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The transactions that a group coordinates, and their recent outcomes. Thread-safe. */
 public final class Coordinator {
-    /** Maximum number of open transactions. */
-    public static final int OPEN_MAX = 4_096;
-
-    /** Maximum number of transactions that wait for one group. A failed group then cannot fill the table. */
-    static final int OPEN_PER_GROUP_MAX = 1_024;
-
-    private static final int OPEN_BYTES_MAX = 32 << 20;
-    private static final int OUTCOMES_MAX = 8_192;
-    private static final int OUTCOME_BYTES_MAX = 8 << 20;
-
-    private record OpenPart(OpenTransaction transaction, int index) {}
+    private record OpenPart(OpenTransaction transaction, int index) {
+        boolean isDue() {
+            return transaction.isDue(index);
+        }
+    }
 
     private final TreeMap<Position, OpenTransaction> open = new TreeMap<>();
 
@@ -37,18 +31,87 @@ public final class Coordinator {
     private final TreeMap<Integer, TreeMap<Position, OpenPart>> unfinished = new TreeMap<>();
 
     private final ReplyTable outcomes = new ReplyTable();
+
+    /**
+     * The outcomes that have left {@link #outcomes}, without their results. A few large results can displace an outcome
+     * before its caller has it. No snapshot holds these, and no command depends on them.
+     */
+    private final ReplyTable displaced = new ReplyTable();
+
+    private final ExchangeLimits limits;
+    private boolean isUpgraded;
     private long openBytes;
+
+    // The open transactions that are not aborted.
+    private int activeCount;
+    private long activeCommandBytes;
+
     private long committedCount;
     private long abortedCount;
 
+    Coordinator(ExchangeLimits limits) {
+        this.limits = limits;
+    }
+
+    /** Continues with the rules of {@linkplain ExchangeCommand.Upgrade version 2}. */
+    synchronized void upgrade() {
+        isUpgraded = true;
+        open.values().stream().filter(each -> each.step() == Step.ABORT).forEach(this::dropCommands);
+    }
+
+    private void dropCommands(OpenTransaction aborted) {
+        openBytes -= aborted.bytes();
+        aborted.dropCommands();
+        openBytes += aborted.bytes();
+    }
+
     /** Returns why the table cannot take the transaction, or null. */
     synchronized @Nullable String obstacleOf(List<Part> parts) {
-        if (open.size() >= OPEN_MAX || openBytes >= OPEN_BYTES_MAX) {
+        if (!isUpgraded) {
+            return obstacleInVersion1(parts);
+        }
+        for (Part part : parts.subList(1, parts.size())) {
+            if (hasUsedItsShare(part.group())) {
+                return "too many transactions wait for group " + part.group() + "; try again later";
+            }
+        }
+        return null;
+    }
+
+    /**
+     * The transactions that wait for a group may take as much of the table as they leave free, and one always fits. So
+     * failed groups cannot keep the others out. Aborted transactions count only against the group that they wait for.
+     */
+    private boolean hasUsedItsShare(int group) {
+        TreeMap<Position, OpenPart> parts = unfinished.get(group);
+        int freeCount = limits.openMax() - activeCount;
+        long freeBytes = limits.openBytesMax() - activeCommandBytes;
+        if (parts == null
+                || (parts.size() < Math.min(limits.openPerGroupMax(), freeCount) && activeCommandBytes < freeBytes)) {
+            return false;
+        }
+        int waiting = 0;
+        int active = 0;
+        long bytes = 0;
+        for (OpenPart part : parts.values()) {
+            if (part.isDue()) {
+                waiting++;
+                if (part.transaction.step() != Step.ABORT) {
+                    active++;
+                    bytes += part.transaction.commandBytes();
+                }
+            }
+        }
+        return waiting >= limits.openPerGroupMax() || (active > 0 && (active >= freeCount || bytes >= freeBytes));
+    }
+
+    private @Nullable String obstacleInVersion1(List<Part> parts) {
+        if (open.size() >= limits.openMax() || openBytes >= limits.openBytesMax()) {
             return "the coordinating group has " + open.size() + " open transactions; try again later";
         }
         for (Part part : parts) {
             TreeMap<Position, OpenPart> waiting = unfinished.get(part.group());
-            if (waiting != null && waiting.size() >= OPEN_PER_GROUP_MAX) {
+            if (waiting != null && waiting.size() >= limits.openPerGroupMax()) {
                 return waiting.size() + " transactions wait for group " + part.group() + "; try again later";
             }
         }
@@ -58,6 +121,9 @@ public final class Coordinator {
     synchronized void add(OpenTransaction transaction) {
         open.put(transaction.id, transaction);
         openBytes += transaction.bytes();
+        if (transaction.step() != Step.ABORT) {
+            countAsActive(transaction, 1);
+        }
         for (int part = 0; part < transaction.parts.size(); part++) {
             if (!transaction.isFinished(part)) {
                 unfinished
@@ -65,6 +131,11 @@ public final class Coordinator {
                         .put(transaction.id, new OpenPart(transaction, part));
             }
         }
+    }
+
+    private void countAsActive(OpenTransaction transaction, int change) {
+        activeCount += change;
+        activeCommandBytes += (long) change * transaction.commandBytes();
     }
 
     private @Nullable OpenPart find(int group, Position id) {
@@ -80,10 +151,10 @@ public final class Coordinator {
         }
         OpenTransaction transaction = part.transaction;
         TransactionReply reply = answer.reply();
-        boolean lacksSpace = !reply.results().isEmpty() && openBytes + reply.bytes() > 2L * OPEN_BYTES_MAX;
+        boolean lacksSpace = !reply.results().isEmpty() && openBytes + reply.bytes() > 2L * limits.openBytesMax();
         long bytesBefore = transaction.bytes();
-        if (!transaction.onReply(
-                part.index, answer.step(), lacksSpace ? TransactionReply.of(Status.RESULTS_GONE) : reply)) {
+        TransactionReply kept = lacksSpace ? TransactionReply.of(Status.RESULTS_GONE) : reply;
+        if (!transaction.onReply(part.index, answer.step(), kept, limits.resultBytesMax())) {
             return null;
         }
         openBytes += transaction.bytes() - bytesBefore;
@@ -91,6 +162,10 @@ public final class Coordinator {
         if (aborts) {
             forgetPart(ExchangeCommand.OWN_GROUP, transaction.id);
             addOutcome(transaction, answer.reply());
+            countAsActive(transaction, -1);
+            if (isUpgraded) {
+                dropCommands(transaction);
+            }
         }
         if (transaction.isFinished(part.index)) {
             forgetPart(group, transaction.id);
@@ -100,6 +175,7 @@ public final class Coordinator {
             openBytes -= transaction.bytes();
             if (transaction.step() == Step.COMMIT) {
                 addOutcome(transaction, transaction.committedOutcome());
+                countAsActive(transaction, -1);
             }
         }
         return aborts ? transaction.requestOf(0, Step.ABORT) : null;
@@ -115,9 +191,17 @@ public final class Coordinator {
     private void addOutcome(OpenTransaction transaction, TransactionReply reply) {
         TransactionReply outcome = reply.withParticipants(
                 transaction.parts.stream().skip(1).map(Part::group).toList());
-        outcomes.shrinkTo(OUTCOMES_MAX - 1, OUTCOME_BYTES_MAX - outcome.bytes());
+        outcomes.shrinkTo(
+                limits.outcomesMax() - 1,
+                limits.outcomeBytesMax() - outcome.bytes(),
+                (id, old) -> displaced.put(id, old.withoutResults()));
         outcomes.put(new TransactionId(ExchangeCommand.OWN_GROUP, transaction.id), outcome);
         count(outcome);
+    }
+
+    /** Keeps only the last outcomes. Call it once the waiting callers have theirs. */
+    synchronized void forgetOldOutcomes() {
+        displaced.shrinkTo(limits.outcomesMax() - outcomes.size(), Long.MAX_VALUE, (id, old) -> {});
     }
 
     /** Counts the outcome of an attempt. */
@@ -136,7 +220,9 @@ public final class Coordinator {
 
     /** Returns the outcome of a transaction whose submission is applied, or null if it has none yet. */
     synchronized @Nullable TransactionReply outcomeOf(Position id) {
-        TransactionReply outcome = outcomes.get(new TransactionId(ExchangeCommand.OWN_GROUP, id));
+        var own = new TransactionId(ExchangeCommand.OWN_GROUP, id);
+        TransactionReply whole = outcomes.get(own);
+        TransactionReply outcome = whole != null ? whole : displaced.get(own);
         if (outcome != null) {
             return outcome;
         }
@@ -158,6 +244,25 @@ public final class Coordinator {
         return List.copyOf(unfinished.keySet());
     }
 
+    /** Returns the oldest transaction that waits for the group, or null. */
+    public synchronized @Nullable Position oldestDue(int group) {
+        TreeMap<Position, OpenPart> parts = unfinished.get(group);
+        return parts == null
+                ? null
+                : parts.values().stream()
+                        .filter(OpenPart::isDue)
+                        .map(part -> part.transaction.id)
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /** Returns the oldest open transaction if there are more than one group should cause, and otherwise null. */
+    synchronized @Nullable Position oldestIfCrowded() {
+        boolean isCrowded = open.size() >= Math.min(limits.openPerGroupMax(), limits.openMax() / 2)
+                || openBytes >= limits.openBytesMax() / 2;
+        return isCrowded && !open.isEmpty() ? open.firstKey() : null;
+    }
+
     /**
      * Returns the due requests for a group in the order of their ids, or null if there are none.
      *
@@ -175,7 +280,7 @@ public final class Coordinator {
         long bytes = 0;
         for (OpenPart part : parts.values()) {
             OpenTransaction transaction = part.transaction;
-            if (transaction.isDue(part.index) && !isOmitted.test(transaction.id, transaction.step())) {
+            if (part.isDue() && !isOmitted.test(transaction.id, transaction.step())) {
                 Request request = transaction.requestOf(part.index, transaction.step());
                 bytes += request.bytes();
                 if (bytes > bytesMax && !due.isEmpty()) {
@@ -217,8 +322,8 @@ public final class Coordinator {
         outcomes.writeParticipantsTo(out);
     }
 
-    static Coordinator readFrom(FieldBuffer in) {
-        Coordinator coordinator = new Coordinator();
+    static Coordinator readFrom(FieldBuffer in, ExchangeLimits limits) {
+        Coordinator coordinator = new Coordinator(limits);
         coordinator.committedCount = in.getLong();
         coordinator.abortedCount = in.getLong();
         in.getList(() -> OpenTransaction.readFrom(in)).forEach(coordinator::add);

@@ -33,7 +33,7 @@ public record Envelope(
         /** The refund of a refused command. */
         REFUND,
 
-        /** Lets the child of a split send. It leaves only when all earlier messages of the parent are confirmed. */
+        /** Lets the child of a split send. It waits until all earlier messages of the parent are confirmed. */
         RELEASE
     }
 

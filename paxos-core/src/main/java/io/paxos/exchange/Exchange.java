@@ -65,6 +65,9 @@ public final class Exchange {
                 }
                 return outcome != null;
             });
+            if (current != null) {
+                current.coordinator.forgetOldOutcomes();
+            }
         }
         answers.forEach(Runnable::run);
         if (isWakeWanted && hasWork()) {

@@ -5,6 +5,7 @@ import io.paxos.exchange.ExchangeCommand.Answer;
 import io.paxos.exchange.ExchangeCommand.Delivery;
 import io.paxos.exchange.ExchangeCommand.Existence;
 import io.paxos.exchange.ExchangeCommand.Lookup;
+import io.paxos.exchange.ExchangeCommand.NarrowHold;
 import io.paxos.exchange.ExchangeCommand.Part;
 import io.paxos.exchange.ExchangeCommand.Pause;
 import io.paxos.exchange.ExchangeCommand.Receipt;
@@ -17,6 +18,7 @@ import io.paxos.exchange.ExchangeCommand.Seniority;
 import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.ExchangeCommand.Submission;
 import io.paxos.exchange.ExchangeCommand.Unlock;
+import io.paxos.exchange.ExchangeCommand.Upgrade;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Command;
@@ -44,6 +46,9 @@ public final class ExchangeCodec {
     private static final int LOOKUP = 6;
     private static final int PAUSE = 7;
     private static final int UNLOCK = 8;
+    private static final int UPGRADE = 9;
+    private static final int PRESSING_DELIVERY = 10;
+    private static final int NARROW_HOLD = 11;
 
     private ExchangeCodec() {}
 
@@ -64,8 +69,12 @@ public final class ExchangeCodec {
             out.putByte(REPLIES).putInt(replies.participant()).putList(replies.answers(), answer -> answer.reply()
                     .writeTo(out.putPosition(answer.transaction()).putConstant(answer.step())));
         } else if (command instanceof Delivery delivery) {
-            writeRoute(delivery.route(), writeSender(delivery.sender(), out.putByte(DELIVERY)));
+            out.putByte(delivery.pressure() == 0 ? DELIVERY : PRESSING_DELIVERY);
+            writeRoute(delivery.route(), writeSender(delivery.sender(), out));
             out.putList(delivery.messages(), message -> message.writeTo(out));
+            if (delivery.pressure() > 0) {
+                out.putLong(delivery.pressure());
+            }
         } else if (command instanceof Receipt receipt) {
             writeRoute(receipt.route(), out.putByte(RECEIPT));
             out.putPosition(receipt.last());
@@ -74,6 +83,11 @@ public final class ExchangeCodec {
             out.putPosition(lookup.last());
         } else if (command instanceof Unlock unlock) {
             out.putByte(UNLOCK).putInt(unlock.coordinator()).putBoolean(unlock.releasesOutbox());
+        } else if (command instanceof Upgrade) {
+            out.putByte(UPGRADE);
+        } else if (command instanceof NarrowHold hold) {
+            out.putByte(NARROW_HOLD).putInt(hold.child().code());
+            out.putList(hold.targets(), target -> out.putInt(target.code()));
         } else {
             out.putByte(PAUSE).putInt(((Pause) command).millis());
         }
@@ -95,11 +109,19 @@ public final class ExchangeCodec {
             case SUBMISSION -> readSubmission(in);
             case REQUESTS -> new Requests(readSender(in), in.getPosition(), in.getList(() -> readRequest(in)));
             case REPLIES -> new Replies(in.getInt(), in.getList(() -> readAnswer(in)));
-            case DELIVERY -> new Delivery(readSender(in), readRoute(in), in.getList(() -> Envelope.readFrom(in)));
+            case DELIVERY, PRESSING_DELIVERY ->
+                new Delivery(
+                        readSender(in),
+                        readRoute(in),
+                        in.getList(() -> Envelope.readFrom(in)),
+                        type == DELIVERY ? 0 : in.getLong());
             case RECEIPT -> new Receipt(readRoute(in), in.getPosition());
             case LOOKUP -> new Lookup(in.getInt(), in.getConstant(Existence.values()), in.getPosition());
             case PAUSE -> new Pause(in.getInt());
             case UNLOCK -> new Unlock(in.getInt(), in.getBoolean());
+            case UPGRADE -> new Upgrade();
+            case NARROW_HOLD ->
+                new NarrowHold(new Envelope.Target(in.getInt()), in.getList(() -> new Envelope.Target(in.getInt())));
             default -> throw new IllegalArgumentException("type " + type + " is unknown to this version");
         };
     }

@@ -163,8 +163,23 @@ public sealed interface ExchangeCommand {
     /**
      * The oldest unconfirmed messages of a route, without a gap. The result is the number of the last one that has
      * taken effect or was refused, or empty.
+     *
+     * @param pressure a target at its hard limit takes the messages while the load of its {@link Outbox} is at most
+     *     this. Any value but 0 needs {@linkplain Upgrade version 2} on all hosts
      */
-    record Delivery(Sender sender, Route route, List<Envelope> messages) implements ExchangeCommand {
+    record Delivery(Sender sender, Route route, List<Envelope> messages, long pressure) implements ExchangeCommand {
+        public Delivery {
+            AllowedRange.require("pressure", pressure, 0, Long.MAX_VALUE);
+        }
+
+        public Delivery(Sender sender, Route route, List<Envelope> messages) {
+            this(sender, route, messages, 0);
+        }
+
+        Delivery withMessages(List<Envelope> others) {
+            return new Delivery(sender, route, others, pressure);
+        }
+
         @Override
         public List<byte[]> entries() {
             return messages.stream().map(Envelope::command).toList();
@@ -207,4 +222,19 @@ public sealed interface ExchangeCommand {
      * @param releasesOutbox lets a child of a split send, whose parent has lost the {@link Envelope.Type#RELEASE}
      */
     record Unlock(int coordinator, boolean releasesOutbox) implements ExchangeCommand {}
+
+    /**
+     * Switches the group's tables to version 2, in which a failed group delays only the work that needs it. Release
+     * 0.4.0 stops at this command. So a courier sends it only when a group needs it, and all hosts know it.
+     */
+    record Upgrade() implements ExchangeCommand {}
+
+    /**
+     * Lets the held child of a split send to all other targets than these. It includes an {@link Upgrade}. The result
+     * is empty if the group is not that child.
+     *
+     * @param child the child's first hash slot, which its own splits never change
+     * @param targets the targets of the earlier messages that its ancestors still have
+     */
+    record NarrowHold(Envelope.Target child, List<Envelope.Target> targets) implements ExchangeCommand {}
 }

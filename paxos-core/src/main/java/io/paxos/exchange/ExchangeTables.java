@@ -4,6 +4,7 @@ package io.paxos.exchange;
 import io.paxos.exchange.ExchangeCommand.Answer;
 import io.paxos.exchange.ExchangeCommand.Delivery;
 import io.paxos.exchange.ExchangeCommand.Lookup;
+import io.paxos.exchange.ExchangeCommand.NarrowHold;
 import io.paxos.exchange.ExchangeCommand.Part;
 import io.paxos.exchange.ExchangeCommand.Pause;
 import io.paxos.exchange.ExchangeCommand.Receipt;
@@ -14,6 +15,7 @@ import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.ExchangeCommand.Submission;
 import io.paxos.exchange.ExchangeCommand.Unlock;
+import io.paxos.exchange.ExchangeCommand.Upgrade;
 import io.paxos.exchange.TransactionReply.Status;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.message.buffer.FieldBuffer;
@@ -27,47 +29,59 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A group's replicated state for messages and transactions, and the rules that change it. Only the applying thread may
- * change it. The limits are part of the format, because replicas with different limits would decide differently.
+ * change it. The tables begin in version 1 of the format, until an {@link Upgrade}.
  */
 public final class ExchangeTables {
     /** Begins the section in a snapshot or a store. Earlier releases refuse it as an unknown session table. */
     private static final int SECTION_MARKER = -7;
 
-    private static final int SECTION_HEADER_BYTES = 2 * Integer.BYTES;
+    /** The same for version 2, which release 0.4.0 refuses. */
+    private static final int UPGRADED_SECTION_MARKER = -9;
 
-    /** Once the replies to one command reach this size, later commits stay unanswered, and the courier asks again. */
-    private static final int REPLY_BYTES_MAX = 2 << 20;
+    private static final int SECTION_HEADER_BYTES = 2 * Integer.BYTES;
 
     private static final byte[] NO_RESULT = new byte[0];
 
     private final long identity;
+    private final ExchangeLimits limits;
     final Outbox outbox;
     final SlotLocks locks;
     final Coordinator coordinator;
     private final Inbox inbox;
     private final Participant participant;
+    private volatile boolean isUpgraded;
 
     /** Creates the tables of a group that has exchanged nothing. See {@link #identity}. */
     public ExchangeTables(long identity) {
-        this(identity, new Outbox(), new Inbox());
+        this(identity, ExchangeLimits.STANDARD);
     }
 
-    private ExchangeTables(long identity, Outbox outbox, Inbox inbox) {
+    public ExchangeTables(long identity, ExchangeLimits limits) {
+        this(identity, limits, new Outbox(limits), new Inbox());
+    }
+
+    private ExchangeTables(long identity, ExchangeLimits limits, Outbox outbox, Inbox inbox) {
         this.identity = identity;
+        this.limits = limits;
         this.outbox = outbox;
         this.inbox = inbox;
         this.locks = new SlotLocks();
-        this.participant = new Participant(locks);
-        this.coordinator = new Coordinator();
+        this.participant = new Participant(locks, limits);
+        this.coordinator = new Coordinator(limits);
     }
 
-    private ExchangeTables(FieldBuffer in) {
+    private ExchangeTables(FieldBuffer in, ExchangeLimits limits, boolean isVersion2) {
         this.identity = in.getLong();
-        this.outbox = Outbox.readFrom(in);
+        this.limits = limits;
+        this.outbox = Outbox.readFrom(in, limits);
         this.inbox = Inbox.readFrom(in);
         this.locks = SlotLocks.readFrom(in);
-        this.participant = Participant.readFrom(in, locks);
-        this.coordinator = Coordinator.readFrom(in);
+        this.participant = Participant.readFrom(in, locks, limits);
+        this.coordinator = Coordinator.readFrom(in, limits);
+        if (isVersion2) {
+            outbox.readHoldsFrom(in);
+            upgrade();
+        }
     }
 
     /**
@@ -76,6 +90,10 @@ public final class ExchangeTables {
      */
     public long identity() {
         return identity;
+    }
+
+    public ExchangeLimits limits() {
+        return limits;
     }
 
     public Outbox outbox() {
@@ -88,6 +106,23 @@ public final class ExchangeTables {
 
     public Coordinator coordinator() {
         return coordinator;
+    }
+
+    /** Returns the work that needs an {@link Upgrade} if it does not end soon, or null. */
+    public @Nullable Position workThatNeedsUpgrade() {
+        if (isUpgraded) {
+            return null;
+        }
+        List<Envelope> releases = outbox.hasDueMessages() ? outbox.blockedReleases() : List.of();
+        return releases.isEmpty()
+                ? coordinator.oldestIfCrowded()
+                : releases.get(0).number();
+    }
+
+    private void upgrade() {
+        isUpgraded = true;
+        outbox.upgrade();
+        coordinator.upgrade();
     }
 
     // ---- ordinary commands ----
@@ -153,13 +188,23 @@ public final class ExchangeTables {
 
     /** Returns the tables with which a child begins. All transactions stay with the parent. */
     public ExchangeTables forChild() {
-        return new ExchangeTables(identity, outbox.forChild(), inbox.forChild());
+        var child = new ExchangeTables(identity, limits, outbox.forChild(), inbox.forChild());
+        if (isUpgraded) {
+            child.upgrade();
+        }
+        return child;
     }
 
     // ---- commands of the exchange ----
 
     /** Applies a command that is next in its session, and returns its result. */
     public byte[] apply(Position position, ExchangeCommand command, ExchangeMachine machine) {
+        byte[] result = execute(position, command, machine);
+        outbox.sendDueReleases(position.slot());
+        return result;
+    }
+
+    private byte[] execute(Position position, ExchangeCommand command, ExchangeMachine machine) {
         long nowMillis = machine.agreedTimeMillis();
         if (command instanceof Submission submission) {
             return submit(position, submission, machine).encode();
@@ -176,6 +221,10 @@ public final class ExchangeTables {
             outbox.apply(position.slot(), lookup);
         } else if (command instanceof Unlock unlock) {
             return FieldBuffer.empty().putInt(unlock(unlock, nowMillis)).toArray();
+        } else if (command instanceof Upgrade) {
+            upgrade();
+        } else if (command instanceof NarrowHold hold) {
+            return narrowHold(hold, machine.range());
         } else if (command instanceof Pause pause && pause.millis() > 0) {
             locks.pauseUntil(nowMillis + pause.millis());
         } else {
@@ -185,6 +234,16 @@ public final class ExchangeTables {
             }
         }
         return NO_RESULT;
+    }
+
+    /** A courier with an old placement sends the command to the parent, whose own hold it does not describe. */
+    private byte[] narrowHold(NarrowHold hold, @Nullable GroupRange range) {
+        if (range == null || range.owned().first() != hold.child().code()) {
+            return NO_RESULT;
+        }
+        upgrade();
+        outbox.narrowHold(hold.targets());
+        return new byte[] {1};
     }
 
     private TransactionReply submit(Position id, Submission submission, ExchangeMachine machine) {
@@ -230,7 +289,8 @@ public final class ExchangeTables {
                 commitOwnPart(id, request, entry, machine);
             } else {
                 TransactionReply reply = answer(all.coordinator(), request, entry, machine);
-                boolean fits = replyBytes < REPLY_BYTES_MAX || reply.results().isEmpty();
+                boolean fits =
+                        replyBytes < limits.replyBytesMax() || reply.results().isEmpty();
                 replies.add(fits ? reply : TransactionReply.of(Status.PENDING));
                 replyBytes += reply.bytes();
             }
@@ -316,7 +376,7 @@ public final class ExchangeTables {
             outbox.release();
             return true;
         }
-        if (!delivery.route().isSender() && outbox.isAtHardLimit()) {
+        if (!delivery.route().isSender() && !outbox.hasSpaceAt(delivery.pressure())) {
             return false;
         }
         boolean isRefused = message.type() == Envelope.Type.REJECTED;
@@ -343,12 +403,16 @@ public final class ExchangeTables {
 
     /** Returns the section that precedes the other tables of a snapshot or a store, after the range. */
     public byte[] encodeSection() {
-        FieldBuffer out = FieldBuffer.empty().putInt(SECTION_MARKER).putInt(0).putLong(identity);
+        int marker = isUpgraded ? UPGRADED_SECTION_MARKER : SECTION_MARKER;
+        FieldBuffer out = FieldBuffer.empty().putInt(marker).putInt(0).putLong(identity);
         outbox.writeTo(out);
         inbox.writeTo(out);
         locks.writeTo(out);
         participant.writeTo(out);
         coordinator.writeTo(out);
+        if (isUpgraded) {
+            outbox.writeHoldsTo(out);
+        }
         byte[] section = out.toArray();
         ByteBuffer.wrap(section).putInt(Integer.BYTES, section.length - SECTION_HEADER_BYTES);
         return section;
@@ -357,7 +421,17 @@ public final class ExchangeTables {
     /** Returns whether encoded tables have the section. Their first bytes suffice. */
     public static boolean hasSection(byte[] tables) {
         int start = GroupRange.ofTables(tables) == null ? 0 : GroupRange.SECTION_BYTES;
-        return tables.length >= start + Integer.BYTES && ByteBuffer.wrap(tables).getInt(start) == SECTION_MARKER;
+        return tables.length >= start + Integer.BYTES
+                && isMarker(ByteBuffer.wrap(tables).getInt(start));
+    }
+
+    private static boolean isMarker(int first) {
+        return first == SECTION_MARKER || first == UPGRADED_SECTION_MARKER;
+    }
+
+    /** Reads a section with the standard limits. */
+    public static @Nullable ExchangeTables readSection(ByteBuffer tables) {
+        return readSection(tables, ExchangeLimits.STANDARD);
     }
 
     /**
@@ -365,16 +439,17 @@ public final class ExchangeTables {
      *
      * @throws MalformedFrameException if the section is malformed
      */
-    public static @Nullable ExchangeTables readSection(ByteBuffer tables) {
-        if (tables.remaining() < SECTION_HEADER_BYTES || tables.getInt(tables.position()) != SECTION_MARKER) {
+    public static @Nullable ExchangeTables readSection(ByteBuffer tables, ExchangeLimits limits) {
+        if (tables.remaining() < SECTION_HEADER_BYTES || !isMarker(tables.getInt(tables.position()))) {
             return null;
         }
-        int length = tables.position(tables.position() + Integer.BYTES).getInt();
+        boolean isVersion2 = tables.getInt() == UPGRADED_SECTION_MARKER;
+        int length = tables.getInt();
         if (length < 0 || length > tables.remaining()) {
             throw new MalformedFrameException("the tables of the exchange claim " + length + " bytes");
         }
         ByteBuffer section = tables.slice(tables.position(), length);
         tables.position(tables.position() + length);
-        return FieldBuffer.read(section, ExchangeTables::new);
+        return FieldBuffer.read(section, in -> new ExchangeTables(in, limits, isVersion2));
     }
 }

@@ -108,9 +108,7 @@ public record ExchangeValidator(
     private Command mark(Command original, Delivery delivery, Consumer<Objection> temporary) {
         List<Envelope> marked =
                 delivery.messages().stream().map(each -> mark(each, temporary)).toList();
-        return marked.equals(delivery.messages())
-                ? original
-                : with(original, new Delivery(delivery.sender(), delivery.route(), marked));
+        return marked.equals(delivery.messages()) ? original : with(original, delivery.withMessages(marked));
     }
 
     private Request mark(Request request, Consumer<Objection> temporary) {

@@ -17,8 +17,6 @@ final class LockClaims {
     /** How long a claim waits for its transaction's next attempt, in agreed time. */
     static final long LIFE_MILLIS = 500;
 
-    private static final int CLAIMS_MAX = 32;
-
     /** @param bornMillis the agreed time at which the caller began the transaction, as far as this group can tell */
     private record Waiting(long token, long bornMillis, long untilMillis, List<Integer> hashSlots) {
         boolean isOlderThan(Seniority other, long nowMillis) {
@@ -35,6 +33,11 @@ final class LockClaims {
     }
 
     private final List<Waiting> entries = new ArrayList<>();
+    private final int claimsMax;
+
+    LockClaims(int claimsMax) {
+        this.claimsMax = claimsMax;
+    }
 
     /** Returns false if an older transaction has claimed a hash slot. Without seniority, all others are older. */
     boolean admits(List<Integer> hashSlots, @Nullable Seniority claim, long nowMillis) {
@@ -47,7 +50,7 @@ final class LockClaims {
     void add(Seniority claim, List<Integer> hashSlots, long nowMillis) {
         remove(claim);
         entries.add(new Waiting(claim.token(), nowMillis - claim.ageMillis(), nowMillis + LIFE_MILLIS, hashSlots));
-        if (entries.size() > CLAIMS_MAX) {
+        if (entries.size() > claimsMax) {
             entries.remove(Collections.max(entries, Comparator.comparingLong(Waiting::bornMillis)));
         }
     }

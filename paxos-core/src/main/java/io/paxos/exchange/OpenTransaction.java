@@ -24,32 +24,45 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class OpenTransaction {
-    /** Beyond this total size, the outcome has no results. */
-    private static final int RESULT_BYTES_MAX = 2 << 20;
-
     private static final TransactionReply NO_VOTE = TransactionReply.of(Status.PENDING);
 
     final Position id;
     final long sinceMillis;
-    final List<Part> parts;
-    private final int commandBytes;
     private final @Nullable Seniority seniority;
 
     /** The latest reply of each part. */
     private final List<TransactionReply> replies;
 
+    List<Part> parts;
+    private int commandBytes;
     private Step step = Step.PREPARE;
 
     OpenTransaction(Position id, long sinceMillis, Submission submission) {
         this.id = id;
         this.sinceMillis = sinceMillis;
         this.parts = submission.parts();
-        this.commandBytes = parts.stream()
-                .mapToInt(part -> ExchangeCodec.bytesOf(part.commands()))
-                .sum();
+        this.commandBytes = bytesOf(parts);
         this.seniority = submission.seniority();
         this.replies = new ArrayList<>(Collections.nCopies(parts.size(), NO_VOTE));
         replies.set(0, TransactionReply.of(Status.PREPARED));
+    }
+
+    private static int bytesOf(List<Part> parts) {
+        return parts.stream()
+                .mapToInt(part -> ExchangeCodec.bytesOf(part.commands()))
+                .sum();
+    }
+
+    /** Leaves one empty command in each part, because an abort needs only the groups. */
+    void dropCommands() {
+        parts = parts.stream()
+                .map(part -> new Part(part.group(), List.of(new byte[0])))
+                .toList();
+        commandBytes = bytesOf(parts);
+    }
+
+    int commandBytes() {
+        return commandBytes;
     }
 
     Step step() {
@@ -83,11 +96,11 @@ final class OpenTransaction {
     }
 
     /** Records a reply. Returns false if it is outdated. So the decision is made once, and a late timeout is void. */
-    boolean onReply(int part, Step answered, TransactionReply reply) {
+    boolean onReply(int part, Step answered, TransactionReply reply, int resultBytesMax) {
         if (answered != step || !isDue(part) || reply.status() == Status.PENDING) {
             return false;
         }
-        boolean isTooLarge = !reply.results().isEmpty() && resultBytes() + reply.bytes() > RESULT_BYTES_MAX;
+        boolean isTooLarge = !reply.results().isEmpty() && resultBytes() + reply.bytes() > resultBytesMax;
         replies.set(part, isTooLarge ? TransactionReply.of(Status.RESULTS_GONE) : reply);
         if (step == Step.PREPARE && reply.status() != Status.PREPARED) {
             step = Step.ABORT;

@@ -26,18 +26,13 @@ import org.jspecify.annotations.Nullable;
  * a request has named it or a later one. Otherwise a late copy of its {@code PREPARE} would lock its keys again.
  */
 final class Participant {
-    /** Maximum size of the results of one part. */
-    static final int RESULT_BYTES_MAX = 1 << 20;
-
-    /** Beyond this total size, a kept reply has no results. */
-    private static final int KEPT_BYTES_MAX = 16 << 20;
-
     private static final TransactionReply PREPARED = TransactionReply.of(Status.PREPARED);
     private static final TransactionReply CONFLICT =
             TransactionReply.of(Status.CONFLICT, "another transaction has locked one of its keys");
 
     private final SlotLocks locks;
-    private final LockClaims claims = new LockClaims();
+    private final ExchangeLimits limits;
+    private final LockClaims claims;
 
     /** By coordinator, the lowest id that may still be prepared. */
     private final TreeMap<Sender, Position> firstPreparable = new TreeMap<>();
@@ -45,8 +40,10 @@ final class Participant {
     /** The replies to commits, because a repeated {@code COMMIT} needs the results again. */
     private final ReplyTable kept = new ReplyTable();
 
-    Participant(SlotLocks locks) {
+    Participant(SlotLocks locks, ExchangeLimits limits) {
         this.locks = locks;
+        this.limits = limits;
+        this.claims = new LockClaims(limits.claimsMax());
     }
 
     /** Forgets the transactions that the coordinator has finished. Only a restore leaves locks among them. */
@@ -154,7 +151,7 @@ final class Participant {
         if (id.coordinator() == ExchangeCommand.OWN_GROUP) {
             return reply;
         }
-        boolean fits = reply.status() != Status.COMMITTED || kept.bytes() + reply.bytes() <= KEPT_BYTES_MAX;
+        boolean fits = reply.status() != Status.COMMITTED || kept.bytes() + reply.bytes() <= limits.keptBytesMax();
         kept.put(id, fits ? reply : TransactionReply.of(Status.RESULTS_GONE));
         return reply;
     }
@@ -163,11 +160,11 @@ final class Participant {
      * @param only null, or the hash slots whose commands run. A backup from before a split can have locks on the keys
      *     of a child. The split has waited for those locks, so the child's state includes their commands
      */
-    private static TransactionReply apply(
+    private TransactionReply apply(
             List<byte[]> commands, int firstEntry, ExchangeMachine machine, @Nullable HashSlotRange only) {
         List<byte[]> results = new ArrayList<>(commands.size());
         String failure = null;
-        int bytesLeft = RESULT_BYTES_MAX;
+        int bytesLeft = limits.partResultBytesMax();
         for (int i = 0; i < commands.size(); i++) {
             if (only != null
                     && !machine.hashSlotsOf(List.of(commands.get(i))).stream().allMatch(only::contains)) {
@@ -206,8 +203,8 @@ final class Participant {
         claims.writeTo(out);
     }
 
-    static Participant readFrom(FieldBuffer in, SlotLocks locks) {
-        Participant participant = new Participant(locks);
+    static Participant readFrom(FieldBuffer in, SlotLocks locks, ExchangeLimits limits) {
+        Participant participant = new Participant(locks, limits);
         ExchangeCodec.readPositions(in, participant.firstPreparable);
         participant.kept.readFrom(in);
         participant.claims.readFrom(in);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Replies by the id of their transaction, with their total size. Not thread-safe. */
@@ -29,6 +30,10 @@ final class ReplyTable {
         return replies.get(id);
     }
 
+    int size() {
+        return replies.size();
+    }
+
     long bytes() {
         return bytes;
     }
@@ -38,15 +43,18 @@ final class ReplyTable {
         List.copyOf(ids.subSet(from, to)).forEach(this::remove);
     }
 
-    private void remove(TransactionId id) {
+    private TransactionReply remove(TransactionId id) {
         ids.remove(id);
-        bytes -= Objects.requireNonNull(replies.remove(id)).bytes();
+        TransactionReply removed = Objects.requireNonNull(replies.remove(id));
+        bytes -= removed.bytes();
+        return removed;
     }
 
-    /** Removes the oldest replies until the table has at most these sizes. */
-    void shrinkTo(int countMax, long bytesMax) {
-        while (replies.size() > countMax || bytes > bytesMax) {
-            remove(replies.keySet().iterator().next());
+    /** Removes the oldest replies until the table has at most these sizes, and passes them on. */
+    void shrinkTo(int countMax, long bytesMax, BiConsumer<TransactionId, TransactionReply> onRemoved) {
+        while (!replies.isEmpty() && (replies.size() > countMax || bytes > bytesMax)) {
+            TransactionId oldest = replies.keySet().iterator().next();
+            onRemoved.accept(oldest, remove(oldest));
         }
     }
 

@@ -72,6 +72,10 @@ public record TransactionReply(Status status, String reason, List<byte[]> result
         return new TransactionReply(status, reason, results, groups);
     }
 
+    TransactionReply withoutResults() {
+        return status == Status.COMMITTED ? of(Status.RESULTS_GONE).withParticipants(participants) : this;
+    }
+
     /** Returns the part of a reason that a reply keeps. */
     public static String shorten(String reason) {
         return reason.length() <= REASON_CHARS_MAX ? reason : reason.substring(0, REASON_CHARS_MAX);

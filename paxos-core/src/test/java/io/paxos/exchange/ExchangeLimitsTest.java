@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.exchange;
 
+import static io.paxos.exchange.ExchangeLimits.STANDARD;
 import static io.paxos.exchange.ScriptedGroup.bytes;
 import static io.paxos.exchange.ScriptedGroup.commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,6 +20,7 @@ import io.paxos.exchange.ExchangeCommand.Submission;
 import io.paxos.exchange.TransactionReply.Status;
 import io.paxos.model.GroupMessage;
 import io.paxos.model.Position;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -52,7 +54,7 @@ class ExchangeLimitsTest {
     @Test
     void aFullOutboxRefusesAVoteButTakesACommit() {
         ask(Step.PREPARE, 1);
-        for (int i = 0; i < Outbox.MESSAGES_MAX; i++) {
+        for (int i = 0; i < STANDARD.outboxMessagesMax(); i++) {
             group.send(GroupMessage.toGroup(3, bytes("3 a")));
         }
 
@@ -62,12 +64,12 @@ class ExchangeLimitsTest {
 
     @Test
     void largeResultsWaitForTheNextRequestAndAreDroppedOnceTheCoordinatorHasThem() {
-        group.resultBytes = Participant.RESULT_BYTES_MAX;
+        group.resultBytes = STANDARD.partResultBytesMax();
         ask(Step.PREPARE, 1, 2, 3);
 
         assertEquals(List.of(Status.COMMITTED, Status.COMMITTED, Status.PENDING), ask(Step.COMMIT, 1, 2, 3));
         assertEquals(List.of(Status.COMMITTED), ask(Step.COMMIT, 3));
-        assertEquals(1, group.tables.encodeSection().length / Participant.RESULT_BYTES_MAX);
+        assertEquals(1, group.tables.encodeSection().length / STANDARD.partResultBytesMax());
     }
 
     @Test
@@ -93,7 +95,7 @@ class ExchangeLimitsTest {
     void theResultsOfAllGroupsHaveOneLimit() {
         submit(new Part(1, commands("1 a")), new Part(2, commands("2 b")), new Part(3, commands("3 c")));
         var id = new Position(group.slot, 0);
-        var results = new TransactionReply(Status.COMMITTED, "", List.of(new byte[Participant.RESULT_BYTES_MAX]));
+        var results = new TransactionReply(Status.COMMITTED, "", List.of(new byte[STANDARD.partResultBytesMax()]));
         for (Answer answer : List.of(
                 new Answer(id, Step.PREPARE, TransactionReply.of(Status.PREPARED)),
                 new Answer(id, Step.COMMIT, results))) {
@@ -104,6 +106,43 @@ class ExchangeLimitsTest {
 
         assertEquals(
                 Status.RESULTS_GONE, group.tables.coordinator().outcomeOf(id).status());
+    }
+
+    private Position commit(int resultBytes) {
+        group.resultBytes = resultBytes;
+        submit(new Part(1, commands("1 a")), new Part(2, commands("2 b")));
+        var id = new Position(group.slot, 0);
+        apply(new Replies(2, List.of(new Answer(id, Step.PREPARE, TransactionReply.of(Status.PREPARED)))));
+        apply(new Requests(Sender.OWN, id, List.of(new Request(id, Step.COMMIT, commands("1 a"), null, null))));
+        apply(new Replies(2, List.of(new Answer(id, Step.COMMIT, TransactionReply.of(Status.COMMITTED)))));
+        return id;
+    }
+
+    @Test
+    void resultsGiveWayBeforeOutcomes() {
+        Position small = commit(1);
+        IntStream.range(0, 10).forEach(i -> commit(STANDARD.partResultBytesMax()));
+        var exchange = new Exchange(true);
+        exchange.publish(group.tables, group.slot, 0);
+        List<TransactionReply> outcomes = new ArrayList<>();
+
+        exchange.await(small, outcomes::add);
+
+        assertEquals(List.of(new TransactionReply(Status.RESULTS_GONE, "", List.of(), List.of(2))), outcomes);
+    }
+
+    @Test
+    void aWaitingCallerGetsItsOutcomeHoweverManyFollowInTheSameBatch() {
+        var exchange = new Exchange(true);
+        List<Status> outcomes = new ArrayList<>();
+        Position first = commit(1);
+        exchange.await(first, outcome -> outcomes.add(outcome.status()));
+        IntStream.range(0, STANDARD.outcomesMax()).forEach(i -> commit(1));
+
+        exchange.publish(group.tables, group.slot, 0);
+        exchange.await(first, outcome -> outcomes.add(outcome.status()));
+
+        assertEquals(List.of(Status.RESULTS_GONE, Status.FORGOTTEN), outcomes);
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.exchange;
 
+import static io.paxos.exchange.ExchangeLimits.STANDARD;
 import static io.paxos.exchange.ScriptedGroup.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.exchange.ExchangeCommand.Delivery;
 import io.paxos.exchange.ExchangeCommand.Existence;
 import io.paxos.exchange.ExchangeCommand.Lookup;
+import io.paxos.exchange.ExchangeCommand.NarrowHold;
 import io.paxos.exchange.ExchangeCommand.Part;
 import io.paxos.exchange.ExchangeCommand.Receipt;
 import io.paxos.exchange.ExchangeCommand.Request;
@@ -18,11 +20,14 @@ import io.paxos.exchange.ExchangeCommand.Route;
 import io.paxos.exchange.ExchangeCommand.Sender;
 import io.paxos.exchange.ExchangeCommand.Step;
 import io.paxos.exchange.ExchangeCommand.Submission;
+import io.paxos.model.Command;
 import io.paxos.model.Decline;
 import io.paxos.model.GroupMessage;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.model.admission.Objection;
 import io.paxos.split.GroupRange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -77,7 +82,7 @@ class MessageTablesTest {
 
     @Test
     void aFullOutboxDeclinesClientsAndStillTakesMessages() {
-        for (int i = 0; i < Outbox.MESSAGES_MAX - 1; i++) {
+        for (int i = 0; i < STANDARD.outboxMessagesMax() - 1; i++) {
             two.send(GroupMessage.toGroup(3, bytes("3 a")));
         }
         assertNull(two.tables.admit(bytes("2 a"), two));
@@ -167,6 +172,40 @@ class MessageTablesTest {
     }
 
     @Test
+    void aHoldIsNarrowedOnlyInItsChildAndNeverWidenedAgain() {
+        var cut = new GroupRange(1, HashSlotRange.ALL, 8_192, false);
+        var toTenant = new Route(9, HashSlotRange.EMPTY, false);
+        var child = new Envelope.Target(8_192);
+        one.send(GroupMessage.toGroup(9, bytes("9 first")));
+        one.tables.onRangeChanged(++one.slot, null, cut);
+        two.tables = one.tables.forChild();
+        two.range = GroupRange.settled(1, cut.ofChild().owned());
+        two.send(GroupMessage.toGroup(9, bytes("9 second")));
+        two.log(new Lookup(9, Existence.EXISTS, last()));
+
+        assertEquals(0, two.log(new NarrowHold(new Envelope.Target(12_288), List.of())).length);
+        assertEquals(List.of(), next(two, toTenant));
+        two.log(new NarrowHold(child, List.of(Envelope.Target.ofGroup(9))));
+        assertEquals(List.of(), next(two, toTenant));
+        two.log(new NarrowHold(child, List.of()));
+        two.log(new NarrowHold(child, List.of(Envelope.Target.ofGroup(9))));
+        assertEquals(1, next(two, toTenant).size());
+    }
+
+    @Test
+    void aDeliveryKeepsItsPressureIfTheValidationRejectsAMessage() {
+        one.send(GroupMessage.toKey(bytes("k"), bytes("2 a")));
+        byte[] payload = ExchangeCodec.encode(new Delivery(new Sender(1, 0), TO_TWO, next(one, TO_TWO), 5));
+        var command = new Command(Command.Kind.EXCHANGE, new SessionId(0, 1), 1, 2, 0, payload);
+
+        var marked = (Delivery) ExchangeCodec.decode(
+                new ExchangeValidator(each -> Objection.invalid("no"), true, 1 << 20).mark(command, temporary -> {}));
+
+        assertEquals(Envelope.Type.REJECTED, marked.messages().get(0).type());
+        assertEquals(5, marked.pressure());
+    }
+
+    @Test
     void aNewGroupWithTheNumberOfARestoredClustersOldGroupIsAnotherSender() {
         one.send(GroupMessage.toKey(bytes("k"), bytes("2 a")));
         List<Envelope> firstOfEachGroup = next(one, TO_TWO);
@@ -186,7 +225,7 @@ class MessageTablesTest {
     @Test
     void messagesOfOtherGroupsWaitAtTheHardLimit() {
         var large = GroupMessage.toGroup(3, new byte[GroupMessage.BYTES_MAX]);
-        for (int i = 0; i < Outbox.HARD_LIMIT_FACTOR * Outbox.BYTES_MAX / GroupMessage.BYTES_MAX; i++) {
+        for (int i = 0; i < STANDARD.hardLimitFactor() * STANDARD.outboxBytesMax() / GroupMessage.BYTES_MAX; i++) {
             two.send(large);
         }
         one.send(GroupMessage.toKey(bytes("k"), bytes("2 b")));

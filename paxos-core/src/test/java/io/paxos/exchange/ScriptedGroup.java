@@ -12,11 +12,12 @@ import io.paxos.split.GroupRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * The tables of one group, with a state machine that records its commands. A command is text: its hash slot, and then
- * any word. The check refuses the word "bad". Each call passes through a snapshot, so the codec must keep all state.
+ * any word. The check refuses the word "bad". "1 sends 3 of 2 a" sends the message "2 a" three times. Each call passes through a snapshot, so the codec must keep all state.
  */
 final class ScriptedGroup implements ExchangeMachine {
     static final String KEYLESS = "all";
@@ -43,12 +44,23 @@ final class ScriptedGroup implements ExchangeMachine {
                 command instanceof ExchangeCommand.Submission ? Command.Kind.TRANSACTION : Command.Kind.EXCHANGE;
         var logged = new Command(kind, new SessionId(0, 1), 1, 2, 0, ExchangeCodec.encode(command));
         byte[] result = tables.apply(new Position(++slot, 0), ExchangeCodec.decode(logged), this);
-        tables = ExchangeTables.readSection(ByteBuffer.wrap(tables.encodeSection()));
+        tables = ExchangeTables.readSection(ByteBuffer.wrap(tables.encodeSection()), tables.limits());
         return result;
     }
 
     void send(GroupMessage message) {
         tables.send(slot, SentMessage.of(0, message, SentMessage.KeyOwners.INCLUDE_SENDER, command -> List.of()));
+    }
+
+    private void sendMessagesOf(String[] words) {
+        if (words.length == 5 && words[1].equals("sends")) {
+            var to = new Envelope.Target(hashSlotsOf(commands(words[4])).get(0));
+            var refund =
+                    new Envelope.Refund(new Envelope.Target(Integer.parseInt(words[0])), bytes(words[0] + " refund"));
+            var message = new Envelope(Position.FIRST, Envelope.Type.COMMAND, to, bytes(words[4]), refund);
+            IntStream.range(0, Integer.parseInt(words[2]))
+                    .forEach(copy -> tables.send(slot, new SentMessage(0, message)));
+        }
     }
 
     @Override
@@ -90,6 +102,7 @@ final class ScriptedGroup implements ExchangeMachine {
             return new Execution(null, EventOverflow.UNDONE, false);
         }
         applied.add(new String(command, UTF_8));
+        sendMessagesOf(new String(command, UTF_8).split(" ", 5));
         byte[] result = resultBytes == 0 ? command : new byte[resultBytes];
         return new Execution(result.length <= resultBytesMax ? result : null, null, false);
     }

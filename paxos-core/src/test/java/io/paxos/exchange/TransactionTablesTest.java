@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.exchange;
 
+import static io.paxos.exchange.ExchangeLimits.STANDARD;
 import static io.paxos.exchange.ScriptedGroup.bytes;
 import static io.paxos.exchange.ScriptedGroup.commands;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -123,7 +124,7 @@ class TransactionTablesTest {
     private Position commitLargeTransaction() {
         one.log(new Submission(List.of(new Part(1, commands("5 a")), new Part(3, commands("6 b")))));
         var id = new Position(one.slot, 0);
-        var results = new TransactionReply(Status.COMMITTED, "", List.of(new byte[Participant.RESULT_BYTES_MAX]));
+        var results = new TransactionReply(Status.COMMITTED, "", List.of(new byte[STANDARD.partResultBytesMax()]));
         one.log(new Replies(3, List.of(new Answer(id, Step.PREPARE, TransactionReply.of(Status.PREPARED)))));
         one.log(due(ExchangeCommand.OWN_GROUP));
         one.log(new Replies(3, List.of(new Answer(id, Step.COMMIT, results))));
@@ -251,7 +252,7 @@ class TransactionTablesTest {
 
     @Test
     void aFailedGroupFillsOnlyItsShareOfTheTable() {
-        for (int i = 0; i < Coordinator.OPEN_PER_GROUP_MAX; i++) {
+        for (int i = 0; i < STANDARD.openPerGroupMax(); i++) {
             var submission = new Submission(List.of(new Part(1, commands(i + " a")), new Part(2, commands("0 b"))));
             one.tables.apply(new Position(++one.slot, 0), submission, one);
         }
@@ -263,7 +264,7 @@ class TransactionTablesTest {
 
     @Test
     void oversizedResultsAreDroppedAndTheTransactionCommits() {
-        two.resultBytes = Participant.RESULT_BYTES_MAX + 1;
+        two.resultBytes = STANDARD.partResultBytesMax() + 1;
         submit("1 a", "2 b");
         report(Step.PREPARE, ask(due(2)));
         one.log(due(ExchangeCommand.OWN_GROUP));
@@ -317,7 +318,7 @@ class TransactionTablesTest {
 
     @Test
     void resultsThatWaitForAFailedGroupCountAgainstTheTable() {
-        one.resultBytes = Participant.RESULT_BYTES_MAX;
+        one.resultBytes = STANDARD.partResultBytesMax();
         var submission = new Submission(List.of(new Part(1, commands("1 a")), new Part(2, commands("2 b"))));
         int accepted = 0;
         for (Position id = FIRST; accepted < 100; id = new Position(id.slot() + 1, 0), accepted++) {
