@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -36,12 +37,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code AllOrNothing}: all commands of a transaction take effect, or none, as its outcome states.
  *   <li>{@code AuditsBalance}: in a run without payments, each audit finds the first total. So does the final state.
  *   <li>{@code LocksEnd}: after the faults, all locks, transactions and messages end, and a further transfer commits.
- *   <li>{@code MessagesArriveOnce}: each payment results in its deposit or its refund.
+ *   <li>{@code MessagesArriveOnce}: each payment results in its deposit or its refund, and each note arrives.
  * </ul>
+ *
+ * <p>A run with {@linkplain DrawnLimits tiny limits} also has commands that fan out, and a {@link FailedGroupScene}.
  */
 final class ExchangeScenes {
     private static final int BURST_MAX = 3;
     private static final int MISSING_GROUP = 99;
+    private static final int END_ELECTION_TIMEOUTS = 200;
 
     /** This number of open transactions shows that the groups cannot keep up. */
     private static final int OVERLOAD = 8;
@@ -60,6 +64,7 @@ final class ExchangeScenes {
     private final long timeoutMillis;
     private final boolean hasPayments;
     private final boolean hasTransactions;
+    private final boolean hasTinyLimits;
 
     /** The hosts enable the exchange only while all are reachable, which is rare during the faults. */
     private final boolean isEnabledEarly;
@@ -80,6 +85,7 @@ final class ExchangeScenes {
         int mix = random.nextInt(MIXES);
         this.hasPayments = mix != 0;
         this.hasTransactions = mix != 1;
+        this.hasTinyLimits = hosts.config().hasTinyLimits();
         this.timedReads = new TimedReadScenes(hosts, histories, hasPayments);
         this.backups = new BackupScenes(hosts, histories);
         this.isEnabledEarly = random.nextInt(8) > 0;
@@ -107,11 +113,34 @@ final class ExchangeScenes {
                 begin(process, random.nextInt(6) == 0 ? audit() : transfer(), outcome -> {});
             }
         }
+        if (hasTinyLimits && hosts.hasFaults() && placement.settings() != null && random.nextInt(4) == 0) {
+            fanOutBothWays();
+        }
         // Under endless overload, a replica with tiny pages would never catch up, and so the split would never end.
         boolean isBusy = hosts.hasFaults()
                 || (open.size() < OVERLOAD
                         && placement.groups().values().stream().anyMatch(GroupRecord::isUnborn));
         hosts.scheduler().after(random.nextLong(1, (isBusy ? 600 : 6_000) * timeoutMillis), this::run);
+    }
+
+    /** Two keys fill their outboxes with messages to each other. */
+    private void fanOutBothWays() {
+        SimulatedHostProcess process =
+                hosts.hosts().get(random.nextInt(hosts.hosts().size())).process();
+        int one = random.nextInt(KeyedCommand.KEYS);
+        int other = random.nextInt(KeyedCommand.KEYS);
+        if (process != null) {
+            fanOut(process, one, new FanOut(other, random.nextInt(2, 5), random.nextInt(1, 3)));
+            fanOut(process, other, new FanOut(one, random.nextInt(2, 5), random.nextInt(1, 3)));
+        }
+    }
+
+    /** Submits a note, and returns its number. */
+    int fanOut(SimulatedHostProcess process, int key, FanOut messages) {
+        KeyedCommand note = messages.toNote(histories.begin(messages.notes()), key);
+        process.relayThread()
+                .submitToOwner(KeyedCommand.hashSlotOf(key), note.toPayload(), 8 * timeoutMillis, outcome -> {});
+        return note.number();
     }
 
     private void pay(SimulatedHostProcess process, Placement placement) {
@@ -161,14 +190,24 @@ final class ExchangeScenes {
             SimulatedHostProcess process, List<KeyedCommand> commands, Consumer<TransactionOutcome> listener) {
         var attempt = new Attempt(commands, process);
         transactions.add(attempt);
-        List<TransactionItem> items = commands.stream()
+        start(attempt, runOf(attempt), listener);
+        readOneAfterAnother(commands.iterator());
+    }
+
+    /** Begins a transaction whose caller gives up after this time. */
+    void beginOnce(SimulatedHostProcess process, List<KeyedCommand> commands, long waitMillis) {
+        var attempt = new Attempt(commands, process);
+        transactions.add(attempt);
+        process.relayThread()
+                .executeInExchange(() -> runOf(attempt).start(waitMillis, outcome -> check(commands, outcome)));
+    }
+
+    private static TransactionRun runOf(Attempt attempt) {
+        List<TransactionItem> items = attempt.commands.stream()
                 .map(each -> new TransactionItem(0, KeyedCommand.hashSlotOf(each.key()), each.toPayload()))
                 .toList();
-        start(
-                attempt,
-                new TransactionRun(items, process.core().relay().exchange().transactions()),
-                listener);
-        readOneAfterAnother(commands.iterator());
+        return new TransactionRun(
+                items, attempt.process.core().relay().exchange().transactions());
     }
 
     /** Reads of the two sides of a transfer, one after the other, would show a read that passes a lock. */
@@ -211,6 +250,8 @@ final class ExchangeScenes {
         } else if (outcome instanceof TransactionOutcome.Refused refused) {
             var refusal = new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, refused.detail());
             commands.forEach(command -> histories.onOutcome(command, refusal));
+        } else if (outcome instanceof TransactionOutcome.CommittedResultsGone && hasTinyLimits) {
+            require(commands.stream().allMatch(histories::hasApplied), "AllOrNothing", commands + " is not applied");
         } else {
             require(outcome instanceof TransactionOutcome.Unknown, "AllOrNothing", commands + " ends with " + outcome);
         }
@@ -218,8 +259,9 @@ final class ExchangeScenes {
 
     // ---- after the faults ----
 
-    /** @param await runs the cluster until the condition holds, and returns false at its deadline */
-    void finish(Predicate<BooleanSupplier> await) {
+    /** @param awaitUpTo runs the cluster until the condition holds. Returns false after that many election timeouts */
+    void finish(BiPredicate<Integer, BooleanSupplier> awaitUpTo, HostOperator operator, Runnable reachTargets) {
+        Predicate<BooleanSupplier> await = condition -> awaitUpTo.test(END_ELECTION_TIMEOUTS, condition);
         SimulatedHostProcess process =
                 hosts.host(hosts.checks().latest().servingHosts().get(0).node()).process();
         if (process != null) {
@@ -227,6 +269,11 @@ final class ExchangeScenes {
         }
         isStopped = true;
         requireEnd(await);
+        if (process != null && hasTinyLimits && hosts.checks().violation() == null) {
+            new FailedGroupScene(hosts, histories, this, process, awaitUpTo).run(operator);
+            reachTargets.run();
+            requireEnd(await);
+        }
         if (process != null) {
             begin(
                     process,
@@ -248,6 +295,7 @@ final class ExchangeScenes {
                 .unsettledPayment()
                 .ifPresent(payment -> require(
                         false, "MessagesArriveOnce", "payment " + payment + " has no deposit or refund, or both"));
+        histories.missingNote().ifPresent(note -> require(false, "MessagesArriveOnce", "note " + note + " is lost"));
         int total = hosts.checks().groups().stream()
                 .flatMap(group -> fullVotersOf(group).stream().limit(1))
                 .mapToInt(replica -> IntStream.range(0, KeyedCommand.KEYS)

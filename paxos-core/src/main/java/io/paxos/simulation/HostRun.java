@@ -5,6 +5,7 @@ import io.paxos.model.NodeId;
 import io.paxos.simulation.check.Verdict;
 import io.paxos.simulation.property.ClientsSeeOneOrder;
 import io.paxos.simulation.property.Judges;
+import io.paxos.simulation.property.ProgressAfterFaults;
 import io.paxos.simulation.property.Property;
 import io.paxos.simulation.property.SessionsInOrder;
 import io.paxos.simulation.trace.Trace;
@@ -83,6 +84,8 @@ final class HostRun<S, I, O> {
             checked.removeIf(property -> restored != null && property instanceof ClientsSeeOneOrder);
             // That property knows only the workload's commands. KeyHistories checks the order instead.
             checked.removeIf(property -> overrides.splits() && property instanceof SessionsInOrder);
+            // A tiny outbox refuses clients until its backlog is delivered. ExchangeScenes demands that progress.
+            checked.removeIf(property -> config.hasTinyLimits() && property instanceof ProgressAfterFaults);
             return new SimulatedGroup<>(hosts, name, founding, restored, workload, new Judges(checked));
         });
         this.operator = new HostOperator(cluster);

@@ -4,6 +4,7 @@ package io.paxos.simulation;
 import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
+import io.paxos.model.GroupMessage;
 import io.paxos.model.HashSlotRange;
 import io.paxos.simulation.KeyedCommand.Kind;
 import java.io.DataInput;
@@ -69,6 +70,15 @@ final class KeyCounts {
      */
     byte[] apply(KeyedCommand command, Entry entry, long firstSlot) {
         int key = command.key();
+        if (command.is(Kind.NOTE)) {
+            List<KeyedCommand> notes = FanOut.sentBy(command);
+            // A replica may reject any command, so each note is its own refund.
+            notes.stream()
+                    .map(KeyedCommand::toPayload)
+                    .forEach(note -> entry.send(GroupMessage.of(note).ifRefused(note)));
+            histories.onNote(group, command, entry.position(), notes);
+            return new byte[0];
+        }
         if (entry.position().slot() >= firstSlot) {
             histories.onApplied(group, command, counts[key], entry);
         }

@@ -50,6 +50,8 @@ final class KeyHistories {
     private final Map<Integer, Long> causesByCommand = new TreeMap<>();
     private final BitSet refused = new BitSet();
     private final BitSet payments = new BitSet();
+    private final BitSet sentNotes = new BitSet();
+    private final Map<Integer, Map.Entry<ClusterId, Position>> appliedNotes = new TreeMap<>();
     private final SerialOrder order = new SerialOrder();
     private final boolean hasExchange;
     private int lastNumber;
@@ -184,6 +186,23 @@ final class KeyHistories {
         return payments.stream()
                 .filter(number -> countsByCommand.containsKey(number + 1) == countsByCommand.containsKey(number + 2))
                 .findFirst();
+    }
+
+    void onNote(ClusterId group, KeyedCommand note, Position position, List<KeyedCommand> sent) {
+        var earlier = appliedNotes.put(note.number(), Map.entry(group, position));
+        if (earlier != null && !earlier.equals(Map.entry(group, position))) {
+            violations.accept("ExactlyOnce", note + " had taken effect at " + earlier);
+        }
+        sent.forEach(each -> sentNotes.set(each.number()));
+    }
+
+    boolean hasNote(int number) {
+        return appliedNotes.containsKey(number);
+    }
+
+    /** Returns a note that was sent, and has not arrived. */
+    OptionalInt missingNote() {
+        return sentNotes.stream().filter(number -> !hasNote(number)).findFirst();
     }
 
     void checkBalance(KeyedCommand command, int balance) {

@@ -41,13 +41,16 @@ record KeyedCommand(
         DEPOSIT,
 
         /** Returns a refused deposit. Its number follows that of the deposit. */
-        REFUND
+        REFUND,
+
+        /** Changes nothing, and sends the further notes of a {@link FanOut}. */
+        NOTE
     }
 
     /**
      * @param unit the number of the transaction's first command, or else the command's own
      * @param detail for a payment, the payee's key plus {@link #KEYS} times the group to address, if any. For a
-     *     deposit, its place among the commands of the payer's key
+     *     deposit, its place among the commands of the payer's key. For a note, its {@link FanOut}
      */
     record Booking(Kind kind, int unit, int amount, int detail) {}
 

@@ -185,7 +185,9 @@ final class RestoredBank implements CourierPorts {
             this.session = session;
             // After the backup's time, the old cluster has another history. So nothing is compared with it.
             this.counts = new KeyCounts(new KeyHistories((property, text) -> {}, true), old.name());
-            this.applier = new LogApplier(this, session, 1).withClusterName(old.name());
+            this.applier = new LogApplier(this, session, 1)
+                    .withClusterName(old.name())
+                    .withExchangeLimits(old.config().exchangeLimits());
         }
 
         CommandOutcome log(Command.Kind kind, byte[] payload) {

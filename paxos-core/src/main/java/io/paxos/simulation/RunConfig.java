@@ -5,6 +5,7 @@ import io.paxos.driver.DriverOptions;
 import io.paxos.driver.LogRetention;
 import io.paxos.driver.PreferredLeaders;
 import io.paxos.driver.SnapshotOptions;
+import io.paxos.exchange.ExchangeLimits;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.VoterSet;
@@ -65,6 +66,7 @@ final class RunConfig {
     private final boolean hasTinyWitness;
     private final PreferredLeaders preferredLeaders;
     private final LogRetention retention;
+    private final ExchangeLimits exchangeLimits;
 
     /** @param separateRandom decides snapshot faults and membership changes, without affecting the other choices */
     RunConfig(
@@ -154,6 +156,15 @@ final class RunConfig {
         }
         this.witness = has(FaultClass.WITNESS) && !overrides.hosts() ? new NodeId(voterCount) : NodeId.NONE;
         this.hasTinyWitness = has(FaultClass.WITNESS) && separateRandom.nextBoolean();
+        this.exchangeLimits = overrides.exchange() ? DrawnLimits.draw(separateRandom) : ExchangeLimits.STANDARD;
+    }
+
+    boolean hasTinyLimits() {
+        return !exchangeLimits.equals(ExchangeLimits.STANDARD);
+    }
+
+    ExchangeLimits exchangeLimits() {
+        return exchangeLimits;
     }
 
     /** Makes most nodes local readers, if the run has any. */

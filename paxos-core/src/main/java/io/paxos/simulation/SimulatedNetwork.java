@@ -205,6 +205,10 @@ final class SimulatedNetwork {
         isMuted = true;
     }
 
+    void unmute() {
+        isMuted = false;
+    }
+
     AddressBook addresses() {
         return addresses;
     }

@@ -181,7 +181,8 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
                 node.disk(),
                 optionsOf(node, cluster).retention(),
                 new LogApplier(application, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS)
-                        .withClusterName(cluster.name()),
+                        .withClusterName(cluster.name())
+                        .withExchangeLimits(cluster.config().exchangeLimits()),
                 inbox,
                 () -> node.clock().millisAt(cluster.nowMicros()),
                 snapshotHost,

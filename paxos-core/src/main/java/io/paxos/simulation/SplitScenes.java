@@ -30,7 +30,6 @@ final class SplitScenes {
 
     private static final int CHILDREN_MAX = 3;
     private static final int SETTLE_ELECTION_TIMEOUTS = 40;
-    private static final int EXCHANGE_ELECTION_TIMEOUTS = 200;
 
     private final HostCluster cluster;
     private final KeyHistories histories;
@@ -152,7 +151,7 @@ final class SplitScenes {
         reachTargets.run();
         clients.stop();
         if (exchange != null) {
-            exchange.finish(condition -> await.test(EXCHANGE_ELECTION_TIMEOUTS, condition));
+            exchange.finish(await, operator, reachTargets);
         }
         require(await.test(SETTLE_ELECTION_TIMEOUTS, clients::isDone), "SplitsSucceed", () -> "a command stays open");
         requireAnswers(await);
