@@ -36,8 +36,12 @@ public record ExchangeValidator(
         if (payload instanceof Submission submission) {
             return submission.parts().get(0).commands();
         }
-        if (payload instanceof Delivery) {
-            return payload.entries();
+        if (payload instanceof Delivery delivery) { // A release and a rejected message have no command.
+            return delivery.messages().stream()
+                    .filter(message ->
+                            message.type() == Envelope.Type.COMMAND || message.type() == Envelope.Type.REFUND)
+                    .map(Envelope::command)
+                    .toList();
         }
         return payload instanceof Requests all
                 ? all.requests().stream()

@@ -206,6 +206,15 @@ class MessageTablesTest {
     }
 
     @Test
+    void aReleaseAndARejectedMessageBringNoCommandToTheStateMachine() {
+        var release = new Envelope(Position.FIRST, Envelope.Type.RELEASE, new Envelope.Target(7), new byte[0], null);
+
+        var delivery = new Delivery(new Sender(1, 0), TO_TWO, List.of(release, release.rejected()));
+
+        assertEquals(List.of(), ExchangeValidator.newCommandsOf(delivery));
+    }
+
+    @Test
     void aNewGroupWithTheNumberOfARestoredClustersOldGroupIsAnotherSender() {
         one.send(GroupMessage.toKey(bytes("k"), bytes("2 a")));
         List<Envelope> firstOfEachGroup = next(one, TO_TWO);
