@@ -9,6 +9,7 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.range.AllowedRange;
 import io.paxos.placement.Capacities;
+import io.paxos.placement.FailedReplicas;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.HostRecord;
 import io.paxos.placement.KeyRanges;
@@ -102,7 +103,9 @@ public final class ClusterLayout {
         boolean votes = members.voterNodes().contains(host.node());
         hosts.put(host.node(), new HostLayout(host.node(), host.plan().zone(), state, votes, host.addresses()));
         if (state == HostLayout.State.REPLACING) {
-            workOfHosts.add(host.node() + " is getting its votes back");
+            List<Integer> failed = host.failures().lowest();
+            workOfHosts.add(host.node() + " is getting its votes back"
+                    + (failed.isEmpty() ? "" : ", but has failed in " + HostHealth.name(failed)));
         }
     }
 
@@ -173,6 +176,21 @@ public final class ClusterLayout {
     /** Returns whether the host is a {@linkplain HostBuilder#witness witness}. It votes, but serves no client. */
     public boolean isWitness(NodeId node) {
         return source.isWitness(node);
+    }
+
+    /** Returns how many replicas the host has last reported as failed. Hosts of release 0.4.0 report none. */
+    public int failureCountOn(NodeId node) {
+        return failuresOn(node).count();
+    }
+
+    /** Returns the groups that {@link #failureCountOn} counts, in ascending order. The list ends after 32 groups. */
+    public List<Integer> failedGroupsOn(NodeId node) {
+        return failuresOn(node).lowest();
+    }
+
+    private FailedReplicas failuresOn(NodeId node) {
+        HostRecord host = source.hosts().get(node);
+        return host == null ? FailedReplicas.NONE : host.failures();
     }
 
     /** Returns the groups in ascending order. */

@@ -8,6 +8,7 @@ import io.paxos.model.CommitTimes;
 import io.paxos.model.HashSlots;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
+import io.paxos.placement.FailedReplicas;
 import io.paxos.placement.HostRecord;
 import io.paxos.placement.HostUsage;
 import io.paxos.placement.Placement;
@@ -262,11 +263,11 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     /**
      * Publishes an address of this host in {@link HostLayout#addresses}, so that other hosts can redirect clients.
      *
-     * @throws IllegalArgumentException for a ninth service, for the reserved name {@code paxos.usage}, or if a text is
-     *     long or has spaces
+     * @throws IllegalArgumentException for a ninth service, for the reserved names {@code paxos.usage} and
+     *     {@code paxos.failed}, or if a text is long or has spaces
      */
     public void advertise(String service, String address) {
-        if (service.equals(HostUsage.SERVICE)) {
+        if (service.equals(HostUsage.SERVICE) || service.equals(FailedReplicas.SERVICE)) {
             throw new IllegalArgumentException("service: the name " + service + " is reserved");
         }
         advertise(service, address, true);
@@ -325,7 +326,11 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
         return plans.submit(planner -> planner.drainHost(host, true), timeout);
     }
 
-    /** Gives a host its votes back, after it has lost its directory or that of a replica. */
+    /**
+     * Gives a host its votes back, after it has lost its directory or that of a replica. The host also replaces each
+     * replica that cannot run on its files, if the group's other voters are a working majority. It keeps those files.
+     * The replacement stays {@linkplain ClusterLayout#pendingWork pending} while any replica of the host has failed.
+     */
     public CompletableFuture<Void> replaceHost(NodeId host, Duration timeout) {
         return plans.submit(planner -> planner.replaceHost(host), timeout);
     }
@@ -482,8 +487,8 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @param source a directory of {@link #backup}s, or the directory of a host
      * @return the reports by group
      * @throws IllegalArgumentException if no group is stopped, or the source does not fit. Nothing has changed then
-     * @throws IOException if a group stays stopped, or the source has a group that the cluster lacks. The message names
-     *     the restored groups
+     * @throws IOException if a group stays stopped, or the source has a group that the cluster lacks or has created
+     *     itself. The message names the restored groups
      */
     public SortedMap<Integer, RestoreReport> restoreStoppedGroups(
             Path source, BackupListener listener, Duration timeout) throws IOException, InterruptedException {

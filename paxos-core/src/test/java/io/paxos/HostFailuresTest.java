@@ -82,6 +82,66 @@ class HostFailuresTest {
         }
     }
 
+    /** Restarts the host with a damaged identity in group 1, and without the segments of group 2. */
+    private static void restartWithDamage(TestHostCluster<Counter> hosts, int host) throws IOException {
+        hosts.stop(hosts.host(host));
+        Path groups = hosts.directory(host).resolve("groups");
+        Files.writeString(groups.resolve("1-1/identity"), "damaged");
+        for (File segment : groups.resolve("2-1").toFile().listFiles((parent, name) -> name.startsWith("segment-"))) {
+            Files.delete(segment.toPath());
+        }
+        hosts.start(host);
+        eventually(
+                "n1 knows the failures",
+                () -> hosts.host(1).layout().failedGroupsOn(new NodeId(host)).equals(List.of(1, 2)));
+    }
+
+    @Test
+    void aReplacementKeepsRefusedReplicasAndReturnsTheirVotes() throws Exception {
+        try (var hosts = counters.on(root, 3, 2).start()) {
+            assertEquals(List.of(1L, 1L), List.of(increment(hosts, 1), increment(hosts, 2)));
+            restartWithDamage(hosts, 3);
+
+            hosts.host(1).replaceHost(N3, TIMEOUT).join();
+            hosts.awaitSettled();
+            assertEquals(List.of("1-1", "1-1.kept", "2-1", "2-1.kept"), replicaDirectories(hosts, 3));
+            assertEquals(0, hosts.host(1).layout().failureCountOn(N3));
+            hosts.stop(hosts.host(2));
+            assertEquals(List.of(2L, 2L), List.of(increment(hosts, 1), increment(hosts, 2)));
+
+            restartWithDamage(hosts, 3);
+            hosts.host(1).replaceHost(N3, TIMEOUT).join();
+            assertFalse(hosts.host(1).awaitSettled(Duration.ofSeconds(1)));
+            assertEquals(
+                    List.of("n3 is getting its votes back, but has failed in groups 1, 2"),
+                    hosts.host(1).layout().pendingWork());
+            assertEquals(List.of("1-1", "1-1.kept", "2-1", "2-1.kept"), replicaDirectories(hosts, 3));
+        }
+    }
+
+    @Test
+    void aReplacementLeavesAReplicaInPlaceIfANewOneCouldNotVote() throws Exception {
+        try (var hosts = counters.on(root, 3, 2).start()) {
+            assertEquals(List.of(1L, 1L), List.of(increment(hosts, 1), increment(hosts, 2)));
+            hosts.stop(hosts.host(3));
+            hosts.start(
+                    3,
+                    group -> {
+                        throw new IllegalStateException("planted");
+                    },
+                    builder -> {});
+            eventually("n3 has failed", () -> hosts.host(1).layout().failureCountOn(N3) == 2);
+            hosts.host(1).replaceHost(N3, TIMEOUT).join();
+            assertFalse(hosts.host(1).awaitSettled(Duration.ofSeconds(1)));
+            assertEquals(List.of("1-1", "2-1"), replicaDirectories(hosts, 3));
+
+            restartWithDamage(hosts, 2);
+            hosts.host(1).replaceHost(new NodeId(2), TIMEOUT).join();
+            assertFalse(hosts.host(1).awaitSettled(Duration.ofSeconds(1)));
+            assertEquals(List.of("1-1", "2-1"), replicaDirectories(hosts, 2));
+        }
+    }
+
     @Test
     @Tag("thorough")
     void hangingGroupsKeepNeitherARestartedHostNorANewOneFromServing() throws Exception {

@@ -6,6 +6,7 @@ import io.paxos.driver.MembershipEdits;
 import io.paxos.journal.JournalException;
 import io.paxos.journal.JournalInspection;
 import io.paxos.model.NodeId;
+import io.paxos.placement.FailedReplicas;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.HostRecord;
 import io.paxos.placement.Placement;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -51,6 +53,7 @@ public final class HostAgent {
     private final StartupGuard guard;
     private final SortedMap<Integer, LocalReplica> replicas = new TreeMap<>();
     private final SortedMap<Integer, LocalReplica> active = new TreeMap<>();
+    private final SortedSet<Integer> failed = new TreeSet<>();
     private final GroupSignals changedStatuses = new GroupSignals();
     private final GroupSignals requested = new GroupSignals();
     private final StartQueue starts;
@@ -180,7 +183,7 @@ public final class HostAgent {
             return !hasLeaderWork && !lacksRange && reports.count() == earlierReports && replica.isSettled(nowMillis);
         });
         splits.forgetUnneeded(placement);
-        reports.addHost(placementNode, services, usage);
+        reports.addHost(placementNode, services, usage, FailedReplicas.of(failed));
         PlacementCommand next =
                 isBound && placement.settings() == null ? firstPlan(placementNode) : reports.toCommand();
         if (command.isDone() && placementNode.ready() && nowMillis >= nextCommandMillis) {
@@ -237,6 +240,11 @@ public final class HostAgent {
         int starting = 0;
         for (LocalReplica replica : active.values()) {
             replica.collect(nowMillis);
+            if (replica.condition().hasFailed() && placement.replicaOf(replica.group(), self) != null) {
+                failed.add(replica.group());
+            } else {
+                failed.remove(replica.group());
+            }
             incoming += replica.isIncoming() ? 1 : 0;
             starting += replica.isStarting(nowMillis) ? 1 : 0;
         }

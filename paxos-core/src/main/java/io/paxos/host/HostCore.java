@@ -364,6 +364,16 @@ public final class HostCore<N extends HostedNode> {
         }
 
         @Override
+        public void onGivenUp(int group, String kept) {
+            platform.logger()
+                    .warn(
+                            "{}: replacing the failed replica of group {}. Delete {} when no restore needs it",
+                            self,
+                            group,
+                            storage.directory(kept));
+        }
+
+        @Override
         public void onRoleProblem(String problem) {
             roleProblem = problem;
             if (!problem.isEmpty()) {

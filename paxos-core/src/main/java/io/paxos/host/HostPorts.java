@@ -87,6 +87,9 @@ public interface HostPorts {
      */
     default void onUnlisted(String directory, String explanation) {}
 
+    /** Reports that a failed replica is being replaced, and the new name of its files. Called in the background. */
+    default void onGivenUp(int group, String kept) {}
+
     /** Reports that the host's role differs from the planned one. The empty string withdraws the report. */
     default void onRoleProblem(String problem) {}
 

@@ -8,6 +8,7 @@ import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
+import io.paxos.placement.FailedReplicas;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.GroupRecord.Phase;
 import io.paxos.placement.HostRecord;
@@ -71,6 +72,8 @@ final class HostReports {
             HostRecord host = placement.hosts().get(self);
             holdsAllVotes &=
                     isCurrent && !group.hasLostVote(self) && host != null && local.isCheckedAfter(host.replaceOrder());
+            holdsAllVotes &=
+                    group.phase() != Phase.RUNNING || !local.condition().needsProof();
             addHolds(group, assignment, replica, local.node());
         }
     }
@@ -120,7 +123,11 @@ final class HostReports {
     }
 
     /** Adds the facts about the host itself. While it is being replaced, first add all of its replicas. */
-    void addHost(DriverStatus placementNode, SortedMap<String, String> addresses, UsageMeter usage) {
+    void addHost(
+            DriverStatus placementNode,
+            SortedMap<String, String> addresses,
+            UsageMeter usage,
+            FailedReplicas failures) {
         HostRecord host = placement.hosts().get(self);
         MembersView members = placementNode.cluster().members();
         if (host == null || members == null) {
@@ -133,6 +140,7 @@ final class HostReports {
         }
         SortedMap<String, String> services =
                 HostRecord.servicesOf(addresses.isEmpty() ? host.addresses() : addresses, usage.wantedIn(host));
+        failures.addTo(services);
         if (!host.services().equals(services)) {
             reports.add(new Report.Advertised(self, services));
         }

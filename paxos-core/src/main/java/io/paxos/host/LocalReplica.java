@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *        └──────────────── delete or keep ◀────────────────────────────────────┴──── failure ───────┘
  * </pre>
  *
- * <p>A failed step or node is tried again after a growing pause, unless the node needs an operator.
+ * <p>A failed step or node is tried again after a growing pause, unless the node needs an operator. An order to
+ * replace the host ends a replica that cannot run on its files; see {@link ReplicaCondition}.
  */
 final class LocalReplica {
     private static final long RETRY_MILLIS_MAX = 30_000;
@@ -53,6 +54,7 @@ final class LocalReplica {
     private final ReplicaWork work;
     private final StartQueue starts;
     private final long timeoutMillis;
+    private final ReplicaCondition condition = new ReplicaCondition();
 
     private @Nullable ReplicaDirectory directory;
     private @Nullable HostedNode node;
@@ -147,7 +149,8 @@ final class LocalReplica {
 
     /** Returns whether time alone makes no step due. Call it after {@link #advance}. */
     boolean isSettled(long nowMillis) {
-        return awaitsChange && pending == null && !isIncoming && !isUnlisted && !isStarting(nowMillis);
+        boolean awaitsProof = node != null && condition.needsProof();
+        return awaitsChange && !awaitsProof && pending == null && !isIncoming && !isUnlisted && !isStarting(nowMillis);
     }
 
     /** Returns whether this is a new replica of a running group that is still catching up. */
@@ -167,6 +170,10 @@ final class LocalReplica {
     /** Returns why the last step has failed, or the empty string. */
     String problem() {
         return problem;
+    }
+
+    ReplicaCondition condition() {
+        return condition;
     }
 
     boolean hasPendingStep() {
@@ -202,11 +209,23 @@ final class LocalReplica {
             startOverdueMillis = Long.MAX_VALUE;
             problem = "its start has not ended after " + START_MILLIS_MAX / 1_000 + " s; check its state machine";
             work.ports().onProblem(group, problem);
+            condition.onProblem();
+        }
+        if (condition.needsProof() && isProven(nowMillis)) {
+            condition.onProven();
         }
         isIncoming = isIncoming && problem.isEmpty() && !isAbsent() && isCatchingUp(nowMillis);
     }
 
+    /** A replica cannot become ready while its group has no majority. */
+    private boolean isProven(long nowMillis) {
+        return node != null
+                && node.failure() == null
+                && (node.status().ready() || nowMillis - startedMillis > JOIN_TIMEOUTS_MAX * timeoutMillis);
+    }
+
     private void onResult(ReplicaWork.Result result, long nowMillis) {
+        condition.onResult(result);
         directory = result.directory();
         node = result.node();
         startedMillis = nowMillis;
@@ -218,6 +237,8 @@ final class LocalReplica {
                     ? timeoutMillis
                     : Math.min(RETRY_MILLIS_MAX, Math.max(timeoutMillis, 2 * retryPauseMillis));
             retryAtMillis = nowMillis + retryPauseMillis;
+        } else if (directory == null) {
+            retryAtMillis = Long.MIN_VALUE;
         }
         if (!result.problem().equals(problem)) {
             problem = result.problem();
@@ -256,12 +277,20 @@ final class LocalReplica {
             return;
         }
         ReplicaStep step = ReplicaStep.next(placement, self, group, directory);
-        if (nowMillis < retryAtMillis && step.removes() == isRemoving) {
+        boolean givesUp = step == ReplicaStep.RUN
+                && mayCreate
+                && condition.isReplaceable(placement, group, self, work.ports()::isReachable);
+        if (nowMillis < retryAtMillis && (step.removes() || givesUp) == isRemoving) {
             return;
         }
-        isRemoving = step.removes();
-        if (directory != null) {
-            advanceDirectory(step, directory, placement, nowMillis);
+        isRemoving = step.removes() || givesUp;
+        ReplicaDirectory current = directory;
+        if (current != null) {
+            if (givesUp) {
+                begin(() -> work.giveUp(current));
+            } else {
+                advanceDirectory(step, current, placement, nowMillis);
+            }
             return;
         }
         ReplicaRecord replica = placement.replicaOf(group, self);
@@ -324,6 +353,7 @@ final class LocalReplica {
         if (current == null) {
             return false;
         }
+        condition.onOrder();
         HostedNode running = node;
         String reason = problem;
         begin(() -> work.check(current, running, reason));
@@ -364,6 +394,7 @@ final class LocalReplica {
             }
             CompletableFuture<Boolean> begun = new CompletableFuture<>();
             startBegun = begun;
+            condition.setUnusable(false);
             begin(() -> {
                 begun.complete(true);
                 return work.start(current, log);
@@ -384,6 +415,7 @@ final class LocalReplica {
         long ageMillis = nowMillis - startedMillis;
         if (failure != null) {
             startTimeouts = START_TIMEOUTS_MAX;
+            condition.setUnusable(failure.needsOperator());
             needsOperator = failure.needsOperator() || work.ports().repeatsFailure(group, running);
             retryPauseMillis = ageMillis > retryPauseMillis + JOIN_TIMEOUTS_MAX * timeoutMillis ? 0 : retryPauseMillis;
             begin(() -> work.close(current, running, failure.reason()));

@@ -119,6 +119,17 @@ public final class ReplicaDirectories {
         }
     }
 
+    /** Returns why the identity cannot be read, or null if it can. */
+    @Nullable
+    IOException failureOf(ReplicaDirectory directory) {
+        try {
+            var unused = journals.ownerOf(storage.directory(directory.name()));
+            return null;
+        } catch (IOException unreadable) {
+            return unreadable;
+        }
+    }
+
     /** Draws the incarnation for {@link #format}. Never waits for the disk. */
     Incarnation drawIncarnation(int group, int hashSlotGroups, RandomGenerator random, boolean isWitness) {
         return journals.drawIncarnation(new GroupName(cluster, group, hashSlotGroups).toClusterId(), random, isWitness);

@@ -2,6 +2,7 @@
 package io.paxos.host;
 
 import io.paxos.apply.Fork;
+import io.paxos.journal.JournalException;
 import io.paxos.journal.JournalInspection;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingPlan;
@@ -20,17 +21,24 @@ import org.jspecify.annotations.Nullable;
 
 /** Carries out the steps that use the disk. They run in the background, one at a time for each group. */
 record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
+    /** Bounds the search in a chain of causes, which an application can make circular. */
+    private static final int CAUSES_MAX = 8;
 
     /**
      * The state after a step.
      *
      * @param problem why the step failed, or the empty string
      * @param needsOperator whether the step must not be repeated
+     * @param isUnusable whether a start has failed because files are damaged, outdated or foreign
      */
     record Result(
-            @Nullable ReplicaDirectory directory, @Nullable HostedNode node, String problem, boolean needsOperator) {
+            @Nullable ReplicaDirectory directory,
+            @Nullable HostedNode node,
+            String problem,
+            boolean needsOperator,
+            boolean isUnusable) {
         Result(@Nullable ReplicaDirectory directory, @Nullable HostedNode node, String problem) {
-            this(directory, node, problem, false);
+            this(directory, node, problem, false, false);
         }
     }
 
@@ -124,9 +132,35 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
                     owner.member().isWitness());
             return new Result(directory, ports.start(start), "");
         } catch (HostPorts.StartRefusedException refused) {
-            return new Result(directory, null, describe(refused), true);
+            return new Result(directory, null, describe(refused), true, false);
         } catch (Throwable failed) { // The application may throw anything, also an OutOfMemoryError.
-            return close(directory, null, describe(failed));
+            Result closed = close(directory, null, describe(failed));
+            boolean isUnusable = isCausedByFiles(directory.owner() == null ? directories.failureOf(directory) : failed);
+            return new Result(closed.directory(), null, closed.problem(), false, isUnusable);
+        }
+    }
+
+    /** A new replica would not cure any other failure, such as a full disk or a wrong setting. */
+    private static boolean isCausedByFiles(@Nullable Throwable failure) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++, cause = cause.getCause()) {
+            if (cause instanceof JournalException refused) {
+                return switch (refused.kind()) {
+                    case DAMAGED, PROMISE_LOST, FOREIGN, NOT_FORMATTED -> true;
+                    case ALREADY_FORMATTED, LOCKED, UNSUPPORTED, FAILED, CLOSED -> false;
+                };
+            }
+        }
+        return false;
+    }
+
+    /** Keeps the files of a failed replica, so that the host creates a new one. */
+    Result giveUp(ReplicaDirectory directory) {
+        try {
+            ports.onGivenUp(directory.group(), directories.keep(directory));
+            return new Result(null, null, "");
+        } catch (IOException | RuntimeException failed) {
+            return new Result(directory, null, describe(failed));
         }
     }
 

@@ -12,8 +12,8 @@ import java.util.TreeMap;
  * A host in the placement.
  *
  * @param replaceOrder the revision in which an operator allowed the host's new directories to vote, or 0
- * @param services the addresses at which clients reach the host, by the name of the service. One service is
- *     reserved for the {@link HostUsage}
+ * @param services the addresses at which clients reach the host, by the name of the service. Two services are
+ *     reserved for the {@link HostUsage} and the {@link FailedReplicas}
  */
 public record HostRecord(PlannedHost plan, long replaceOrder, SortedMap<String, String> services) {
     /** Maximum number of services of one host. */
@@ -47,11 +47,16 @@ public record HostRecord(PlannedHost plan, long replaceOrder, SortedMap<String, 
         return replaceOrder != 0;
     }
 
-    /** Returns the addresses for clients, without the reserved service. */
+    /** Returns the addresses for clients, without the reserved services. */
     public SortedMap<String, String> addresses() {
         SortedMap<String, String> addresses = new TreeMap<>(services);
         addresses.remove(HostUsage.SERVICE);
+        addresses.remove(FailedReplicas.SERVICE);
         return addresses;
+    }
+
+    public FailedReplicas failures() {
+        return FailedReplicas.parse(services.get(FailedReplicas.SERVICE));
     }
 
     public HostUsage usage() {

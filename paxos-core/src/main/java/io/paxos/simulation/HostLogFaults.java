@@ -13,6 +13,9 @@ final class HostLogFaults {
     private static final int CALLS_AHEAD_MAX = 4;
     private static final int PAUSE_MICROS_MAX = 1_500_000;
 
+    /** How much more often than other faults a copy is attempted. Most attempts find no replica in the log. */
+    private static final int COPY_RATE = 4;
+
     private final HostCluster cluster;
     private final SplittableRandom random;
 
@@ -29,7 +32,9 @@ final class HostLogFaults {
         repeat(FaultClass.WRITE_FAILS, () -> randomLog().failWrite(1 + random.nextInt(CALLS_AHEAD_MAX)));
         repeat(FaultClass.BIT_FLIPS, this::damage);
         repeat(FaultClass.LOST_SECTORS, this::damage);
-        repeat(FaultClass.WIPED_DIRECTORY, this::copyOrRestore);
+        for (int i = 0; i < COPY_RATE; i++) {
+            repeat(FaultClass.WIPED_DIRECTORY, this::copyOrRestore);
+        }
     }
 
     private void repeat(FaultClass kind, Runnable fault) {

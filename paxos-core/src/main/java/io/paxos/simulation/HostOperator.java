@@ -3,6 +3,7 @@ package io.paxos.simulation;
 
 import io.paxos.host.PlacementMembers;
 import io.paxos.host.ReplicaDirectory;
+import io.paxos.journal.JournalException;
 import io.paxos.model.HoldName;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
@@ -330,23 +331,38 @@ final class HostOperator {
                 .anyMatch(group -> group.replicas().containsKey(dead));
     }
 
-    /** Moves damaged directories away, and lets the new ones vote. */
+    /** Moves damaged directories away, and lets the new ones vote. The host itself replaces refused directories. */
     private void replaceLostDirectories(SimulatedHost victim) {
         SimulatedNode node = victim.placementNode();
         if (node.isLostPermanently() || (node.isDamaged() && !cluster.hasFaults())) {
             node.reinstall();
         }
-        for (SimulatedNode replica : cluster.replicasOn(victim.id())) {
-            if (replica.isDamaged() && (!cluster.hasFaults() || random.nextBoolean())) {
+        boolean isAnyRefused = false;
+        for (SimulatedGroup<?, ?, ?> group : cluster.checks().groups()) {
+            SimulatedNode replica = group.cluster().node(victim.id());
+            if (isRefusedVoter(replica, group)) {
+                isAnyRefused = true;
+            } else if (replica.isDamaged() && (!cluster.hasFaults() || random.nextBoolean())) {
                 replica.crash(true);
                 replica.wipe(false);
             }
         }
         boolean hasLostVote = node.hasLostItsVote()
                 || latest().groups().values().stream().anyMatch(group -> group.hasLostVote(victim.id()));
-        if (hasLostVote && !latest().isBeingReplaced(victim.id())) {
+        if (isAnyRefused || (hasLostVote && !latest().isBeingReplaced(victim.id()))) {
             plan(planner -> planner.replaceHost(victim.id()));
         }
+    }
+
+    private boolean isRefusedVoter(SimulatedNode replica, SimulatedGroup<?, ?, ?> group) {
+        GroupRecord known = latest().groups().get(group.group());
+        return replica.refusal() instanceof JournalException refusal
+                && refusal.kind() == JournalException.Kind.PROMISE_LOST
+                && !group.isRetired()
+                && latest().isServing(replica.id())
+                && known != null
+                && known.voters().contains(replica.id())
+                && !known.hasLostVote(replica.id());
     }
 
     /**

@@ -265,7 +265,7 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
                 start.contacts(),
                 new ProcessParts(parts.environment(), parts.link(), parts.journal(), threads));
         if (process == null) {
-            throw new IOException("the start was refused");
+            throw new IOException("the start was refused", node.refusal());
         }
         if (cluster.hasFaults() && cluster.hasSlowStateMachines() && random.nextBoolean()) {
             process.stallStateMachine(cluster.drawStallMicros(random));

@@ -49,6 +49,7 @@ final class SimulatedNode {
     private long starts;
     private boolean lostPermanently;
     private boolean damaged;
+    private @Nullable IOException refusal;
     private @Nullable CrashPoint crashPoint;
     private boolean voted;
     private long knownChosenDurably;
@@ -357,6 +358,7 @@ final class SimulatedNode {
     void forgetDirectory() {
         disk = new SimulatedDisk("no disk of " + id, random.split());
         incarnation = drawIncarnation();
+        refusal = null;
         damaged = false;
         joined = false;
         lostPermanently = false;
@@ -471,6 +473,7 @@ final class SimulatedNode {
     /** Returns the process, or null if the start was refused. */
     @Nullable
     SimulatedProcess startNow(ProcessParts parts) {
+        refusal = null;
         try {
             Journal journal = openJournal(parts);
             cluster.recorder().record(new TraceEvent.Started(cluster.nowMicros(), journal.recovered()));
@@ -482,6 +485,7 @@ final class SimulatedNode {
             process = started;
             started.begin();
         } catch (IOException refused) {
+            refusal = refused;
             disk.kill();
             if (isReplica() && disk.hasFailed()) { // The trace of group 0 has the faults of the whole disk.
                 cluster.recorder()
@@ -492,6 +496,12 @@ final class SimulatedNode {
                     .record(new TraceEvent.StartRefused(cluster.nowMicros(), id, String.valueOf(refused.getMessage())));
         }
         return process;
+    }
+
+    /** Returns why the last start on this directory was refused, or null. */
+    @Nullable
+    IOException refusal() {
+        return refusal;
     }
 
     private NodeStart nodeStart() {

@@ -112,6 +112,13 @@ final class HostMutants {
                         .caughtBy(
                                 "io.paxos.host.ReplicaStepTest#replicaWithANewerMembershipThanThePlacementRuns",
                                 "the simulator never restores a directory"),
+                Mutant.of(
+                                "refused-replica-counts-as-vote",
+                                "M10",
+                                "a replacement ends, and replaces no refused replica")
+                        .in("host/ReplicaCondition", "isOrdered && isUnusable", "false")
+                        .in("host/HostReports", "!local.condition().needsProof()", "true")
+                        .thatStalls(),
                 Mutant.of("incomplete-change-settled", "M10", "an old voter is deleted before the change is complete")
                         .in("host/HostReports", "history.isComplete() && history.current()", "history.current()"),
                 Mutant.of("unreported-directory-promoted", "M10", "a directory of an old assignment gets the vote")

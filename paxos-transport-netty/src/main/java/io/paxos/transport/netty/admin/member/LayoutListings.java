@@ -41,8 +41,10 @@ record LayoutListings(LayoutReport report, boolean confirmed) {
             row.put(
                     "lost_votes",
                     Long.toString(report.groups().stream()
-                            .filter(group -> group.lostVotes().contains(host.node()))
-                            .count()));
+                                    .filter(group -> group.lostVotes().contains(host.node())
+                                            && !report.hasFailed(group, host.node()))
+                                    .count()
+                            + report.failuresOn(host.node()).count()));
             row.put("placement", host.votesOnPlacement() ? "voter" : "learner");
             row.put("witness", yesOrNo(report.witnesses().contains(host.node())));
             rows.add(row);

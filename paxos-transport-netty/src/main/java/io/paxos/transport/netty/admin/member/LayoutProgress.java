@@ -68,6 +68,10 @@ record LayoutProgress(
         List<GroupLayout> own = groupsWhere(group -> group.target().contains(node));
         List<GroupLayout> lost =
                 own.stream().filter(group -> group.lostVotes().contains(node)).toList();
+        // While a replacement returns votes, it may also be replacing further replicas.
+        if (report.failuresOn(node).count() > 0 && (lost.isEmpty() || host.state() != HostLayout.State.REPLACING)) {
+            return ofFailuresOn(node);
+        }
         if (host.state() == HostLayout.State.REPLACING) {
             return obstacleOf(lost)
                     .orElse(MemberReply.pending(node + " gets its votes"
@@ -90,6 +94,19 @@ record LayoutProgress(
                                 ? MemberReply.done(node + " votes in " + running.size() + " of "
                                         + report.groups().size() + " groups" + warning)
                                 : MemberReply.pending(node + " joins group 0, which stores the placement"));
+    }
+
+    private MemberReply ofFailuresOn(NodeId node) {
+        LayoutReport.Failures failures = report.failuresOn(node);
+        String directories = failures.lowest().stream()
+                .limit(GROUPS_NAMED_MAX)
+                .map(group -> "groups/" + group + "-*")
+                .collect(Collectors.joining(", "));
+        int more = failures.count() - GROUPS_NAMED_MAX;
+        return MemberReply.blocked(node + " has failed replicas in " + directories
+                + (more > 0 ? " and " + more + " more" : "") + "; fix the cause that its health report names."
+                + " If their groups have a majority without them, run host replace " + node
+                + ". If a replica still fails, stop the host, move that directory away, and repeat the replacement");
     }
 
     MemberReply ofLeaving(NodeId node) {
@@ -124,7 +141,8 @@ record LayoutProgress(
             return cancelled();
         }
         NodeId first = hosts.get(0);
-        return waitFor(List.of(group))
+        return failureIn(group)
+                .or(() -> waitFor(List.of(group)))
                 .orElse(
                         report.leaderOf(group).equals(Optional.of(first))
                                 ? MemberReply.done("group " + number + " is pinned to " + hosts + ", and " + first
@@ -138,9 +156,23 @@ record LayoutProgress(
         if (group == null || group.isPinned()) {
             return cancelled();
         }
-        return waitFor(List.of(group))
+        return failureIn(group)
+                .or(() -> waitFor(List.of(group)))
                 .orElse(MemberReply.done(
                         "group " + number + " is not pinned, and runs on " + group.voters() + warningOf(group)));
+    }
+
+    /** Returns why one of the group's target hosts does not vote, although the placement may list it as a voter. */
+    private Optional<MemberReply> failureIn(GroupLayout group) {
+        for (NodeId node : group.target()) {
+            if (report.failuresOn(node).mayInclude(group.number())) {
+                return Optional.of(ofFailuresOn(node));
+            }
+            if (group.lostVotes().contains(node)) {
+                return Optional.of(ofServing(node, "rejoin"));
+            }
+        }
+        return Optional.empty();
     }
 
     private static String warningOf(GroupLayout group) {
@@ -186,6 +218,11 @@ record LayoutProgress(
                         ? HoldNotices.ofPossibleWait(open)
                         : ", but " + silent + " cannot be reached; start them, or run host drain"));
         return obstacleOf(open)
+                .or(() -> open.stream()
+                        .flatMap(group -> group.target().stream()
+                                .filter(node -> !group.voters().contains(node) && report.hasFailed(group, node)))
+                        .findFirst()
+                        .map(this::ofFailuresOn))
                 .or(() -> silent.isEmpty()
                         ? HoldNotices.ofWait(open, report.unreachable()).map(MemberReply::pending)
                         : Optional.empty())

@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
  *
  * @param unreachable the hosts that {@code self} does not reach
  * @param witnesses the hosts whose replicas have no state
- * @param failed why replicas have failed on {@code self}, by group. Failures on other hosts are unknown
+ * @param failed why replicas have failed on {@code self}, by group
+ * @param reported the failures that the hosts have stored in the placement
  */
 public record LayoutReport(
         NodeId self,
@@ -32,7 +33,35 @@ public record LayoutReport(
         Set<NodeId> unreachable,
         Set<NodeId> witnesses,
         Map<Integer, String> failed,
-        List<String> pendingWork) {
+        List<String> pendingWork,
+        Map<NodeId, Failures> reported) {
+
+    /**
+     * The failed replicas of one host.
+     *
+     * @param lowest the first of their groups, in ascending order
+     */
+    public record Failures(int count, List<Integer> lowest) {
+        static final Failures NONE = new Failures(0, List.of());
+
+        /** Returns whether the group is listed, or may be among those that the list omits. */
+        public boolean mayInclude(int group) {
+            return lowest.contains(group) || (count > lowest.size() && group > lowest.get(lowest.size() - 1));
+        }
+    }
+
+    /** Creates a report without failures on other hosts. */
+    public LayoutReport(
+            NodeId self,
+            long revision,
+            List<HostLayout> hosts,
+            List<GroupLayout> groups,
+            Set<NodeId> unreachable,
+            Set<NodeId> witnesses,
+            Map<Integer, String> failed,
+            List<String> pendingWork) {
+        this(self, revision, hosts, groups, unreachable, witnesses, failed, pendingWork, Map.of());
+    }
 
     /** How many groups a host holds, and how many of them it leads. */
     public record HostLoad(int replicas, int leads) {
@@ -63,6 +92,11 @@ public record LayoutReport(
                 .map(HostLayout::node)
                 .filter(layout::isWitness)
                 .collect(Collectors.toUnmodifiableSet());
+        Map<NodeId, Failures> reported = layout.hosts().stream()
+                .map(HostLayout::node)
+                .filter(node -> !unreachable.contains(node))
+                .collect(Collectors.toUnmodifiableMap(
+                        node -> node, node -> new Failures(layout.failureCountOn(node), layout.failedGroupsOn(node))));
         return new LayoutReport(
                 host.node(),
                 layout.revision(),
@@ -71,7 +105,8 @@ public record LayoutReport(
                 unreachable,
                 witnesses,
                 failed,
-                layout.pendingWork());
+                layout.pendingWork(),
+                reported);
     }
 
     private static GroupLayout withLeader(GroupLayout group, Optional<NodeId> leader) {
@@ -99,7 +134,17 @@ public record LayoutReport(
     }
 
     public boolean hasFailed(GroupLayout group, NodeId host) {
-        return host.equals(self) && failed.containsKey(group.number());
+        return host.equals(self)
+                ? failed.containsKey(group.number())
+                : failuresOn(host).lowest().contains(group.number());
+    }
+
+    /** Returns the replicas that have failed on the host, and have not run well since. */
+    public Failures failuresOn(NodeId host) {
+        Failures stored = reported.getOrDefault(host, Failures.NONE);
+        return host.equals(self) && failed.size() > stored.count()
+                ? new Failures(failed.size(), failed.keySet().stream().sorted().toList())
+                : stored;
     }
 
     /** Returns the voters that cannot vote now. */

@@ -74,6 +74,53 @@ class LayoutProgressTest {
                 layout(serving, nodes(1, 2, 4), nodes(1, 2, 4)).ofServing(N4, ""));
     }
 
+    private static LayoutProgress withFailuresOnN4(LayoutProgress layout, int count, Integer... lowest) {
+        LayoutReport old = layout.report();
+        var report = new LayoutReport(
+                old.self(),
+                old.revision(),
+                old.hosts(),
+                old.groups(),
+                old.unreachable(),
+                old.witnesses(),
+                old.failed(),
+                old.pendingWork(),
+                Map.of(N4, new LayoutReport.Failures(count, List.of(lowest))));
+        return new LayoutProgress(report, layout.members(), Map.of(), List.of());
+    }
+
+    @Test
+    void aFailedReplicaOnAnotherHostCountsAsNoVote() {
+        LayoutProgress listed = layout(HostLayout.State.SERVING, nodes(1, 2, 4), nodes(1, 2, 4));
+        LayoutProgress failed = withFailuresOnN4(listed, 1, 7);
+        MemberReply blocked = failed.ofServing(N4, "");
+        assertEquals(
+                "BLOCKED n4 has failed replicas in groups/7-*", blocked.text().split(";", -1)[0]);
+        assertEquals(blocked, failed.ofPinned(7, nodes(1, 2, 4)));
+        assertEquals(
+                List.of(N4),
+                failed.report().missingVoters(failed.report().groups().get(0)));
+        assertEquals(
+                "1",
+                new LayoutListings(failed.report(), true)
+                        .hosts(node -> Optional.empty())
+                        .members()
+                        .get(3)
+                        .get("lost_votes"));
+
+        LayoutProgress replacing = layout(HostLayout.State.REPLACING, nodes(1, 2, 4), nodes(1, 2, 4));
+        assertEquals(blocked, withFailuresOnN4(replacing, 1, 7).ofServing(N4, ""));
+        LayoutProgress arriving = layout(HostLayout.State.SERVING, nodes(1, 2, 3), nodes(1, 2, 4));
+        assertEquals(Optional.of(blocked), withFailuresOnN4(arriving, 1, 7).waitForService(Set.of(7)));
+
+        assertEquals(
+                MemberReply.Kind.DONE,
+                withFailuresOnN4(listed, 1, 6).ofPinned(7, nodes(1, 2, 4)).kind());
+        assertEquals(
+                MemberReply.Kind.OPEN,
+                withFailuresOnN4(listed, 2, 6).ofPinned(7, nodes(1, 2, 4)).kind());
+    }
+
     @Test
     void aDrainNamesTheHoldsForWhichItWaits() {
         HostLayout.State draining = HostLayout.State.DRAINING;
