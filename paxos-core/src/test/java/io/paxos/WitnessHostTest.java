@@ -4,10 +4,15 @@ package io.paxos;
 import static io.paxos.KeyedCounters.bytes;
 import static io.paxos.KeyedCounters.keyIn;
 import static io.paxos.KeyedCounters.numberOf;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestHostCluster;
 import java.nio.file.Files;
@@ -19,7 +24,9 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 @Timeout(120)
 class WitnessHostTest {
@@ -52,12 +59,33 @@ class WitnessHostTest {
         hosts.await(text, () -> host.health().reasons().stream().anyMatch(reason -> reason.contains(text)));
     }
 
+    /** Returns the warnings of the replicas of groups 3 and 4 on n3. Other tests may run at the same time. */
+    private static List<String> warningsOfStartsDuring(Executable action) {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.paxos.runtime.StartupReporter");
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        events.start();
+        logger.addAppender(events);
+        try {
+            assertDoesNotThrow(action);
+        } finally {
+            logger.detachAppender(events);
+        }
+        return events.list.stream()
+                .filter(event -> event.getLevel().equals(Level.WARN))
+                .map(ILoggingEvent::getFormattedMessage)
+                .filter(text -> text.matches("n3/g[34]: .*"))
+                .toList();
+    }
+
     @Test
     void bCatchesUpFromTheWitnessAfterASplitAndTheLossOfA(@TempDir Path backups) throws Exception {
         try (var hosts = start()) {
             PaxosHost<KeyedCounters> witness = hosts.host(3);
             count(witness, 15);
-            assertEquals(List.of(3, 4), witness.splitUntil(4, TIMEOUT));
+            assertEquals(List.of(), warningsOfStartsDuring(() -> {
+                assertEquals(List.of(3, 4), witness.splitUntil(4, TIMEOUT));
+                hosts.await("all replicas run", () -> witness.health().reasons().isEmpty());
+            }));
             assertTrue(witness.layout().isWitness(witness.node()));
             assertEquals(List.of(), witness.groups());
             assertEquals(List.of(), witness.backup(backups.resolve("none")).coveredGroups());

@@ -3,6 +3,8 @@ package io.paxos.runtime;
 
 import io.paxos.apply.DiskState;
 import io.paxos.apply.StartupState;
+import io.paxos.model.DurableState;
+import io.paxos.model.Founding;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,18 +15,28 @@ final class StartupReporter {
 
     private final String node;
     private final long floor;
+
+    /** Whether the log has begun after its floor, so that the directory never had the earlier state. */
+    private final boolean isNewChild;
+
     private boolean restoring;
     private long startNanos;
 
-    /** @param floor the last slot that is trimmed from the log */
-    StartupReporter(String node, long floor) {
+    StartupReporter(String node, DurableState recovered) {
         this.node = node;
-        this.floor = floor;
+        this.floor = recovered.floor();
+        // A restored log also begins after its floor, but its only voter must have the state.
+        Founding founding = recovered.founding();
+        this.isNewChild = recovered.boot() == 1
+                && founding != null
+                && founding.membership().voters().size() > 1;
     }
 
     void beforeRestore(StartupState state) {
         state.damaged().forEach(damaged -> LOG.warn("{}: ignoring a damaged snapshot: {}", node, damaged.reason()));
-        if (state.isLost()) {
+        if (state.isLost() && isNewChild) {
+            reportNewChild();
+        } else if (state.isLost()) {
             LOG.warn(
                     "{}: no snapshot covers the trimmed log up to slot {}; fetching the state from another member",
                     node,
@@ -37,8 +49,14 @@ final class StartupReporter {
         }
     }
 
+    private void reportNewChild() {
+        LOG.info("{}: the log begins with a split after slot {}; fetching its start from another member", node, floor);
+    }
+
     void onStoreOpened(DiskState store) {
-        if (store.storeSlot() < floor) {
+        if (store.storeSlot() < floor && isNewChild) {
+            reportNewChild();
+        } else if (store.storeSlot() < floor) {
             LOG.warn(
                     "{}: the store is at slot {}, but the log is trimmed up to slot {}; fetching the state from another"
                             + " member. If a newer store exists, stop the node, and mount its disk so that it"

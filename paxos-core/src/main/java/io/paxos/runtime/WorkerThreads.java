@@ -40,7 +40,7 @@ record WorkerThreads(
                 throttle,
                 instruments,
                 components.environment().limits());
-        var startup = new StartupReporter(node, recovered.floor());
+        var startup = new StartupReporter(node, recovered);
         NodeWorkers tasks = NodeWorkers.assemble(
                 components.journal(),
                 components.directory(),
