@@ -87,9 +87,17 @@ class ClockComparisonTest {
         assertEquals(List.of(), first.clock.problems());
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {HOUR, -HOUR})
-    void theTimeOfDayIsTheMajoritysOrUnknown(long jump) {
+    @Test
+    void aClockThatIsAheadDoesNotSetTheTimeOfDay() {
+        assertTimeOfDayIsTheMajoritysOrUnknown(HOUR);
+    }
+
+    @Test
+    void aClockThatIsBehindDoesNotSetTheTimeOfDay() {
+        assertTimeOfDayIsTheMajoritysOrUnknown(-HOUR);
+    }
+
+    private void assertTimeOfDayIsTheMajoritysOrUnknown(long jump) {
         Member first = start(3, WANTED);
         assertEquals(0, first.clock.timeOfDayMicros());
         compare(0);

@@ -38,6 +38,16 @@ final class CommitTimeMutants {
                         .caughtBy(
                                 APPLIER_TEST + "aSnapshotCarriesTheTimeAndOneWithoutItKeepsItsFormat",
                                 "it needs a late vote in the slot just after a snapshot"),
+                Mutant.of("wrong-time-of-day", "M13", "a clock that the majority refuses sets the time of day")
+                        .in(CLOCK, "if (isOwnConfirmed(ownMicros)) {", "if (ownMicros > 0) {")
+                        .caughtBy(
+                                "io.paxos.time.ClockComparisonTest#aClockThatIsAheadDoesNotSetTheTimeOfDay",
+                                "only applications use the time of day"),
+                Mutant.of("restore-loses-time", "M13", "a restore revives what has expired since the backup")
+                        .in("backup/RestoreTiming", "if (ageMillis > 0) {", "if (ageMillis < 0) {")
+                        .caughtBy(
+                                "io.paxos.backup.RestoreTimingTest#aBackupDateFromASlowClockEndsNothingEarly",
+                                "simulated backups have no date"),
                 Mutant.of("readings-outlive-a-jump", "M13", "a jump of the monotonic clock shortens the commit wait")
                         .in("time/ClockComparison", "readings.clear();", "")
                         .caughtBy(
