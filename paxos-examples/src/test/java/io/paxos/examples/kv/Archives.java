@@ -6,14 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /** Reads zip and jar files. */
 final class Archives {
+
+    private static final byte[] ZEROS = new byte[1 << 20];
 
     private Archives() {}
 
@@ -33,13 +37,37 @@ final class Archives {
     }
 
     static void extract(Path zip, Path directory) throws IOException {
+        extract(zip, "", directory);
+    }
+
+    /** Extracts only the files whose names begin with the prefix. */
+    static void extract(Path zip, String prefix, Path directory) throws IOException {
         try (ZipFile archive = new ZipFile(zip.toFile())) {
             for (String name : fileNames(archive)) {
-                Path file = directory.resolve(name).normalize();
-                assertTrue(file.startsWith(directory), name);
-                Files.createDirectories(file.getParent());
-                Files.write(file, read(archive, name));
+                if (name.startsWith(prefix)) {
+                    Path file = directory.resolve(name).normalize();
+                    assertTrue(file.startsWith(directory), name);
+                    Files.createDirectories(file.getParent());
+                    writeSparse(archive, name, file);
+                }
             }
+        }
+    }
+
+    /** Skips blocks of zeros, because the files of a host log are large and almost empty. */
+    private static void writeSparse(ZipFile archive, String name, Path file) throws IOException {
+        byte[] block = new byte[ZEROS.length];
+        try (InputStream in = archive.getInputStream(archive.getEntry(name));
+                RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+            out.setLength(0);
+            long offset = 0;
+            for (int length; (length = in.readNBytes(block, 0, block.length)) > 0; offset += length) {
+                if (!Arrays.equals(block, 0, length, ZEROS, 0, length)) {
+                    out.seek(offset);
+                    out.write(block, 0, length);
+                }
+            }
+            out.setLength(offset);
         }
     }
 }
