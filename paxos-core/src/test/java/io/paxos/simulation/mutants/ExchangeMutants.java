@@ -12,11 +12,13 @@ final class ExchangeMutants {
     private static final String PARTICIPANT = "exchange/Participant";
     private static final String OUTBOX = "exchange/Outbox";
     private static final String MESSAGE_TEST = "io.paxos.exchange.MessageTablesTest#";
+    private static final String PROGRESS_TEST = "io.paxos.exchange.ExchangeProgressTest#";
 
     private ExchangeMutants() {}
 
     static List<Mutant> all() {
-        return Stream.concat(ofTransactions().stream(), ofMessages().stream())
+        return Stream.of(ofTransactions(), ofMessages(), ofProgress())
+                .flatMap(List::stream)
                 .map(Mutant::inRunsWithTransactions)
                 .toList();
     }
@@ -73,6 +75,29 @@ final class ExchangeMutants {
                                 "io.paxos.session.client.ClientSessionTest"
                                         + "#aMissingResultBeforeADeclinedCommandIsUnknown",
                                 "no run fills the cache of results"));
+    }
+
+    private static List<Mutant> ofProgress() {
+        return List.of(
+                Mutant.of("full-outboxes-block", "V15", "two groups at their hard limits wait for each other")
+                        .in(OUTBOX, " || load() <= pressure;", ";")
+                        .thatStalls(),
+                Mutant.of("failed-group-fills-table", "V15", "refused attempts for a failed group keep all others out")
+                        .in("exchange/Coordinator", "if (!isUpgraded) {", "if (true) {")
+                        .thatStalls(),
+                Mutant.of("hold-covers-all-targets", "V15", "one undeliverable message stops all messages of a child")
+                        .in(TABLES, "outbox.narrowHold(hold.targets());", "")
+                        .thatStalls(),
+                Mutant.of("hold-omits-inherited-targets", "M12", "a message overtakes one that waits in a grandparent")
+                        .in(OUTBOX, "new TreeSet<>(heldTargets);", "new TreeSet<>();")
+                        .caughtBy(
+                                PROGRESS_TEST + "theChildOfAHeldChildWaitsOnlyForTheTargetsOfBothAncestors",
+                                "a message rarely stays unconfirmed for two splits"),
+                Mutant.of("only-the-leader-carries", "V15", "a lock stays while the leader cannot reach its group")
+                        .in("courier/Courier", "hasOverdueTargets() && !waitsUntil(nextTakeoverMillis)", "false")
+                        .caughtBy(
+                                PROGRESS_TEST + "aFollowerEndsTheTransactionsAndMessagesOfALeaderThatIsCutOff",
+                                "every cut ends before a run demands progress"));
     }
 
     private static List<Mutant> ofMessages() {
