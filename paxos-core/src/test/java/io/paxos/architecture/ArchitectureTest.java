@@ -162,4 +162,14 @@ class ArchitectureTest {
             }
         }
     }
+
+    /** A direct call can leave channels open. See {@code EventLoops.shutDown}. */
+    @Test
+    void oneMethodShutsEventLoopsDown() throws IOException {
+        assertEquals(
+                List.of("EventLoops.shutDown"),
+                SourceSites.find(Pattern.compile("shutdownGracefully")).stream()
+                        .map(SourceSites.Site::method)
+                        .toList());
+    }
 }

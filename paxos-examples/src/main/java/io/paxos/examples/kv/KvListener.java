@@ -238,8 +238,6 @@ final class KvListener implements AutoCloseable {
     public void close() {
         stopAccepting();
         clients.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
-        eventLoops
-                .shutdownGracefully(0, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
+        EventLoops.shutDown(eventLoops, TimeUnit.MILLISECONDS.toSeconds(CLOSE_TIMEOUT_MILLIS));
     }
 }

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.admin;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -10,12 +11,14 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.guard.OpenFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Accepts HTTP connections on one non-blocking thread, so that a slow client delays no health check. The JDK's server
@@ -26,7 +29,7 @@ final class HttpListener implements AutoCloseable {
     static final int CONNECTIONS_MAX = 256;
 
     private static final int CONNECTIONS_MIN = 20;
-    private static final long CLOSE_MILLIS_MAX = 2_000;
+    private static final long CLOSE_SECONDS_MAX = 2;
 
     private final EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("paxos-admin", true), NioIoHandler.newFactory());
@@ -34,6 +37,7 @@ final class HttpListener implements AutoCloseable {
     private final Set<SocketChannel> connections = new LinkedHashSet<>();
 
     private final long connectionsMax = connectionLimit();
+    private final List<Channel> listening = new CopyOnWriteArrayList<>();
 
     /** Binds the port, and returns its address. */
     InetSocketAddress bind(InetSocketAddress address, HttpConnection.Routes routes) throws IOException {
@@ -54,6 +58,7 @@ final class HttpListener implements AutoCloseable {
         if (!bindResult.isSuccess()) {
             throw new IOException(bindResult.cause().getMessage(), bindResult.cause());
         }
+        listening.add(bindResult.channel());
         return (InetSocketAddress) bindResult.channel().localAddress();
     }
 
@@ -71,8 +76,10 @@ final class HttpListener implements AutoCloseable {
         return Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, OpenFiles.limit() / 64));
     }
 
+    /** Closes the port first, so that no connection arrives while the event loop closes the others. */
     @Override
     public void close() {
-        eventLoop.shutdownGracefully(0, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly(CLOSE_MILLIS_MAX);
+        listening.stream().filter(Channel::isOpen).forEach(Channel::close);
+        EventLoops.shutDown(eventLoop, CLOSE_SECONDS_MAX);
     }
 }

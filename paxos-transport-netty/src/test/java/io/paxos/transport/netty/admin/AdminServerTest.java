@@ -18,6 +18,7 @@ import io.paxos.transport.netty.admin.report.LibraryVersion;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -298,5 +299,22 @@ class AdminServerTest {
                 IOException.class, () -> AdminServer.on("127.0.0.1", port).start());
 
         assertTrue(failure.getMessage().startsWith("cannot bind the admin port 127.0.0.1:" + port), failure::toString);
+    }
+
+    @Test
+    void portIsFreeAfterACloseThatFollowsARequest() throws IOException {
+        int port = 0;
+        for (int round = 0; round < 100; round++) {
+            try (AdminServer server = AdminServer.on("127.0.0.1", port).start();
+                    Socket socket =
+                            new Socket("127.0.0.1", server.localAddress().getPort())) {
+                port = server.localAddress().getPort();
+                socket.getOutputStream()
+                        .write("GET /live HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
+                                .getBytes(StandardCharsets.US_ASCII));
+                assertTrue(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
+                        .startsWith("HTTP/1.1 "));
+            }
+        }
     }
 }
