@@ -9,6 +9,7 @@ import static io.paxos.GroupCounters.nodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paxos.micrometer.PaxosMetrics;
@@ -178,5 +179,41 @@ class HostMetricsTest {
             cluster.host(1).metrics().all().forEach(metric -> names.remove(metric.name()));
         }
         assertEquals(Set.of(), names);
+    }
+
+    @Test
+    void restartedHostReplacesAlsoTheMetersThatAppearLater() {
+        var meters = new SimpleMeterRegistry();
+        try (var cluster = TestHostCluster.builder(group -> new Accounts())
+                .hosts(1)
+                .groups(2)
+                .onStart(host -> new PaxosMetrics(host).bindTo(meters))
+                .start()) {
+            PaxosHost<Accounts> first = cluster.host(1);
+            Gauge own = Gauge.builder("paxos.own", () -> 1)
+                    .tags("cluster", first.cluster().name(), "node", "n1")
+                    .register(meters);
+            commitTransactions(first, 1, meters);
+
+            PaxosHost<Accounts> second = cluster.restart(first);
+            second.awaitReady(TIMEOUT);
+            commitTransactions(second, 3, meters);
+            assertEquals(own, meters.get("paxos.own").gauge(), "a meter of the application stays");
+        }
+    }
+
+    /** Waits until the meter shows these transactions, as the running host does. */
+    private static void commitTransactions(PaxosHost<?> host, int count, SimpleMeterRegistry meters) {
+        for (int i = 0; i < count; i++) {
+            assertTrue(host.transaction()
+                    .add(Accounts.add("foo", 1))
+                    .add(Accounts.add("bar", 1))
+                    .commit(TIMEOUT)
+                    .join()
+                    .isCommitted());
+        }
+        String name = "paxos.groups.transactions.committed";
+        eventually("the meter reads the running host", () -> meters.find(name).functionCounters().stream()
+                .anyMatch(meter -> meter.count() >= count && meter.count() == value(host, name)));
     }
 }

@@ -24,12 +24,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** The meters of one node or host in one registry. */
 final class RegistryBinding implements NodeTimings {
     private static final long REFRESH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** The meters of the latest binding of each node. The ids keep neither a registry nor a node alive. */
+    private static final Map<MeterRegistry, Map<Tags, Set<Meter.Id>>> REGISTERED = new WeakHashMap<>();
 
     /** The current metric behind a meter. A restarted replica brings new metrics with the same keys. */
     private static final class Source {
@@ -50,6 +54,7 @@ final class RegistryBinding implements NodeTimings {
     private final PaxosServer server;
     private final MeterRegistry registry;
     private final Tags nodeTags;
+    private final Set<Meter.Id> ids = ConcurrentHashMap.newKeySet();
     private final Map<String, BoundMetric> metersByKey = new HashMap<>();
     private final Map<TimerMetric, Timer> timers = new EnumMap<>(TimerMetric.class);
     private final List<Runnable> unsubscribeActions = new ArrayList<>();
@@ -74,19 +79,19 @@ final class RegistryBinding implements NodeTimings {
         return binding;
     }
 
-    /** Removes the meters of a stopped node with the same id. Otherwise the registry would keep reading that node. */
+    /**
+     * Removes the meters of an earlier node with the same id. Otherwise the registry would keep reading that node. The
+     * names of this node are not enough to find them, because many metrics appear only later.
+     */
     private void removeMetersOfPredecessor() {
-        Set<String> names = new HashSet<>();
-        server.metrics().all().forEach(metric -> names.add(metric.name()));
-        Stream.of(TimerMetric.values()).forEach(timer -> names.add(timer.metricName()));
-        for (Meter meter : registry.getMeters()) {
-            String name = meter.getId().getName();
-            // A new node may not know its members yet, and a new host may not run its replicas yet.
-            boolean hasKnownName =
-                    names.contains(name) || name.startsWith("paxos.member.") || name.startsWith("paxos.log.hold.");
-            if (hasKnownName && nodeTags.stream().allMatch(meter.getId().getTags()::contains)) {
-                registry.remove(meter);
-            }
+        Set<Meter.Id> earlier;
+        synchronized (REGISTERED) {
+            earlier =
+                    REGISTERED.computeIfAbsent(registry, key -> new HashMap<>()).put(nodeTags, ids);
+        }
+        if (earlier != null) {
+            earlier.forEach(registry::remove);
+            earlier.clear();
         }
     }
 
@@ -101,6 +106,7 @@ final class RegistryBinding implements NodeTimings {
                             .serviceLevelObjectives(buckets)
                             .register(registry));
         }
+        timers.values().forEach(timer -> ids.add(timer.getId()));
     }
 
     private void record(TimerMetric timer, long nanos) {
@@ -128,13 +134,19 @@ final class RegistryBinding implements NodeTimings {
             obsolete.remove(key);
             metersByKey.computeIfAbsent(key, added -> bind(metric)).source.metric = metric;
         }
-        obsolete.forEach(key ->
-                registry.remove(Objects.requireNonNull(metersByKey.remove(key)).meter()));
+        for (String key : obsolete) {
+            Meter meter = Objects.requireNonNull(metersByKey.remove(key)).meter();
+            if (ids.remove(meter.getId())) { // Otherwise a successor owns that id.
+                registry.remove(meter);
+            }
+        }
     }
 
     private BoundMetric bind(Metric metric) {
         Source source = new Source(metric);
-        return new BoundMetric(source, register(metric, source));
+        Meter meter = register(metric, source);
+        ids.add(meter.getId());
+        return new BoundMetric(source, meter);
     }
 
     private Meter register(Metric metric, Source source) {
@@ -164,5 +176,6 @@ final class RegistryBinding implements NodeTimings {
             metersByKey.values().forEach(bound -> ownMeters.add(bound.meter()));
         }
         registry.getMeters().stream().filter(ownMeters::contains).forEach(registry::remove);
+        ids.clear();
     }
 }
