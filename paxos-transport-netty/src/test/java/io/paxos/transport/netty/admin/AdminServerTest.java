@@ -306,8 +306,9 @@ class AdminServerTest {
         int port = 0;
         for (int round = 0; round < 100; round++) {
             try (AdminServer server = AdminServer.on("127.0.0.1", port).start();
-                    Socket socket =
-                            new Socket("127.0.0.1", server.localAddress().getPort())) {
+                    Socket socket = new Socket(
+                            server.localAddress().getAddress(),
+                            server.localAddress().getPort())) {
                 port = server.localAddress().getPort();
                 socket.getOutputStream()
                         .write("GET /live HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
