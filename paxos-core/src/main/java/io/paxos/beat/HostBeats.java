@@ -124,7 +124,13 @@ public final class HostBeats {
                 claims.put(peer, claim);
             }
         }
-        return new HostView(claims, hasOldHost, load, leaderOrder, group != 0);
+        return new HostView(
+                claims,
+                hasOldHost,
+                load,
+                leaderOrder,
+                group != 0,
+                HostView.unrecordedMillisMaxOf(group, running.size()));
     }
 
     /** Returns the highest load of this host and its live peers. */

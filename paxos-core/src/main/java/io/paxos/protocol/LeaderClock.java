@@ -18,10 +18,19 @@ package io.paxos.protocol;
  * </ol>
  *
  * <p>The clock loses the time that the first rule cuts off. Making up for it later would be a jump too.
+ *
+ * <p>A new leader continues from the last timestamp in the log. So an idle leader records its time with a tick: at long
+ * intervals, and before a transfer.
  */
 final class LeaderClock {
     /** Part of the protocol, and not a setting, because a leader relies on the bound of all earlier leaders. */
     static final long LEAD_MILLIS_MAX = 1_000;
+
+    /** The longest idle time that the leader of a single log leaves unrecorded. A crash loses that time. */
+    static final long UNRECORDED_MILLIS_MAX = 60_000;
+
+    /** A shorter idle time is not worth a slot before a transfer. */
+    static final long TRANSFER_MILLIS_MIN = 1_000;
 
     private final Learner learner;
 
@@ -75,6 +84,11 @@ final class LeaderClock {
     /** Whether the leader must still wait before it proposes the inherited values. */
     boolean mustWait() {
         return waitMillis > 0;
+    }
+
+    /** Returns the time that has passed since the last timestamp. */
+    long unrecordedMillis() {
+        return timeMillis - Math.max(highestTimestampMillis, learner.agreedTimeMillis());
     }
 
     /** Returns the timestamp that a batch in this slot would get. */

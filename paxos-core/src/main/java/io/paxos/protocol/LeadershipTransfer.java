@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *         unable to lead, or on request               window empty, or half a timeout elapsed
  *   NONE ───────────────────────────────────▶ DRAINING ─────────────────────────────────────▶ OFFERED
- *    ▲      takes no commands, opens no slot     │      repeats the offer each heartbeat, to      │
+ *    ▲      records its time, takes no command   │      repeats the offer each heartbeat, to      │
  *    │                                           │      another member if the target is silent    │
  *    │                                           │                                                │
  *    ├── no successor: continues to lead ────────┘                                                │

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  *                           PREPARING ◀── a promise is stranded above this ballot ───────────┘
  * </pre>
  *
- * <p>During a {@link LeadershipTransfer}, the leader takes no commands and opens no slots. Any higher promise then ends
- * its leadership, because it must not compete with its successor.
+ * <p>During a {@link LeadershipTransfer}, the leader takes no commands, and opens at most one slot for its time. Any
+ * higher promise then ends its leadership, because it must not compete with its successor.
  *
  * <p>A ballot is valid for one set of voters ({@link BallotScope}). When a membership change takes effect, the leader
  * runs phase 1 again with the new voters. If it is not one of them, it transfers leadership.
@@ -89,6 +89,9 @@ final class Proposer {
 
     private long failures;
     private boolean draining;
+
+    /** Whether the draining has begun in this step. Only then may the leader open a last slot for its time. */
+    private boolean beginsDraining;
 
     /** Whether this attempt continues a leadership whose ballot had reached the end of its scope. */
     private boolean renewsBallot;
@@ -317,11 +320,14 @@ final class Proposer {
             window.announce(atOnce, out);
             if (!draining) {
                 window.fill(out);
+            } else if (beginsDraining) {
+                window.recordIdleTime(LeaderClock.TRANSFER_MILLIS_MIN, out);
             }
             if (window.isRecovered()) {
                 restartBackoff.reset();
             }
         }
+        beginsDraining = false;
         if (hasLeftScope() && !draining && mayRenewBallot(out.nowMillis())) {
             begin(out);
         }
@@ -491,6 +497,7 @@ final class Proposer {
     /** Stops or resumes taking commands and opening slots. */
     void setDraining(boolean on) {
         draining = on;
+        beginsDraining = on;
     }
 
     /** Resigns and stops the heartbeats of this ballot. */
@@ -556,9 +563,10 @@ final class Proposer {
         heartbeats.onAsleep(learner.knownChosen());
     }
 
-    /** Returns when a leader without work must propose a tick, or {@code Long.MAX_VALUE}. */
+    /** Returns when a leader without work must propose a tick: for an expiry, or to record its time. */
     long millisUntilExpiry() {
-        return expiry.millisAfter(clock.peek(learner.knownChosen() + 1));
+        long untilRecordMillis = Math.max(0, peers.view().unrecordedMillisMax() - clock.unrecordedMillis());
+        return Math.min(untilRecordMillis, expiry.millisAfter(clock.peek(learner.knownChosen() + 1)));
     }
 
     /** See {@link SlotWindow#firstOwnSlot}. */

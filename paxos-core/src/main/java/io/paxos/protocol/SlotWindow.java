@@ -43,6 +43,7 @@ final class SlotWindow {
     private final MemberHealth health;
     private final Timestamps timestamps;
     private final ReaderLeases readers;
+    private final PeerClaims peers;
     private final TreeMap<Long, OpenSlot> inFlight = new TreeMap<>();
     private final TreeMap<Long, Value> recovered = new TreeMap<>();
     private final LearnerReplication replication;
@@ -82,6 +83,7 @@ final class SlotWindow {
         this.health = shared.health;
         this.timestamps = shared.timestamps;
         this.readers = shared.readers;
+        this.peers = shared.peers;
         this.notifier = new ChosenNotifier(shared.timing.noticeMillis());
         this.retransmitter = new AcceptRetransmitter(shared.timing, scope, acceptor);
     }
@@ -169,8 +171,20 @@ final class SlotWindow {
             } else if (nextSlot < memberships.history().effectiveFrom() && mayPropose(nextSlot)) {
                 propose(List.of(Command.noOp()), out); // lets a membership change take effect in an idle cluster
             } else {
+                recordIdleTime(peers.view().unrecordedMillisMax(), out);
                 return;
             }
+        }
+    }
+
+    /** Proposes a tick if no slot is open, and the log lacks at least this much of the leader's time. */
+    void recordIdleTime(long millisMin, EffectsBuilder out) {
+        if (clock.unrecordedMillis() >= millisMin
+                && nextSlot == learner.knownChosen() + 1
+                && hasCapacity()
+                && health.mayVote()
+                && mayPropose(nextSlot)) {
+            propose(List.of(Command.tick()), out);
         }
     }
 

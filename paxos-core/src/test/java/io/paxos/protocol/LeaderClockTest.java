@@ -20,6 +20,7 @@ import io.paxos.message.Message.CatchUpPage;
 import io.paxos.message.Message.CatchUpRequest;
 import io.paxos.message.Message.Heartbeat;
 import io.paxos.message.Message.HeartbeatAck;
+import io.paxos.message.Message.LeadershipOffer;
 import io.paxos.message.Message.Prepare;
 import io.paxos.message.Message.Rejected;
 import io.paxos.model.Ballot;
@@ -40,6 +41,46 @@ class LeaderClockTest {
         lead();
         run(30_000);
         assertEquals(List.of(30_000L, 1_000L, 1_000L), List.of(submit(), submit(), submit()));
+    }
+
+    @Test
+    void anIdleLeaderRecordsItsTimeOnceAMinute() {
+        Ballot mine = lead();
+        assertEquals(List.of(), run(59_990));
+        assertEquals(List.of(60_000L), run(10));
+        choose(mine, 2);
+        assertEquals(List.of(), run(59_990));
+        assertEquals(List.of(120_000L), run(10));
+    }
+
+    @Test
+    void aLeaderRecordsItsIdleTimeBeforeItOffersLeadership() {
+        Ballot mine = lead();
+        run(20_000);
+
+        Effects draining = a.step(new Event.TransferRequested(null));
+        assertEquals(
+                List.of(20_000L),
+                Stepper.acceptsTo(B, draining).stream()
+                        .map(each -> Batch.agreedTimeMillisOf(each.value()))
+                        .toList());
+        assertEquals(List.of(), Stepper.messagesIn(draining.sendNow(), LeadershipOffer.class));
+
+        a.force();
+        assertEquals(
+                1,
+                Stepper.messagesIn(a.votes(B, mine, Given.slot(2)).sendNow(), LeadershipOffer.class)
+                        .size());
+    }
+
+    @Test
+    void aShortIdleTimeCostsATransferNoSlot() {
+        lead();
+        run(990);
+        Effects offered = a.step(new Event.TransferRequested(null));
+        assertEquals(List.of(), Stepper.acceptsTo(B, offered));
+        assertEquals(
+                1, Stepper.messagesIn(offered.sendNow(), LeadershipOffer.class).size());
     }
 
     @Test

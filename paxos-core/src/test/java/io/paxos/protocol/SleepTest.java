@@ -12,6 +12,8 @@ import io.paxos.message.Claim;
 import io.paxos.message.Message;
 import io.paxos.message.Message.Heartbeat;
 import io.paxos.model.Ballot;
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
@@ -29,6 +31,7 @@ class SleepTest {
     private HostView.Load load = HostView.Load.LIGHT;
     private List<NodeId> order = List.of();
     private boolean hasOldHost;
+    private long unrecordedMillisMax = 24 * HOUR_MILLIS;
     private Ballot ballot = Given.ballot(1, B);
 
     private Claim idle(MemberId voter, long knownChosen) {
@@ -41,7 +44,8 @@ class SleepTest {
 
     private Effects see(Claim ofB, Claim ofC) {
         var claims = new TreeMap<>(Map.of(B.node(), ofB, C.node(), ofC));
-        return a.step(new Event.HostViewChanged(new HostView(claims, hasOldHost, load, order, true)));
+        return a.step(
+                new Event.HostViewChanged(new HostView(claims, hasOldHost, load, order, true, unrecordedMillisMax)));
     }
 
     private void sleepAsLeader() {
@@ -87,6 +91,34 @@ class SleepTest {
                 Stepper.acceptsTo(B, a.submit(Given.command(1, "x"))));
         assertEquals(active(A), a.replica.claim());
         assertEquals(0, a.replica.millisUntilDue());
+    }
+
+    @Test
+    void aSleepingLeaderWakesOnlyToRecordItsTime() {
+        unrecordedMillisMax = HOUR_MILLIS;
+        sleepAsLeader();
+        assertEquals(HOUR_MILLIS - 100, a.replica.millisUntilDue());
+        assertEquals(Effects.NONE, a.later(HOUR_MILLIS - 101));
+
+        assertEquals(
+                List.of(new Proposal(2, ballot, new Batch(0, HOUR_MILLIS, 0, List.of(Command.tick()), 0).encode())),
+                Stepper.acceptsTo(B, a.later(1)));
+    }
+
+    @Test
+    void idleGroupsOfAHostRecordTheirTimeRarelyAndNotTogether() {
+        for (int replicas : List.of(1, 12, 1_000, 16_384)) {
+            long boundMillis = Math.max(60_000, 2_000L * replicas);
+            Map<Long, Integer> wakesBySecond = new TreeMap<>();
+            double wakesPerSecond = 0;
+            for (int group = 1; group <= replicas; group++) {
+                long millis = HostView.unrecordedMillisMaxOf(group, replicas);
+                assertTrue(millis <= boundMillis);
+                wakesPerSecond += 1_000.0 / (double) millis;
+                assertTrue(wakesBySecond.merge(millis / 1_000, 1, Integer::sum) <= 3);
+            }
+            assertTrue(wakesPerSecond < 1);
+        }
     }
 
     @Test

@@ -184,9 +184,11 @@ final class Wording {
 
     private static String ofCommands(List<Command> commands) {
         return commands.stream()
-                .map(each -> each.kind() == Command.Kind.NO_OP
-                        ? "no-op"
-                        : new String(each.payload(), StandardCharsets.UTF_8))
+                .map(each -> switch (each.kind()) {
+                    case NO_OP -> "no-op";
+                    case TICK -> "tick";
+                    default -> new String(each.payload(), StandardCharsets.UTF_8);
+                })
                 .collect(Collectors.joining("+"));
     }
 
