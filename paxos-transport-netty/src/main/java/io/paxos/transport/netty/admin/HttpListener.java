@@ -78,6 +78,7 @@ final class HttpListener implements AutoCloseable {
 
     /** Closes the port first, so that no connection arrives while the event loop closes the others. */
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the shutdown waits for the event loop
     public void close() {
         listening.stream().filter(Channel::isOpen).forEach(Channel::close);
         EventLoops.shutDown(eventLoop, CLOSE_SECONDS_MAX);
