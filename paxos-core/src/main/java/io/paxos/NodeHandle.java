@@ -63,8 +63,8 @@ record NodeHandle<M extends StateMachine>(
     }
 
     @Override
-    public long firstIntactSlot() {
-        return Math.max(status().log().firstSlot(), runtime().events().lastDamagedSlot() + 1);
+    public long lastDamagedSlot() {
+        return runtime().events().lastDamagedSlot();
     }
 
     @Override

@@ -84,8 +84,8 @@ final class HostReports {
             return;
         }
         DriverStatus status = node.status();
-        ReplicaHolds holds =
-                ReplicaHolds.of(node.firstIntactSlot(), status.log().holds());
+        long firstIntactSlot = Math.max(status.log().firstSlot(), node.lastDamagedSlot() + 1);
+        ReplicaHolds holds = ReplicaHolds.of(firstIntactSlot, status.log().holds());
         // A new replica may still install a snapshot while it loads, so its holds cover no reader yet.
         if (group.holds().needsReport(self, holds)
                 && !status.loading()

@@ -52,9 +52,9 @@ public interface HostedNode {
         return 0;
     }
 
-    /** Returns the slot from which readers can get all later entries here, with their events. */
-    default long firstIntactSlot() {
-        return status().log().firstSlot();
+    /** Returns the last slot whose events readers cannot get here because of damage, or 0. */
+    default long lastDamagedSlot() {
+        return 0;
     }
 
     /** Requests a change. The future completes with any outcome, at the latest after the timeout. */

@@ -55,8 +55,9 @@ public record HostRecord(PlannedHost plan, long replaceOrder, SortedMap<String, 
         return addresses;
     }
 
+    /** After a rollback, release 0.4.0 may keep an outdated report as an address. That one does not count. */
     public FailedReplicas failures() {
-        return FailedReplicas.parse(services.get(FailedReplicas.SERVICE));
+        return FailedReplicas.parse(knowsExchange2() ? services.get(FailedReplicas.SERVICE) : null);
     }
 
     public HostUsage usage() {
