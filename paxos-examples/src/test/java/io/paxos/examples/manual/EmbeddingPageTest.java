@@ -22,6 +22,7 @@ class EmbeddingPageTest {
                 import io.paxos.transport.netty.admin.AdminServer;
                 import io.paxos.typed.*;
                 import java.io.*;
+                import java.nio.charset.StandardCharsets;
                 import java.util.*;
                 import java.util.concurrent.*;
                 import java.util.function.Supplier;
