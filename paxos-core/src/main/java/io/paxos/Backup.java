@@ -169,7 +169,8 @@ public final class Backup {
      * time. The clock must be correct.
      *
      * <p>Agreed time advances by the age of the source, so that expired leases stay expired. That age is unknown for a
-     * plain snapshot, for a backup without a date, and for a directory without commit time.
+     * plain snapshot, for a backup without a date, and for a directory without commit time. From an age of one hour,
+     * all members of the new cluster need release 0.5 or later.
      *
      * @param source a backup file, or the directory of a stopped node
      * @param newDirectory a missing or empty directory

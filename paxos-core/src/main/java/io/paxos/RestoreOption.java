@@ -4,7 +4,7 @@ package io.paxos;
 /** An option of {@link Backup#restore}. */
 public enum RestoreOption {
     /**
-     * Lets agreed time continue where the source ends. Keys, leases and sessions then get the lifetime that they had
+     * Lets agreed time continue where the source ends. Keys and leases then get the lifetime that they had
      * left, even if they have expired since. Use it to inspect old data, or if the date of the backup is wrong.
      */
     KEEP_AGREED_TIME,

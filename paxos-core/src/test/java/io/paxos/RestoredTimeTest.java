@@ -13,7 +13,7 @@ import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.Value;
-import io.paxos.snapshot.CommitTimeReset;
+import io.paxos.snapshot.RestoreMark;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.typed.Codec;
@@ -211,12 +211,46 @@ class RestoredTimeTest {
         }
     }
 
+    /** The old log has times in the future. A joining node replays them, and would pass them on to the leader. */
+    @Test
+    void aNodeThatJoinsLearnsOnlyTheResetTime() throws Exception {
+        runOldCluster(WEEK, true);
+        Backup.restore(
+                home.resolve("old"),
+                home.resolve("new"),
+                new ClusterId("new"),
+                NODE,
+                listener,
+                RestoreOption.RESET_COMMIT_TIME);
+        InProcessNetwork network = new InProcessNetwork();
+        NodeId second = new NodeId(2);
+        try (PaxosNode first = start("new", builder -> builder.transport(network.transport(NODE)));
+                PaxosNode joined = PaxosNode.builder()
+                        .cluster("new")
+                        .node(second)
+                        .voters(NODE)
+                        .join(true)
+                        .directory(home.resolve("joined"))
+                        .transport(network.transport(second))
+                        .stateMachine(newMachine())
+                        .start()) {
+            first.changeMembership(
+                            MembershipChange.from(first.status().membership()).addLearner(second), TIMEOUT)
+                    .join();
+            joined.awaitReady(TIMEOUT);
+
+            assertLead(Duration.ZERO, write(joined));
+        }
+    }
+
     @Test
     void aResetKeepsItsFormatAndIsNoBatch() {
         Value stored = Value.of(HexFormat.of().parseHex("ffff" + "00".repeat(18) + "0006c00a3912c000"));
 
-        assertEquals(new CommitTimeReset(1_900_000_000_000_000L), CommitTimeReset.decode(stored));
-        assertEquals(stored, new CommitTimeReset(1_900_000_000_000_000L).encode());
+        assertEquals(
+                new RestoreMark(RestoreMark.Kind.RESET_COMMIT_TIME, 1_900_000_000_000_000L),
+                RestoreMark.decode(stored));
+        assertEquals(stored, new RestoreMark(RestoreMark.Kind.RESET_COMMIT_TIME, 1_900_000_000_000_000L).encode());
         assertThrows(CorruptValueException.class, () -> Batch.decode(stored));
     }
 }

@@ -25,8 +25,8 @@ import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionResult.Status;
 import io.paxos.session.SessionTable;
-import io.paxos.snapshot.CommitTimeReset;
 import io.paxos.snapshot.OldLogFilter;
+import io.paxos.snapshot.RestoreMark;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.split.GroupRange;
@@ -571,11 +571,13 @@ public final class LogApplier {
     void applyOldLog(SnapshotReader reader, long afterSlot, Consumer<Proposal> onApplied) throws IOException {
         try {
             reader.readLog(new OldLogFilter(afterSlot, old -> {
-                CommitTimeReset reset = CommitTimeReset.decode(old.value());
-                if (reset == null) {
+                RestoreMark mark = RestoreMark.decode(old.value());
+                if (mark == null) {
                     replayUnreported(withoutMembers(old.value()), old.slot(), null);
+                } else if (mark.kind() == RestoreMark.Kind.EXTEND_SESSIONS) {
+                    tables.sessions.postponeExpiry(mark.time());
                 } else {
-                    tables.commitMicros = Math.min(tables.commitMicros, reset.micros());
+                    tables.commitMicros = Math.min(tables.commitMicros, mark.time());
                 }
                 onApplied.accept(old);
             }));

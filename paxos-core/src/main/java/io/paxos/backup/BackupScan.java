@@ -9,8 +9,8 @@ import io.paxos.model.CorruptValueException;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Proposal;
 import io.paxos.model.Value;
-import io.paxos.snapshot.CommitTimeReset;
 import io.paxos.snapshot.LogGap;
+import io.paxos.snapshot.RestoreMark;
 import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotSource;
@@ -80,7 +80,7 @@ final class BackupScan {
 
     /** The log may have skipped a step. It still counts, because the placement has decided it. */
     private void onLogEntry(Value value) {
-        if (LogGap.decode(value) != null || CommitTimeReset.decode(value) != null) {
+        if (LogGap.decode(value) != null || RestoreMark.decode(value) != null) {
             return;
         }
         for (Command command : Batch.decode(value).commands()) {

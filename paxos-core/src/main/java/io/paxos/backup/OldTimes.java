@@ -5,9 +5,9 @@ import io.paxos.exchange.ExchangeTables;
 import io.paxos.model.Batch;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.Value;
-import io.paxos.snapshot.CommitTimeReset;
 import io.paxos.snapshot.CommitTimeSection;
 import io.paxos.snapshot.LogGap;
+import io.paxos.snapshot.RestoreMark;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.split.GroupRange;
@@ -40,10 +40,10 @@ final class OldTimes {
     }
 
     void onLogEntry(Value value) {
-        CommitTimeReset reset = CommitTimeReset.decode(value);
-        if (reset != null) {
-            commitMicros = Math.min(commitMicros, reset.micros());
-        } else if (LogGap.decode(value) == null) {
+        RestoreMark mark = RestoreMark.decode(value);
+        if (mark != null && mark.kind() == RestoreMark.Kind.RESET_COMMIT_TIME) {
+            commitMicros = Math.min(commitMicros, mark.time());
+        } else if (mark == null && LogGap.decode(value) == null) {
             agreedMillis = Math.max(agreedMillis, Batch.agreedTimeMillisOf(value));
             commitMicros = CommitTimes.after(commitMicros, value);
         }

@@ -3,7 +3,7 @@ package io.paxos.backup;
 
 import io.paxos.model.Batch;
 import io.paxos.model.CommitTimes;
-import io.paxos.snapshot.CommitTimeReset;
+import io.paxos.snapshot.RestoreMark;
 import io.paxos.snapshot.SnapshotCopy;
 import io.paxos.storage.FileStatus;
 import io.paxos.storage.Storage;
@@ -16,19 +16,26 @@ import java.util.concurrent.TimeUnit;
  * <p>Agreed time advances by the age of the source, so that expired keys and leases stay expired. The age counts from
  * the latest known date, because a larger one would end them early.
  *
+ * <p>In a new cluster, the sessions survive that advance, so that their clients learn which commands took effect. A
+ * group that returns to its own cluster lets them expire, because some hosts there may not know a {@link RestoreMark}.
+ *
  * <p>Commit time never decreases by itself. If wrong clocks have moved it to the future, only a restore can reset it.
  */
 final class RestoreTiming {
     /** The number of slots that {@link #append} may use. */
-    static final int SLOTS = 2;
+    static final int SLOTS = 3;
 
     /** A date that is further ahead comes from a wrong clock. */
     private static final long LEAD_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
+
+    /** A younger source gets no mark for its sessions, so that earlier releases can load the restored data. */
+    private static final long EXTENSION_MILLIS_MIN = TimeUnit.HOURS.toMillis(1);
 
     private final long nowMicros;
     private final BackupObserver observer;
 
     boolean keepsAgreedTime;
+    boolean isOfSameCluster;
     boolean resetsCommitTime;
 
     /** No operator has asked for the reset of a group, so it needs evidence of a wrong clock. */
@@ -71,7 +78,8 @@ final class RestoreTiming {
         boolean isAhead = commitMicros > limitMicros;
         boolean mayBeAhead = commitMicros == 0 && hidesCommitTime && (!isGroup || backupMicros > limitMicros);
         if (resetsCommitTime && (isAhead || mayBeAhead)) {
-            copy.appendSlot(firstSlot, new CommitTimeReset(Math.max(1, nowMicros)).encode());
+            copy.appendSlot(
+                    firstSlot, new RestoreMark(RestoreMark.Kind.RESET_COMMIT_TIME, Math.max(1, nowMicros)).encode());
             observer.warning("the source's commit time " + (isAhead ? "lies" : "may lie")
                     + " in the future; it was reset" + " to " + CommitTimes.toInstant(nowMicros)
                     + ", so release 0.4 cannot load the restored data");
@@ -85,9 +93,12 @@ final class RestoreTiming {
                     + " so expired keys and leases may be valid again. Check this machine's clock");
         }
         long ageMillis = keepsAgreedTime ? 0 : ageMillis(commitMicros);
+        if (ageMillis >= EXTENSION_MILLIS_MIN && !isOfSameCluster) {
+            copy.appendSlot(firstSlot + 1, new RestoreMark(RestoreMark.Kind.EXTEND_SESSIONS, ageMillis).encode());
+        }
         if (ageMillis > 0) {
             copy.appendSlot(
-                    firstSlot + 1, Batch.noOp(old.agreedMillis() + ageMillis).encode());
+                    firstSlot + 2, Batch.noOp(old.agreedMillis() + ageMillis).encode());
         }
     }
 

@@ -243,6 +243,7 @@ public final class RestoreWriter {
     private void checkOldName(ClusterId oldCluster) {
         if (groupCheck != null) {
             groupCheck.accept(oldCluster);
+            timing.isOfSameCluster = oldCluster.equals(cluster);
         } else if (oldCluster.equals(cluster)) {
             throw new IllegalArgumentException(
                     "choose another cluster name than '" + oldCluster + "', so that old members cannot interfere");

@@ -11,6 +11,7 @@ import io.paxos.model.NodeId;
 import io.paxos.node.InheritedHolds;
 import io.paxos.node.NodeStart;
 import io.paxos.placement.Lineage;
+import io.paxos.storage.ForeignFiles;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
@@ -89,7 +90,7 @@ public final class ReplicaDirectories {
 
     /** Returns whether the disk has never held a replica, like a mount point without its disk. */
     boolean isUnused() throws IOException {
-        return !storage.isMarked() && storage.list().stream().allMatch("lost+found"::equals);
+        return !storage.isMarked() && storage.list().stream().allMatch(ForeignFiles::isForeign);
     }
 
     /** Reads the identity again. Returns null if the directory is missing or empty. */

@@ -393,6 +393,11 @@ public final class SessionTable {
         }
     }
 
+    /** Gives each open client session more time, because its client could not reach a cluster that did not run. */
+    public void postponeExpiry(long millis) {
+        byDeadline.forEach(session -> session.activeMillis += millis);
+    }
+
     /** Returns the earliest agreed time (log timestamp) at which a session can expire, or {@link Long#MAX_VALUE}. */
     public long nothingExpiresBeforeMillis() {
         return byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().queuedExpiryMillis + 1;

@@ -14,11 +14,12 @@ import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.Value;
-import io.paxos.snapshot.CommitTimeReset;
+import io.paxos.snapshot.RestoreMark;
 import io.paxos.snapshot.SnapshotCopy;
 import io.paxos.snapshot.SnapshotMeta;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +40,7 @@ final class RestoreTimingTest {
                 new SnapshotMeta(new FoundingId(1, 1), members, 100, 0, 0, null, null, 0), file, "(memory)");
         OldTimes old = new OldTimes();
         old.onLogEntry(new Batch(0, AGREED_MILLIS, 0, List.of(Command.noOp()), commitMicros).encode());
-        timing.append(old, true, copy, 97);
+        timing.append(old, true, copy, 96);
         copy.finish();
         return file.toString(ISO_8859_1).contains(ISO_8859_1.decode(entry.buffer()));
     }
@@ -52,8 +53,20 @@ final class RestoreTimingTest {
     }
 
     @Test
+    void onlyAnOldSourceInANewClusterGetsAMarkForItsSessions() throws IOException {
+        timing.useBackupDate(NOW_MICROS / 1_000 - 60_000);
+        assertFalse(writes(new RestoreMark(RestoreMark.Kind.EXTEND_SESSIONS, 60_000).encode(), 0));
+
+        Value mark = Value.of(HexFormat.of().parseHex("fffe" + "00".repeat(18) + "000000000036ee80"));
+        timing.useBackupDate(NOW_MICROS / 1_000 - HOUR_MILLIS);
+        assertTrue(writes(mark, 0));
+        timing.isOfSameCluster = true;
+        assertFalse(writes(mark, 0));
+    }
+
+    @Test
     void aHiddenCommitTimeIsResetOnRequestButInAGroupOnlyWithEvidence() throws IOException {
-        Value reset = new CommitTimeReset(NOW_MICROS).encode();
+        Value reset = new RestoreMark(RestoreMark.Kind.RESET_COMMIT_TIME, NOW_MICROS).encode();
         timing.resetsCommitTime = true;
         assertTrue(writes(reset, 0));
         assertFalse(writes(reset, NOW_MICROS));

@@ -50,6 +50,7 @@ class KeyLifetimesTest {
         Path backup = home.resolve("backup");
         try (InProcessKvNode yesterday = start(1, 1, Duration.ofDays(-1))) {
             assertEquals("+OK | +OK", yesterday.ask("SET token v EX 3600", "SET lasting v EX " + (86_400 + 600)));
+            assertEquals(":1", yesterday.ask("ONCE me 1 INCR count"));
             yesterday.node.backup(backup);
         }
         Path next = home.resolve("next");
@@ -62,7 +63,8 @@ class KeyLifetimesTest {
                 new InProcessNetwork().transport(new NodeId(1)),
                 InProcessKvNode.TIMEOUT,
                 node -> node.cluster("restored"))) {
-            assertEquals("$-1 | :1", today.ask("GET token", "DBSIZE"));
+            assertEquals("$-1 | :2", today.ask("GET token", "DBSIZE"));
+            assertEquals(":2", today.ask("ONCE me 2 INCR count"));
             assertTenMinutesLeft(today, "lasting");
         }
     }
