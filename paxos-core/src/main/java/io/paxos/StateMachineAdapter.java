@@ -148,8 +148,8 @@ sealed class StateMachineAdapter implements Application permits DiskMachineAdapt
             tasks.onSuccess(MonitoredTask.DIGEST);
             return digest;
         } catch (Exception | AssertionError | LinkageError | StackOverflowError thrown) {
-            tasks.onFailure(MonitoredTask.DIGEST, thrown);
             digestFailures++;
+            tasks.onFailure(MonitoredTask.DIGEST, thrown);
             if (Long.bitCount(digestFailures) == 1) { // logs failures 1, 2, 4, 8 and so on
                 LOG.warn(
                         "{}.digest() failed (failure {}). The node continues without comparing this digest",
