@@ -33,7 +33,7 @@ public final class Coordinator {
     private final ReplyTable outcomes = new ReplyTable();
 
     /**
-     * The outcomes that have left {@link #outcomes}, without their results. A few large results can displace an outcome
+     * The outcomes that have left {@link #outcomes}, without large results. A few of those can displace an outcome
      * before its caller has it. No snapshot holds these, and no command depends on them.
      */
     private final ReplyTable displaced = new ReplyTable();
@@ -191,12 +191,14 @@ public final class Coordinator {
     private void addOutcome(OpenTransaction transaction, TransactionReply reply) {
         TransactionReply outcome = reply.withParticipants(
                 transaction.parts.stream().skip(1).map(Part::group).toList());
-        outcomes.shrinkTo(
-                limits.outcomesMax() - 1,
-                limits.outcomeBytesMax() - outcome.bytes(),
-                (id, old) -> displaced.put(id, old.withoutResults()));
+        outcomes.shrinkTo(limits.outcomesMax() - 1, limits.outcomeBytesMax() - outcome.bytes(), this::onDisplaced);
         outcomes.put(new TransactionId(ExchangeCommand.OWN_GROUP, transaction.id), outcome);
         count(outcome);
+    }
+
+    private void onDisplaced(TransactionId id, TransactionReply outcome) {
+        boolean isSmall = outcome.bytes() <= limits.outcomeBytesMax() / limits.outcomesMax();
+        displaced.put(id, isSmall ? outcome : outcome.withoutResults());
     }
 
     /** Keeps only the last outcomes. Call it once the waiting callers have theirs. */

@@ -21,7 +21,10 @@ public sealed interface TransactionOutcome {
         }
     }
 
-    /** All commands have taken effect, but their results were too large. One group may return up to 1 MiB. */
+    /**
+     * All commands have taken effect, but their results were too large. One group may return up to 1 MiB. Results above
+     * 1 KiB are also dropped if 8 MiB of later ones reach the coordinator before the caller has its outcome.
+     */
     record CommittedResultsGone() implements TransactionOutcome {}
 
     /**

@@ -119,16 +119,19 @@ class ExchangeLimitsTest {
     }
 
     @Test
-    void resultsGiveWayBeforeOutcomes() {
+    void largeResultsGiveWayBeforeOutcomes() {
         Position small = commit(1);
+        Position large = commit(2_000);
         IntStream.range(0, 10).forEach(i -> commit(STANDARD.partResultBytesMax()));
         var exchange = new Exchange(true);
         exchange.publish(group.tables, group.slot, 0);
         List<TransactionReply> outcomes = new ArrayList<>();
 
         exchange.await(small, outcomes::add);
+        exchange.await(large, outcomes::add);
 
-        assertEquals(List.of(new TransactionReply(Status.RESULTS_GONE, "", List.of(), List.of(2))), outcomes);
+        assertEquals(Status.COMMITTED, outcomes.get(0).status());
+        assertEquals(new TransactionReply(Status.RESULTS_GONE, "", List.of(), List.of(2)), outcomes.get(1));
     }
 
     @Test
@@ -142,7 +145,7 @@ class ExchangeLimitsTest {
         exchange.publish(group.tables, group.slot, 0);
         exchange.await(first, outcome -> outcomes.add(outcome.status()));
 
-        assertEquals(List.of(Status.RESULTS_GONE, Status.FORGOTTEN), outcomes);
+        assertEquals(List.of(Status.COMMITTED, Status.FORGOTTEN), outcomes);
     }
 
     @Test

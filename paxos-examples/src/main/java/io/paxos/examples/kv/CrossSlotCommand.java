@@ -93,6 +93,13 @@ final class CrossSlotCommand {
         if (outcome instanceof TransactionOutcome.Refused refused) {
             return replyTo(refused);
         }
+        // These two replies need no results, which the large ones of other transactions may have displaced.
+        if (outcome.isCommitted() && command.operation() == Operation.MSET) {
+            return OK;
+        }
+        if (outcome.isCommitted() && command.operation() == Operation.MSETNX) {
+            return RespReply.integer(1);
+        }
         if (outcome instanceof TransactionOutcome.Committed committed
                 && committed.results().stream()
                                 .mapToLong(result -> result.length)
@@ -135,9 +142,6 @@ final class CrossSlotCommand {
     }
 
     private byte[] merge(List<byte[]> results) {
-        if (command.operation() == Operation.MSETNX) {
-            return RespReply.integer(1);
-        }
         Iterator<byte[]> arrays = results.listIterator(conditions.size());
         Map<Integer, Iterator<byte[]>> repliesBySlot = new HashMap<>();
         for (int slot : piecesBySlot.keySet()) {
