@@ -167,6 +167,10 @@ public final class HostLog implements Closeable {
         return share == null ? null : share.whole();
     }
 
+    public synchronized boolean hasEntryOf(Incarnation owner) {
+        return shares.containsKey(owner.bits());
+    }
+
     /** Removes a replica whose directory states durably that it needs no host log. */
     public synchronized void leave(long incarnation) {
         LogShare share = shares.remove(incarnation);

@@ -50,7 +50,7 @@ public final class SharingJournals {
         Incarnation drawn;
         do {
             drawn = Incarnation.draw(random, isWitness);
-        } while (log.entryOf(drawn.bits()) != null || !incarnations.tryReserve(drawn, group));
+        } while (log.hasEntryOf(drawn) || !incarnations.tryReserve(drawn, group));
         return drawn;
     }
 
