@@ -82,7 +82,8 @@ final class WitnessChecks {
         ExchangeCommand payload = ExchangeCodec.decode(command);
         return payload instanceof ExchangeCommand.Requests all
                 ? all.requests().stream().anyMatch(request -> request.step() == ExchangeCommand.Step.PREPARE)
-                : payload instanceof ExchangeCommand.Delivery;
+                : payload instanceof ExchangeCommand.Delivery delivery
+                        && delivery.messages().stream().anyMatch(message -> message.command().length > 0);
     }
 
     /** Returns the request of an operator who knows which node is the witness. */
