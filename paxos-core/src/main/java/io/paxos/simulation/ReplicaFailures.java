@@ -188,10 +188,11 @@ final class ReplicaFailures {
             return;
         }
         replica.close();
-        if (!clock.await(1, () -> !isInHostLog(replica))) {
+        var unusedToo = clock.await(1, () -> !isInHostLog(replica));
+        host.crash(false); // This can complete a write to the host log.
+        if (isInHostLog(replica)) {
             return; // A newer entry would also refuse the copy.
         }
-        host.crash(false);
         replica.markDamaged();
         replica.disk().rollBack(copy);
         var fault = new TraceEvent.DiskFault(cluster.nowMicros(), host.id(), TraceEvent.Harm.ROLLED_BACK, "a replica");
