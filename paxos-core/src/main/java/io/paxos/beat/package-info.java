@@ -5,6 +5,13 @@
  * <p>In: the claims of the local replicas, the beats of other hosts, and the time. Out: beats, and each replica's view
  * of the other voters. A claim must never outlast its replica, its process, or the link in either direction. Nothing
  * here affects safety, and nothing here has a thread or a clock.
+ *
+ * <p>A host with many replicas suspects a silent host after 0.9 s, or after 3.6 s under overload. It runs 16 elections
+ * at once, and up to 256 while they are fast.
+ *
+ * <p>A host with more than 300 replicas awake also saves timer ticks. A replica that only waits for its disk or its
+ * peers then waits up to a second for its next tick. So it repeats a lost message up to a second later. Commands still
+ * time out when their deadline passes.
  */
 @NullMarked
 package io.paxos.beat;

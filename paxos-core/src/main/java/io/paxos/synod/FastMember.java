@@ -24,6 +24,9 @@ import io.paxos.synod.SynodMessage.Promise;
  * <p>Recovery proposes the value of the highest classic vote. Without one, it proposes the value that the fast ballot
  * may have chosen. Without such a value, it may propose any.
  *
+ * <p>A fast quorum must be larger than a majority. Suppose that A reports one value, C reports another, and B is down.
+ * B may have completed a majority for either, so the recovery could not know which one to keep.
+ *
  * @param classic the acceptor, and the proposer and learner of classic ballots
  * @param answers the votes that answered this member's fast proposal
  * @param reported the fast votes in the promises of the current recovery

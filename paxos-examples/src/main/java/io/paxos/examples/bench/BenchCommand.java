@@ -30,9 +30,22 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Measures a cluster of processes on this machine, and the machine's raw limits.",
-            "Prints a table, and writes a TSV file and an HTML page. docs/benchmarks.md explains the" + " figures."
+            "Prints a table, and writes a TSV file and an HTML page. docs/benchmarks.md states their limits."
         },
         footer = {
+            "",
+            "Columns:",
+            "  ops/s       answered operations per second",
+            "  p50 to max  latency in microseconds",
+            "  leader, follower, client, all",
+            "              CPU time per operation in microseconds, with compiler and garbage collector",
+            "  written x   bytes that the device wrote per payload byte and replica, for all programs",
+            "  RSS         the leader's memory in MiB",
+            "  x limit     median latency with one operation in flight, as a multiple of the lower bound",
+            "  per force   commands answered in the time of one raw fsync",
+            "",
+            "The lower bound is two round trips and one forced write, which each run measures without the",
+            "library. Load inside the leader saves a round trip, and a read saves the write.",
             "",
             "Examples:",
             "  paxos-kv bench --size 256 --outstanding 1,256 --data /var/tmp",

@@ -100,7 +100,11 @@ final class ResultPage {
         content.accept(out);
         out.element("h2", "Raw limits of the machine");
         out.element("pre", withMicroSign(String.join("\n", ResultTable.describeLimits(rawLimits))));
-        out.element("p", "docs/benchmarks.md explains the figures and their limits.", "class", "hint");
+        out.element(
+                "p",
+                "paxos-kv bench --help explains the figures, and docs/benchmarks.md their limits.",
+                "class",
+                "hint");
         return out.close().close().finish();
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -124,8 +125,9 @@ class ApiPageTest {
 
     private void compileExamples() throws IOException {
         String backup = MarkdownPage.read("docs/backup.md").codeBlocks("java").get(0);
-        SnippetCompiler.compile(
-                List.of(PROGRAM.formatted(backup, page.codeBlocks("java").get(0))), project);
+        String source = Files.readString(Path.of("src/test/java/io/paxos/examples/manual/BusTransport.java"));
+        String transport = source.substring(source.indexOf("final class BusTransport"));
+        SnippetCompiler.compile(List.of(PROGRAM.formatted(backup, transport)), project);
     }
 
     /** Returns whether the package has the type of a name such as {@code Backup.copy}, and the type has the method. */

@@ -40,7 +40,7 @@ class ComparisonCommandTest {
     @Test
     void documentedTablesAreTheOutputOfTheirCommands() throws IOException {
         String page = Files.readString(PAGE);
-        assertEquals(3, EXAMPLE.matcher(page).results().count());
+        assertEquals(2, EXAMPLE.matcher(page).results().count());
         String current = EXAMPLE.matcher(page)
                 .replaceAll(example -> Matcher.quoteReplacement(page.substring(example.start(), example.start(2))
                         + run(0, example.group(1)).split("\n\n", -1)[1] + "\n```"));
