@@ -10,6 +10,7 @@ import io.paxos.model.NodeId;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.split.GroupRange;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -98,8 +99,8 @@ record NodeHandle<M extends StateMachine>(
     }
 
     @Override
-    public @Nullable String splitObstacle() {
-        return full == null ? null : SplitObstacles.ofReplica(full, host);
+    public @Nullable String splitObstacle(List<NodeId> olderHosts) {
+        return full == null ? null : SplitObstacles.ofReplica(full, host, olderHosts);
     }
 
     @Override

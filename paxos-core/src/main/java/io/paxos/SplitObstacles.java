@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.model.NodeId;
+import io.paxos.model.RevisedSplit;
 import io.paxos.snapshot.StoreArchive;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the reasons why a split would fail, before it pauses any key. */
@@ -21,7 +24,13 @@ final class SplitObstacles {
     }
 
     /** Returns why this replica cannot fork, or null. Reads the disk. */
-    static @Nullable String ofReplica(HostedGroup<?> replica, HostRuntime<?> host) {
+    static @Nullable String ofReplica(HostedGroup<?> replica, HostRuntime<?> host, List<NodeId> olderHosts) {
+        if (!olderHosts.isEmpty()
+                && replica.stateMachine() instanceof RevisedSplit store
+                && store.differsFromEarlierSplit()) {
+            return "its schema has a trigger, a virtual table or an action ON DELETE, which version 0.4.0 splits"
+                    + " differently; upgrade " + olderHosts + " first";
+        }
         String obstacle = ofMachine(replica.stateMachine());
         if (obstacle == null && !(replica.stateMachine() instanceof DiskStateMachine)) {
             MeasuredCapacity<?> sizes = new MeasuredCapacity<>(host);

@@ -11,13 +11,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Entry;
+import io.paxos.sqlite.KeyedSqliteStateMachine;
+import io.paxos.sqlite.SqliteDataException;
 import io.paxos.testing.TestHostCluster;
+import io.paxos.typed.Codec;
+import io.paxos.typed.Codecs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -121,6 +126,57 @@ class GroupSplitTest {
         }
         checks.forEach(Runnable::run);
         return sent;
+    }
+
+    /** A host without a free service cannot state its version, and so looks like one that runs 0.4.0. */
+    @Test
+    void storeThatAnOlderHostWouldDivideDifferentlyIsNotSplit() throws Exception {
+        try (var hosts = TestHostCluster.builder(group -> new Owners(group == 1 || group == 4 ? "CASCADE" : "RESTRICT"))
+                .hosts(3)
+                .groups(3)
+                .start()) {
+            PaxosHost<Owners> host = hosts.host(1);
+            assertEquals(4, host.splitGroup(1, TIMEOUT));
+            IntStream.range(0, 8).forEach(number -> hosts.host(3).advertise("service" + number, "address"));
+            hosts.await("n3 looks older", () -> hosts.hosts().stream()
+                    .noneMatch(each -> each.placement().allowsExchange2()));
+
+            String refusal = assertThrows(Exception.class, () -> host.splitGroup(1, TIMEOUT))
+                    .getMessage();
+
+            assertTrue(refusal.contains("which version 0.4.0 splits differently; upgrade [n3] first"), refusal);
+            host.splitGroup(2, TIMEOUT);
+            assertEquals(5, host.layout().groups().size());
+        }
+    }
+
+    private static final class Owners extends KeyedSqliteStateMachine<String, String, String, String> {
+        Owners(String action) {
+            super(
+                    Codecs.of(Codec.STRING, Codec.STRING),
+                    Map.of("owner", "name"),
+                    "CREATE TABLE owner(name PRIMARY KEY, parent REFERENCES owner ON DELETE " + action + ")");
+        }
+
+        @Override
+        protected String transact(String name, Entry entry) {
+            return update("INSERT INTO owner(name) VALUES(?)", name) + " rows";
+        }
+
+        @Override
+        protected String onDataError(String name, SqliteDataException error) {
+            return "refused";
+        }
+
+        @Override
+        protected List<byte[]> keysOf(String name) {
+            return List.of(bytes(name));
+        }
+
+        @Override
+        protected List<byte[]> keysOfQuery(String name) {
+            return keysOf(name);
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembershipEdits;
 import io.paxos.model.NodeId;
 import io.paxos.split.GroupRange;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -80,8 +81,12 @@ public interface HostedNode {
     /** Sets the action that wakes the replica's courier. It runs only when there is work. */
     default void setCourier(Runnable wake) {}
 
-    /** Returns why the replica cannot fork, or null. It may read the disk, so call it in the background. */
-    default @Nullable String splitObstacle() {
+    /**
+     * Returns why the replica cannot fork, or null. It may read the disk, so call it in the background.
+     *
+     * @param olderHosts the hosts that may apply the split with version 0.4.0
+     */
+    default @Nullable String splitObstacle(List<NodeId> olderHosts) {
         return "it cannot split";
     }
 

@@ -93,7 +93,7 @@ record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, Simulat
     }
 
     @Override
-    public @Nullable String splitObstacle() {
+    public @Nullable String splitObstacle(List<NodeId> olderHosts) {
         return null;
     }
 

@@ -5,12 +5,14 @@ import io.paxos.KeyedDiskStateMachine;
 import io.paxos.KeyedStateMachine;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
+import io.paxos.model.RevisedSplit;
 import io.paxos.model.emitted.EmittedEvents;
 import io.paxos.model.emitted.EventOverflow;
 import io.paxos.typed.Codecs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * @param <A> answers to queries
  */
 public abstract class KeyedSqliteStateMachine<C, R, Q, A> extends SqliteStateMachine<C, R, Q, A>
-        implements KeyedDiskStateMachine {
+        implements KeyedDiskStateMachine, RevisedSplit {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyedSqliteStateMachine.class);
 
@@ -115,6 +117,17 @@ public abstract class KeyedSqliteStateMachine<C, R, Q, A> extends SqliteStateMac
         for (String obstacle : database().retain(range)) {
             LOG.warn("a split has kept rows of the other group, and a command must delete them: {}", obstacle);
         }
+    }
+
+    /** Internal: only the host calls this. The scripts count too, because a migration may run during the split. */
+    @Override
+    public final boolean differsFromEarlierSplit() {
+        List<SqlText> definitions = new ArrayList<>(schema().statements(0, schema().lastVersion()));
+        database()
+                .select(
+                        "SELECT sql FROM main.sqlite_schema WHERE sql IS NOT NULL",
+                        row -> definitions.addAll(SqlText.split(row.text("sql"))));
+        return definitions.stream().anyMatch(SqlText::affectsSplit);
     }
 
     @Override

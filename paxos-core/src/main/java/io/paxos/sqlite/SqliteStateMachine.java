@@ -375,6 +375,10 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
         }
     }
 
+    final Schema schema() {
+        return schema;
+    }
+
     SqliteDatabase database() {
         SqliteDatabase open = database;
         if (open == null) {
