@@ -123,6 +123,12 @@ final class HostBackend implements KvBackend {
     }
 
     @Override
+    public byte @Nullable [] storeRefusal(int group, byte[] command) {
+        KvReplicas running = replicas;
+        return running == null ? null : running.storeRefusal(group, command);
+    }
+
+    @Override
     public int sessionCount() {
         KvReplicas running = replicas;
         return running == null ? 0 : running.sessionCount();

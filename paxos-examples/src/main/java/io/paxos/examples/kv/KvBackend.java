@@ -43,6 +43,9 @@ interface KvBackend extends AutoCloseable {
     /** Returns the size of all stores together, in bytes. */
     long storeBytes();
 
+    /** Returns the error reply if a store of the group has no space for an encoded command, or else null. */
+    byte @Nullable [] storeRefusal(int group, byte[] command);
+
     /** Returns the size of all session tables together. */
     int sessionCount();
 

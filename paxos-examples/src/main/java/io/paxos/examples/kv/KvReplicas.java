@@ -144,12 +144,18 @@ final class KvReplicas implements AutoCloseable {
 
     /** Returns the error reply if a voter of the key's group has no space for an encoded command, or else null. */
     byte @Nullable [] storeRefusal(byte[] key, byte[] command) {
-        ClusterLayout layout = host.layout();
-        GroupLayout group = layout.groupOfHashSlot(HashSlots.of(key)).orElseThrow();
-        KvReplica own = byGroup.get(group.number());
+        return storeRefusal(
+                host.layout().groupOfHashSlot(HashSlots.of(key)).orElseThrow().number(), command);
+    }
+
+    /** Like {@link #storeRefusal(byte[], byte[])}, for the number of a group. */
+    byte @Nullable [] storeRefusal(int group, byte[] command) {
+        KvReplica own = byGroup.get(group);
         StoreGate gate = own == null ? new StoreGate(bound, () -> 0) : own.storeGate;
         if (own == null) {
-            otherFullHosts(layout).filter(group.voters()::contains).findFirst().ifPresent(gate::setFullVoter);
+            ClusterLayout layout = host.layout();
+            List<NodeId> voters = layout.group(group).map(GroupLayout::voters).orElse(List.of());
+            otherFullHosts(layout).filter(voters::contains).findFirst().ifPresent(gate::setFullVoter);
         }
         return gate.refusal(command, gate.usedBytes());
     }

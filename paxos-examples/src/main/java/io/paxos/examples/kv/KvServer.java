@@ -16,10 +16,12 @@ import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.guard.MemoryBudget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -199,6 +201,8 @@ final class KvServer implements AutoCloseable {
         if (settings.clientPort() != 0) {
             NettyClientEndpoint newEndpoint = started.connect(
                             security.applyTo(NettyClientEndpoint.on(settings.host(), settings.clientPort())))
+                    .commandFilter((group, command) -> Optional.ofNullable(backend.storeRefusal(group, command))
+                            .map(reply -> new String(reply, 1, reply.length - 1, StandardCharsets.UTF_8).strip()))
                     .logReads(settings.log().allowsReads())
                     .connectionsMax(ServerLimits.ENDPOINT_CONNECTIONS_MAX)
                     .bufferBytesMax(settings.clientBufferBytes())

@@ -56,7 +56,7 @@ final class NodeBackend implements KvBackend {
         OnceSessions sessions = new OnceSessions(
                 started.clients(),
                 () -> started.read(ReadLevel.LINEARIZABLE, stateMachine::storeBytes),
-                command -> settings.storeBound().refusal(command, stateMachine.storeBytes()),
+                command -> storeRefusal(0, command),
                 security.newQuota(started.clients()::sessionCensus),
                 settings.onceTimeout(),
                 settings.timeout());
@@ -88,6 +88,11 @@ final class NodeBackend implements KvBackend {
     @Override
     public long storeBytes() {
         return stateMachine.storeBytes();
+    }
+
+    @Override
+    public byte @Nullable [] storeRefusal(int group, byte[] command) {
+        return settings.storeBound().refusal(command, stateMachine.storeBytes());
     }
 
     @Override

@@ -3,9 +3,13 @@ package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.Outcome;
 import io.paxos.PaxosNode;
+import io.paxos.ReplicatedLog;
+import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.ClusterId;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
@@ -33,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 
@@ -136,6 +141,40 @@ class GroupServerTest {
                 assertEquals("+OK", client.ask("SET " + two + " v"));
             }
             assertEquals(1, hosts.server(1).backend().sessionCount());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clientPortRefusesWritesToAFullStoreUntilKeysAreDeleted(boolean hasGroups) throws Exception {
+        try (KvHosts hosts = hasGroups ? hostsOf(1) : new KvHosts(home, 1)) {
+            hosts.embed(1, "--client-port=" + hosts.sparePort(1), "--store-bytes-max=1000");
+            byte[] key = {'a'};
+            byte[] increment = KvCommand.add(new byte[] {'b'}, 1).encode();
+            try (PaxosClient client = PaxosClient.builder()
+                    .address("127.0.0.1", hosts.sparePort(1))
+                    .connect()) {
+                ReplicatedLog ofA = hasGroups ? client.forKey("a") : client;
+                ReplicatedLog ofB = hasGroups ? client.forKey("b") : client;
+                ofA.submitAndWait(
+                        KvCommand.of(Operation.SET, key, new byte[1_000]).encode(), KvHosts.TIMEOUT);
+                assertTrue(hosts.server(1).backend().storeBytes() > 1_000);
+
+                Outcome refused = ofB.executeAndWait(increment, KvHosts.TIMEOUT);
+                assertInstanceOf(Outcome.Refused.class, refused);
+                assertTrue(refused.toString().contains("OOM command not allowed"), refused::toString);
+                if (hasGroups) {
+                    var transaction = client.transaction()
+                            .add(key, KvCommand.of(Operation.DEL, key).encode())
+                            .add(new byte[] {'b'}, increment);
+                    String outcome = transaction.commit(KvHosts.TIMEOUT).get().toString();
+                    assertTrue(outcome.contains("OOM command not allowed"), outcome);
+                }
+
+                ofA.submitAndWait(KvCommand.of(Operation.DEL, key).encode(), KvHosts.TIMEOUT);
+                assertEquals(0, hosts.server(1).backend().storeBytes());
+                assertEquals(":1\r\n", OptionParser.text(ofB.submitAndWait(increment, KvHosts.TIMEOUT)));
+            }
         }
     }
 

@@ -41,6 +41,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +87,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
             Map<NodeId, Address> addresses,
             boolean logReads,
             @Nullable EndpointGuard guard,
+            @Nullable BiFunction<Integer, byte[], Optional<String>> commandFilter,
             @Nullable TlsFactory tls,
             boolean tlsOptional,
             Sockets sockets,
@@ -100,6 +102,9 @@ public final class NettyClientEndpoint implements AutoCloseable {
                 new RateLimitedLog(LOG, System::nanoTime),
                 logReads,
                 guard);
+        if (commandFilter != null) {
+            context.filterCommands(commandFilter);
+        }
         this.tlsOptional = tlsOptional;
         handshakes = new HandshakeExecutor(threadName);
         EventLoopGroup group = sharedGroup != null

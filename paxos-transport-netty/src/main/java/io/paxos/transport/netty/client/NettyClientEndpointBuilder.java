@@ -28,7 +28,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +60,7 @@ public final class NettyClientEndpointBuilder {
     private boolean tlsOptional;
     private @Nullable ClientGuard guard;
     private @Nullable GroupGuard groupGuard;
+    private @Nullable BiFunction<Integer, byte[], Optional<String>> commandFilter;
     private int userSessionsMax = SessionQuota.SESSIONS_DEFAULT;
     private @Nullable Sockets sockets;
     private @Nullable EventLoopGroup eventLoopGroup;
@@ -152,6 +155,19 @@ public final class NettyClientEndpointBuilder {
     public NettyClientEndpointBuilder guard(ClientGuard guard, GroupGuard groupGuard) {
         this.groupGuard = Objects.requireNonNull(groupGuard, "groupGuard");
         return guard(guard);
+    }
+
+    /**
+     * Lets the application refuse commands for a reason that can change, such as a full store. {@code validate} cannot
+     * do that, because it must not read the state. The client reports a refused command as invalid. If an earlier copy
+     * may have passed, it reports the real outcome, or an unknown one.
+     *
+     * @param filter gets the group, or 0 for one log, and each command, also within a transaction. It returns
+     *     the reason for a refusal. It runs on an event loop, and must not block or throw. It may see a command again
+     */
+    public NettyClientEndpointBuilder commandFilter(BiFunction<Integer, byte[], Optional<String>> filter) {
+        commandFilter = Objects.requireNonNull(filter, "filter");
+        return this;
     }
 
     /**
@@ -326,6 +342,17 @@ public final class NettyClientEndpointBuilder {
         Sockets selected = sockets != null ? sockets : NativeSockets.suits(loops) ? Sockets.preferred() : Sockets.NIO;
         EndpointGuard logins = guard == null ? null : new EndpointGuard(guard, groupGuard, node, userSessionsMax);
         return new NettyClientEndpoint(
-                bind, node, host, limits, addresses, logReads, logins, tls, tlsOptional, selected, loops);
+                bind,
+                node,
+                host,
+                limits,
+                addresses,
+                logReads,
+                logins,
+                commandFilter,
+                tls,
+                tlsOptional,
+                selected,
+                loops);
     }
 }

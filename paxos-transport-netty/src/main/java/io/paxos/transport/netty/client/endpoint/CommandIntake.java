@@ -59,6 +59,10 @@ final class CommandIntake {
      * @throws IllegalArgumentException if the batch contains a command that no client may send
      */
     boolean offer(EndpointSessions sessions) {
+        // A check at the arrival could reject a copy as never forwarded, while an earlier copy waits in this batch.
+        if (sessions.filtersAny(batch)) {
+            batch = sessions.rejectInvalid(batch);
+        }
         try {
             refused = !gateway.submit(batch);
         } catch (IllegalArgumentException invalid) {

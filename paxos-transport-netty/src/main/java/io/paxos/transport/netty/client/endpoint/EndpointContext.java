@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The state that all connections of an endpoint share. Thread-safe. */
@@ -39,6 +40,8 @@ public final class EndpointContext {
     private final Set<EndpointConnection> admittedConnections = ConcurrentHashMap.newKeySet();
     private final AtomicLong queuedResultBytes = new AtomicLong();
     private final AtomicBoolean closed = new AtomicBoolean();
+
+    private volatile @Nullable CommandFilter filter;
 
     /** Guarded by this. All logs of the endpoint share it. */
     private @Nullable PageBudget pages;
@@ -95,6 +98,16 @@ public final class EndpointContext {
                 ? new EndpointRequests(
                         this, new NodeChannel(connection, 0, node, null), channel, account, connection::keptBytes)
                 : new HostRequests(this, host, connection, channel, account);
+    }
+
+    /** Sets the application's filter. Call it before the port opens. */
+    public void filterCommands(BiFunction<Integer, byte[], Optional<String>> refusals) {
+        filter = new CommandFilter(refusals);
+    }
+
+    @Nullable
+    CommandFilter filter() {
+        return filter;
     }
 
     boolean hasGroups() {

@@ -206,8 +206,17 @@ final class EndpointSessions {
                 || node.node().quota().reserve(node.login().user(), session.idInLog());
     }
 
-    /** Rejects the first invalid command of each session. Returns the commands that may still reach the log. */
+    /** Returns whether the application's filter refuses one of the commands. */
+    boolean filtersAny(List<Command> commands) {
+        CommandFilter filter = endpoint.filter();
+        return filter != null
+                && commands.stream().anyMatch(command -> filter.refusalOf(node.group(), command)
+                        .isPresent());
+    }
+
+    /** Rejects the first invalid or filtered command of each session. Returns those that may still reach the log. */
     List<Command> rejectInvalid(List<Command> commands) {
+        CommandFilter filter = endpoint.filter();
         List<Command> valid = new ArrayList<>();
         for (Command command : commands) {
             EndpointSession session = sessionsByIdInLog.get(command.session());
@@ -220,6 +229,9 @@ final class EndpointSessions {
                         case TRANSACTION -> node.gateway().validateTransaction(command);
                         default -> Optional.empty();
                     };
+            if (reason.isEmpty() && filter != null) {
+                reason = filter.refusalOf(node.group(), command);
+            }
             if (reason.isPresent()) {
                 session.reject(command.sequence(), reason.get());
             } else {
