@@ -172,7 +172,9 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
 
     @Override
     public final int requiredRelease(byte[] command) {
-        return releaseFor(codecs.commands().decode(command));
+        int required = releaseFor(codecs.commands().decode(command));
+        // Typed machines begin with release 1. So its commands need not wait for the report of a member that is down.
+        return required == 1 && release() == 1 ? 0 : required;
     }
 
     @Override

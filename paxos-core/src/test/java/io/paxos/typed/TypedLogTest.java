@@ -155,6 +155,17 @@ class TypedLogTest {
         }
     }
 
+    @Test
+    void theCommandsOfTheFirstReleaseDoNotWaitForAMemberThatIsDown() {
+        try (TestCluster<StateMachine> cluster =
+                TestCluster.of(3, () -> Sums.machine().withRelease(1, amount -> 1))) {
+            cluster.stop(cluster.node(3));
+            PaxosNode restarted = cluster.restart(cluster.node(1));
+
+            assertEquals(5, Sums.CODECS.on(restarted).submit(5L).join());
+        }
+    }
+
     private static List<Integer> releasesAt(PaxosNode node) {
         return node.status().membership().members().stream()
                 .map(member -> member.release().orElse(-1))
