@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Transactions and messages meet the same checks as commands: the releases of the members, and a full witness. */
@@ -153,6 +154,33 @@ class AdmissionOnHostsTest {
                     () -> transact(cluster.host(1), "ten", TIMEOUT) instanceof TransactionOutcome.Committed);
             cluster.awaitEqualState();
             assertEquals(13, countOf(cluster.host(4).log(2)));
+        }
+    }
+
+    /** A host without a free service cannot state its version, so the others take it for one of 0.4.0. */
+    private static void hideVersion(PaxosHost<?> host) {
+        IntStream.range(0, 8).forEach(service -> host.advertise("service" + service, "localhost:1"));
+    }
+
+    @Test
+    void aHostAsksEachReplicaIfNoneCanAnswerForItsGroup() {
+        try (var cluster = startRelease1()) {
+            PaxosHost<Counter> caller = upgrade(cluster, 1);
+            List.of(upgrade(cluster, 2), upgrade(cluster, 3), cluster.host(4))
+                    .forEach(AdmissionOnHostsTest::hideVersion);
+            cluster.await(
+                    "the services",
+                    () -> caller.layout().hosts().stream()
+                                    .filter(host -> host.addresses().size() == 8)
+                                    .count()
+                            == 3);
+
+            var refused = assertInstanceOf(TransactionOutcome.Refused.class, transact(caller, "ten", TIMEOUT));
+            assertTrue(refused.toString().contains(NEEDS_RELEASE + "[n4]"), refused::toString);
+
+            hideVersion(upgrade(cluster, 4));
+            cluster.await("the commit", () -> transact(caller, "ten", TIMEOUT) instanceof TransactionOutcome.Committed);
+            assertEquals(10, countOf(caller.log(2)));
         }
     }
 

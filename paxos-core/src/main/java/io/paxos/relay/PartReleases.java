@@ -28,8 +28,8 @@ public final class PartReleases {
 
     /** Sends calls to other groups. Any thread may use it. */
     interface Calls {
-        /** Passes on the answer, or null after a timeout. */
-        void call(int group, byte[] request, Consumer<byte @Nullable []> completion);
+        /** Passes on why the group lacks the release, the empty string if it has it, or null after a timeout. */
+        void ask(int group, int release, Consumer<@Nullable String> completion);
 
         /** Runs the action after a timeout. */
         void runLater(Runnable action);
@@ -135,22 +135,17 @@ public final class PartReleases {
                 return known;
             }
         }
-        byte[] request = FieldBuffer.empty()
-                .putByte(ASK_RELEASE)
-                .putInt(question.release)
-                .toArray();
-        calls.call(question.group, request, answer -> onAnswer(question, answer));
+        calls.ask(question.group, question.release, reason -> onAnswer(question, reason));
         return ASKING;
     }
 
-    private synchronized void onAnswer(Question question, byte @Nullable [] answer) {
-        String reason = answer == null ? "" : FieldBuffer.read(ByteBuffer.wrap(answer), FieldBuffer::getText);
-        if (!reason.isEmpty()) {
+    private synchronized void onAnswer(Question question, @Nullable String reason) {
+        if (reason != null && !reason.isEmpty()) {
             objections.put(question, new Objection(Objection.Cause.BLOCKED, reason));
             calls.runLater(() -> forget(question));
             return;
         }
-        if (answer != null) {
+        if (reason != null) {
             confirmed.merge(question.group, question.release, Math::max);
         }
         forget(question);
@@ -158,6 +153,14 @@ public final class PartReleases {
 
     private synchronized void forget(Question question) {
         objections.remove(question);
+    }
+
+    static byte[] requestFor(int release) {
+        return FieldBuffer.empty().putByte(ASK_RELEASE).putInt(release).toArray();
+    }
+
+    static @Nullable String reasonIn(byte @Nullable [] answer) {
+        return answer == null ? null : FieldBuffer.read(ByteBuffer.wrap(answer), FieldBuffer::getText);
     }
 
     /** Answers a question with the replica's objection, or with an empty text. Returns false for any other call. */

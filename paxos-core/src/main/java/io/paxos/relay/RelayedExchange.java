@@ -205,9 +205,22 @@ public final class RelayedExchange {
 
     private final class CallsForReleases implements PartReleases.Calls {
         @Override
-        public void call(int group, byte[] request, Consumer<byte @Nullable []> completion) {
-            ports.execute(() -> execute(() -> RelayedExchange.this.call(
-                    group, request, nowMillis + parts.settings().answerMillis(), completion)));
+        public void ask(int group, int release, Consumer<@Nullable String> completion) {
+            ports.execute(() -> execute(() -> askNow(group, release, completion)));
+        }
+
+        private void askNow(int group, int release, Consumer<@Nullable String> completion) {
+            GroupRecord listed = isClosed ? null : ports.placement().groups().get(group);
+            GroupRecord.Log log = listed == null ? null : listed.log();
+            if (listed != null && log != null && ReleaseSurvey.isNeededFor(listed, parts)) {
+                new ReleaseSurvey(RelayedExchange.this, parts, release, completion).begin(listed, log, nowMillis);
+            } else {
+                call(
+                        group,
+                        PartReleases.requestFor(release),
+                        nowMillis + parts.settings().answerMillis(),
+                        answer -> completion.accept(PartReleases.reasonIn(answer)));
+            }
         }
 
         @Override
