@@ -92,7 +92,9 @@ class CommandRulesTest {
                 new ExchangeCommand.Receipt(route, Position.FIRST),
                 new ExchangeCommand.Lookup(2, ExchangeCommand.Existence.EXISTS, Position.FIRST),
                 new ExchangeCommand.Pause(0),
-                new ExchangeCommand.Unlock(1, false));
+                new ExchangeCommand.Unlock(1, false),
+                new ExchangeCommand.Upgrade(),
+                new ExchangeCommand.NarrowHold(new Envelope.Target(0), List.of()));
 
         beginning.forEach(each -> assertEquals(List.of(COMMAND), ExchangeValidator.newCommandsOf(each)));
         continuing.forEach(each -> assertEquals(List.of(), ExchangeValidator.newCommandsOf(each)));
