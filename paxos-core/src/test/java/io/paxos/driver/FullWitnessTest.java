@@ -146,6 +146,23 @@ class FullWitnessTest {
     }
 
     @Test
+    void aFollowerThatCannotReachTheWitnessStoresAnAddressTogetherWithAWrite() {
+        writeWithout(3, 4);
+        TurnedNode follower = fullFollower();
+        cluster.lost = sent ->
+                sent.to().equals(follower.self.node()) && sent.frame().message() instanceof Message.WitnessState;
+        cluster.runUntil(
+                "the report is outdated",
+                () -> !follower.driver.snapshots().witnessLog().isFull());
+        cluster.join(6);
+        follower.submit("x", 60_000);
+
+        List<ChangeOutcome> repair = change(follower, new Edit(EditKind.ADD_LEARNER, new NodeId(6), "127.0.0.1:6"));
+
+        assertInstanceOf(ChangeOutcome.Done.class, repair.get(0));
+    }
+
+    @Test
     void aLearnerKnowsThatTheWitnessIsFull() {
         writeWithout(3, 4);
         TurnedNode learner = cluster.join(6);

@@ -130,6 +130,21 @@ class UnknownReleaseTest {
     }
 
     @Test
+    void aRollbackCountsWhileAnotherMemberIsSilent() {
+        upgradeAll();
+        cluster.lost = sent -> sent.frame().message() instanceof Message.MemberState state && state.release() == 2;
+        upgrade(2);
+        cluster.settle();
+
+        cluster.release = 1;
+        cluster.restart(3, ++boot);
+        cluster.settle();
+        cluster.run(1_000);
+
+        assertEquals(refusal("upgrade [n3]"), outcomeOf(cluster.node(1).submit("refund", TIMEOUT_MILLIS, 2)));
+    }
+
+    @Test
     void aWitnessThatIsDownHasNoReleaseToWaitFor() {
         cluster.makeWitness(3);
         cluster.settle();

@@ -43,6 +43,14 @@ class PlacementTest {
     }
 
     @Test
+    void version2OfTheExchangeNeedsEveryHost() {
+        Placement first = Placements.withUsage(planned(2, 0, 1, 1), 1, HostUsage.UNKNOWN);
+
+        assertFalse(first.allowsExchange2());
+        assertTrue(Placements.withUsage(first, 2, HostUsage.UNKNOWN).allowsExchange2());
+    }
+
+    @Test
     void theLastReportFoundsAGroupAndNoLaterOneDoes() {
         Placement first = planned(3, 0, 1, 3);
         Placement two = accepted(first, reports(formatted(first, 1, 1, 1), formatted(first, 1, 2, 2)));

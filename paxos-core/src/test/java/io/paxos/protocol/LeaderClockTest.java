@@ -74,6 +74,14 @@ class LeaderClockTest {
     }
 
     @Test
+    void aLeaderWithAFullDiskRecordsNoTime() {
+        lead();
+        run(20_000);
+
+        assertEquals(List.of(), acceptsTo(B, a.step(new Event.HealthChanged(false, false, true))));
+    }
+
+    @Test
     void aShortIdleTimeCostsATransferNoSlot() {
         lead();
         run(990);

@@ -210,6 +210,26 @@ class HostLogScenesTest {
     }
 
     @Test
+    void replicaThatHasJoinedButStagedNothingOpens() throws IOException {
+        a.journal.close();
+        a.open();
+        for (int round = 0; round < 8 && !isFlagged(a); round++) {
+            b.vote(10);
+            assertFalse(a.vote(10));
+            rig.writeBatch();
+            a.journal.prepare();
+        }
+        assertTrue(isFlagged(a));
+        rig.crash(true);
+        rig.openLog();
+        a.openAndCheck();
+    }
+
+    private static boolean isFlagged(HostLogRig.Voter voter) {
+        return (voter.disk.copy().get("identity")[11] & 16) != 0;
+    }
+
+    @Test
     void directoryThatIsOlderThanTheLogIsRefused() throws IOException {
         a.journal.close();
         Map<String, byte[]> older = a.disk.copy();
