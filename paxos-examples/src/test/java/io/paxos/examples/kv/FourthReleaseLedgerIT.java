@@ -163,6 +163,7 @@ class FourthReleaseLedgerIT {
                 .directory(directory.resolve("restored"))
                 .start()) {
             restored.awaitReady(TIMEOUT);
+            BackupDates.fixAge(directory.resolve("backup"));
             restored.restoreStoppedGroups(directory.resolve("backup"), new BackupListener() {}, TIMEOUT);
             awaitBalances(restored, balances("backup"));
         }

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.transport.netty.Ports;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,8 @@ final class RestoreTarget {
     }
 
     /** Restores all groups into a server that was started with {@code --restoring}. */
-    static void restoreAllGroups(Path backups, int port) {
+    static void restoreAllGroups(Path backups, int port) throws IOException {
+        BackupDates.fixAge(backups);
         String address = "127.0.0.1:" + port;
         KvCluster.await(
                 "the stopped groups",

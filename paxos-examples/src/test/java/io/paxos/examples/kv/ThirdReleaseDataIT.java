@@ -196,6 +196,7 @@ class ThirdReleaseDataIT {
 
     private KvServer restore(String source, int port) throws Exception {
         Archives.extract(ARCHIVES.resolve("ed6c8c23-disk.zip"), home);
+        BackupDates.fixAge(home.resolve(source));
         String from = "--from=" + home.resolve(source);
         CommandRun.of("restore", from, "--to=" + home.resolve("restored"), "--id=n1", "--cluster-name=restored")
                 .assertSucceeded();
