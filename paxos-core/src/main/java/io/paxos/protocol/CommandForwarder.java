@@ -148,7 +148,7 @@ final class CommandForwarder {
         return refused;
     }
 
-    /** A node that cannot reach the witness does not vouch. The writes that travel with its repair pass once. */
+    /** A node that cannot reach the witness does not vouch. The writes that travel with its start or repair pass. */
     private boolean passesWitnessGate(List<Command> ofSession) {
         if (ofSession.stream().anyMatch(each -> treatmentOf(each) == AtFullWitness.PASSES)) {
             return true;
@@ -157,7 +157,12 @@ final class CommandForwarder {
                 && ofSession.stream().allMatch(each -> shared.witnessGate.admit(each.kind(), each.payload().length));
     }
 
+    /** A node opens its session once for each start, and is not ready before that. */
     private static AtFullWitness treatmentOf(Command command) {
-        return CommandRules.of(command.kind()).atFullWitness();
+        boolean startsNode =
+                command.kind() == Command.Kind.SESSION_OPEN && command.session().owner() != 0;
+        return startsNode
+                ? AtFullWitness.PASSES
+                : CommandRules.of(command.kind()).atFullWitness();
     }
 }

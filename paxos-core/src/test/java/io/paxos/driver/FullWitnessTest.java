@@ -162,6 +162,21 @@ class FullWitnessTest {
         assertInstanceOf(ChangeOutcome.Done.class, repair.get(0));
     }
 
+    /** A follower of version 0.4.0 looks the same to the leader, because it never vouches. */
+    @Test
+    void aRestartedFollowerThatCannotReachTheWitnessBecomesReadyDespiteAnEarlyWrite() {
+        writeWithout(3, 4);
+        NodeId follower = fullFollower().self.node();
+        cluster.lost = sent -> sent.to().equals(follower) && sent.frame().message() instanceof Message.WitnessState;
+        TurnedNode restarted = cluster.restart(follower.number(), 2);
+        cluster.tick();
+
+        restarted.submit("x", 60_000);
+        cluster.run(5_000);
+
+        assertTrue(restarted.driver.status().ready());
+    }
+
     @Test
     void aLearnerKnowsThatTheWitnessIsFull() {
         writeWithout(3, 4);
