@@ -53,6 +53,24 @@ final class RestoreTimingTest {
     }
 
     @Test
+    void aCommitTimeInTheFutureDoesNotHideTheAgeOfTheBackup() throws IOException {
+        timing.useBackupDate(NOW_MICROS / 1_000 - HOUR_MILLIS);
+
+        assertTrue(writes(Batch.noOp(AGREED_MILLIS + HOUR_MILLIS).encode(), NOW_MICROS + 1_000 * HOUR_MILLIS));
+    }
+
+    @Test
+    void aGroupKeepsACommitTimeThatItsClusterHasReached() throws IOException {
+        Value reset = new RestoreMark(RestoreMark.Kind.RESET_COMMIT_TIME, NOW_MICROS).encode();
+        timing.resetsCommitTime = true;
+        timing.isGroup = true;
+        timing.clusterMicros = NOW_MICROS + 1_000 * HOUR_MILLIS;
+
+        assertFalse(writes(reset, timing.clusterMicros));
+        assertTrue(writes(reset, timing.clusterMicros + 1_000 * HOUR_MILLIS));
+    }
+
+    @Test
     void onlyAnOldSourceInANewClusterGetsAMarkForItsSessions() throws IOException {
         timing.useBackupDate(NOW_MICROS / 1_000 - 60_000);
         assertFalse(writes(new RestoreMark(RestoreMark.Kind.EXTEND_SESSIONS, 60_000).encode(), 0));

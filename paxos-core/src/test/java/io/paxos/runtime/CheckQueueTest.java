@@ -86,6 +86,29 @@ class CheckQueueTest {
     }
 
     @Test
+    void overtakenCheckThatHangsInItsNextCommandHoldsBackTheCopiesOfThatOne() {
+        CompletableFuture<Boolean> isInFirst = new CompletableFuture<>();
+        CompletableFuture<Boolean> firstEnds = new CompletableFuture<>();
+        CompletableFuture<Admission> second = new CompletableFuture<>();
+        threaded.tryExecute(1, () -> {
+            isInFirst.complete(threaded.admit(new byte[] {1}) == Admission.VALIDATE);
+            firstEnds.join();
+            second.complete(threaded.admit(new byte[] {2}));
+            resumed.join();
+        });
+        assertTrue(isInFirst.join());
+        nowNanos.set(CheckQueue.OVERTAKE_NANOS);
+        assertEquals(Admission.DROP, check(1).join());
+
+        firstEnds.complete(true);
+        assertEquals(Admission.VALIDATE, second.join());
+        nowNanos.addAndGet(CheckQueue.OVERTAKE_NANOS);
+
+        assertEquals(Admission.VALIDATE, check(1).join());
+        assertEquals(Admission.DROP, check(2).join());
+    }
+
+    @Test
     void hangingChecksOccupyABoundedNumberOfThreads() {
         for (int hanging = 1; hanging <= CheckQueue.OVERTAKEN_MAX + 1; hanging++) {
             check(-hanging).join();

@@ -117,6 +117,22 @@ class SqliteSplitTest {
     }
 
     @Test
+    void splitDoesNotHideARowThatAnotherProcessHasChanged() throws Exception {
+        try (SqlConnection writer = new SqlConnection(directory);
+                SqlConnection other = new SqlConnection(directory)) {
+            SchemaState state = new SchemaState(writer, new Schema(POSTS), new KeyColumns(KEYS));
+            assertTrue(SchemaState.isIntact(writer));
+            other.run("UPDATE shared SET n = 3");
+            writer.begin();
+
+            assertEquals(List.of(), state.retain(OF_ANN));
+            state.save();
+
+            assertFalse(SchemaState.isIntact(writer));
+        }
+    }
+
+    @Test
     void chainThatIsDeeperThanACascadeMayBeIsDivided() throws IOException {
         split(POSTS + """
                 CREATE TABLE extra(id INTEGER PRIMARY KEY, owner TEXT, earlier REFERENCES extra ON DELETE CASCADE);

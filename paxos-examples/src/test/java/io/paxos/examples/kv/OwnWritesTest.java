@@ -49,6 +49,14 @@ class OwnWritesTest {
     }
 
     @Test
+    void aWriteWithAnUnknownOutcomeLeavesNoReplicaCurrent() {
+        writes.onReply(WRITE, LOCAL, replica, OK);
+        writes.onReply(WRITE, LOCAL, replica, RespReply.error("UNKNOWN outcome unknown"));
+
+        assertEquals(LINEARIZABLE, levelOn(replica));
+    }
+
+    @Test
     void aRefusedWriteKeepsWeakReadsAvailableAndFlushWritesAllKeys() {
         writes.onReply(WRITE, LOCAL, null, RespReply.error("TRYAGAIN no leader"));
         assertEquals(LOCAL, levelOn(null));
