@@ -54,6 +54,7 @@ final class ConsistentBackup {
     private static final int ROUNDS_MAX = 64;
 
     private static final long PAUSE_MILLIS = 1_000;
+    private static final long FOUNDING_WAIT_MILLIS = 10_000;
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(1);
     private static final Duration TIME_TIMEOUT = Duration.ofSeconds(30);
 
@@ -154,15 +155,44 @@ final class ConsistentBackup {
             written.put(file, new BackupInfo(slot, Files.size(file)));
             slots.put(group, slot);
         }
+        placement.groups().values().stream()
+                .filter(ConsistentBackup::isUnfoundedTenant)
+                .forEach(group -> listener.warning("group " + group.number() + " is left out. It is empty, and waits"
+                        + " for its first start on " + group.unreportedHosts()));
         files.writeManifest(new BackupManifest(CommitTimes.toInstant(cut.micros()), slots, placement.deletedGroups()));
         return new BackupReport(written, List.copyOf(slots.keySet()), List.of());
     }
 
-    private Placement confirmedPlacement() throws IOException, InterruptedException {
-        Placement placement = await(
-                        "confirm the list of groups",
-                        host.placementNode().read(ReadLevel.LINEARIZABLE, host::placement))
+    private Placement readPlacement() throws IOException, InterruptedException {
+        return await("confirm the list of groups", host.placementNode().read(ReadLevel.LINEARIZABLE, host::placement))
                 .value();
+    }
+
+    /** The caller of {@code createGroup} expects its group in the next backup, unless a host is down. */
+    private boolean startsSoon(GroupRecord group) {
+        return isUnfoundedTenant(group) && group.unreportedHosts().stream().allMatch(host.runtime()::isReachable);
+    }
+
+    private static boolean isUnfoundedTenant(GroupRecord group) {
+        return group.phase() == GroupRecord.Phase.FOUNDING && !group.isUnborn();
+    }
+
+    private Placement confirmedPlacement() throws IOException, InterruptedException {
+        Placement placement = readPlacement();
+        List<Integer> starting = placement.groups().values().stream()
+                .filter(this::startsSoon)
+                .map(GroupRecord::number)
+                .toList();
+        if (!starting.isEmpty()) {
+            var unused = host.runtime()
+                    .thread
+                    .await(
+                            () -> starting.stream()
+                                    .map(number -> host.placement().groups().get(number))
+                                    .noneMatch(group -> group != null && startsSoon(group)),
+                            FOUNDING_WAIT_MILLIS);
+            placement = readPlacement();
+        }
         for (GroupRecord group : placement.groups().values()) {
             if (group.log() == null && group.phase() != GroupRecord.Phase.FOUNDING) {
                 throw new IOException("group " + group.number() + " is stopped; run group restore or group delete. An"
