@@ -202,6 +202,24 @@ class HostMetricsTest {
         }
     }
 
+    @Test
+    void aBindingReplacesTheApplicationsPlaceholder() {
+        var meters = new SimpleMeterRegistry();
+        try (var cluster = TestHostCluster.builder(group -> new Accounts())
+                .hosts(1)
+                .groups(1)
+                .start()) {
+            PaxosHost<Accounts> host = cluster.host(1);
+            Gauge.builder("paxos.ready", () -> 0)
+                    .tags("cluster", host.cluster().name(), "node", "n1")
+                    .register(meters);
+
+            new PaxosMetrics(host).bindTo(meters);
+
+            assertEquals(1, meters.get("paxos.ready").gauge().value());
+        }
+    }
+
     /** Waits until the meter shows these transactions, as the running host does. */
     private static void commitTransactions(PaxosHost<?> host, int count, SimpleMeterRegistry meters) {
         for (int i = 0; i < count; i++) {

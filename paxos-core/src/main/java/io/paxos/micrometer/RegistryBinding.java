@@ -93,6 +93,19 @@ final class RegistryBinding implements NodeTimings {
             earlier.forEach(registry::remove);
             earlier.clear();
         }
+        removePlaceholders();
+    }
+
+    /** An application can register meters such as {@code paxos.ready} itself, for the time until its node runs. */
+    private void removePlaceholders() {
+        Set<String> names = new HashSet<>();
+        server.metrics().all().forEach(metric -> names.add(metric.name()));
+        for (Meter meter : registry.getMeters()) {
+            if (names.contains(meter.getId().getName())
+                    && nodeTags.stream().allMatch(meter.getId().getTags()::contains)) {
+                registry.remove(meter);
+            }
+        }
     }
 
     private void registerTimers() {
