@@ -93,6 +93,11 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
     }
 
     @Override
+    public boolean isOutdated() {
+        return node.validator.releases().hasLaterThan(release());
+    }
+
+    @Override
     public boolean isWitnessFull() {
         return node.runtime().isWitnessFull();
     }

@@ -20,6 +20,11 @@ public record MemberReleases(Map<NodeId, Integer> byNode, List<NodeId> silent, i
     /** The view of a node that does not know its members yet. */
     public static final MemberReleases NONE = new MemberReleases(Map.of(), List.of(), 0, true);
 
+    /** Returns whether a member has reported a higher release than this one. */
+    public boolean hasLaterThan(int release) {
+        return byNode.values().stream().anyMatch(reported -> reported > release);
+    }
+
     /** Returns why a command that needs this release must not enter the log now, or null. */
     public @Nullable Objection objectionTo(int required) {
         if (required <= common) {

@@ -2,6 +2,7 @@
 package io.paxos.relay;
 
 import io.paxos.exchange.ExchangeCodec;
+import io.paxos.exchange.ExchangeCommand.Delivery;
 import io.paxos.exchange.ExchangeValidator;
 import io.paxos.model.Command;
 import io.paxos.model.admission.CommandRules;
@@ -14,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the {@link CommandRules} to a relayed command. The methods call the state machine, and so may block. */
 final class RelayAdmission {
+
+    /** The refusal of a message is final. So an old replica leaves it to the code that may know the command. */
+    private static final Objection OUTDATED =
+            new Objection(Objection.Cause.BLOCKED, "only a replica with the latest release can refuse a message");
 
     private RelayAdmission() {}
 
@@ -58,6 +63,9 @@ final class RelayAdmission {
         }
         List<Objection> temporary = new ArrayList<>(0);
         Command marked = validatorOf(replica).mark(command, temporary::add);
+        if (!marked.equals(command) && replica.isOutdated() && ExchangeCodec.decode(command) instanceof Delivery) {
+            return OUTDATED;
+        }
         if (!temporary.isEmpty()) {
             return temporary.get(0);
         }

@@ -111,6 +111,12 @@ final class SimulatedRelayTarget implements RelayTarget {
         return required > release() ? Objection.needsRelease(required, "a simulated replica") : null;
     }
 
+    /** Only the relays of simulated hosts differ in their releases. */
+    @Override
+    public boolean isOutdated() {
+        return false;
+    }
+
     @Override
     public boolean isWitnessFull() {
         return process.isWitnessFull();

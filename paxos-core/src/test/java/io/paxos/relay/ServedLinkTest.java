@@ -30,6 +30,7 @@ class ServedLinkTest {
     private static final int UNDECIDED = 77;
 
     private final List<Long> forwarded = new ArrayList<>();
+    private boolean isOutdated;
     private final List<RelayMessage> answers = new ArrayList<>();
     private final ServedLink link = new ServedLink(1, new Replica(), runningAtOnce(), answers::add);
 
@@ -70,21 +71,39 @@ class ServedLinkTest {
     /** The replica's old code would call the message invalid, and its sender would then drop it. */
     @Test
     void aMessageForALaterReleaseIsRejectedAsAWholeSoThatItWaits() {
-        var message =
-                new Envelope(Position.FIRST, Envelope.Type.COMMAND, new Envelope.Target(0), new byte[] {INVALID}, null);
-        byte[] delivery = ExchangeCodec.encode(new ExchangeCommand.Delivery(
-                new ExchangeCommand.Sender(1, 1),
-                new ExchangeCommand.Route(2, HashSlotRange.ALL, false),
-                List.of(message)));
         link.attach(SESSION);
 
-        link.submit(new Submit(1, List.of(new Command(Command.Kind.EXCHANGE, SESSION, 1, 2, 0, delivery)), List.of(2)));
+        link.submit(new Submit(1, List.of(invalidDelivery()), List.of(2)));
 
         assertEquals(List.of(), forwarded);
         assertEquals(
                 List.of(new Rejected(
                         1, SESSION, 2, true, Objection.needsRelease(2, "[n1]").reason())),
                 answers);
+    }
+
+    /** The courier runs the old release too, and so cannot state that the message is new. */
+    @Test
+    void anOutdatedReplicaLeavesTheRefusalOfAMessageToALaterRelease() {
+        isOutdated = true;
+        link.attach(SESSION);
+        link.submit(new Submit(1, List.of(invalidDelivery()), List.of()));
+        assertEquals(List.of(), forwarded);
+
+        isOutdated = false;
+        link.attach(SESSION);
+        link.submit(new Submit(1, List.of(invalidDelivery()), List.of()));
+        assertEquals(List.of(2L), forwarded);
+    }
+
+    private static Command invalidDelivery() {
+        var message =
+                new Envelope(Position.FIRST, Envelope.Type.COMMAND, new Envelope.Target(0), new byte[] {INVALID}, null);
+        byte[] delivery = ExchangeCodec.encode(new ExchangeCommand.Delivery(
+                new ExchangeCommand.Sender(1, 1),
+                new ExchangeCommand.Route(2, HashSlotRange.ALL, false),
+                List.of(message)));
+        return new Command(Command.Kind.EXCHANGE, SESSION, 1, 2, 0, delivery);
     }
 
     private static Submit valid(long... sequences) {
@@ -153,6 +172,11 @@ class ServedLinkTest {
         @Override
         public @Nullable Objection objectionToRelease(int required) {
             return Objection.needsRelease(required, "[n1]");
+        }
+
+        @Override
+        public boolean isOutdated() {
+            return isOutdated;
         }
 
         @Override
