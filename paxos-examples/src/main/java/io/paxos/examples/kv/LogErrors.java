@@ -88,6 +88,9 @@ final class LogErrors {
             if (String.valueOf(cause.getMessage()).contains(Decline.LOCKED.describe())) {
                 return RespReply.error("TRYAGAIN not applied: " + Decline.LOCKED.describe());
             }
+            if (String.valueOf(cause.getMessage()).contains("a witness is full")) {
+                return Limit.IN_FLIGHT.refusal("not applied: " + cause.getMessage());
+            }
             return Limit.IN_FLIGHT.refusal("too many writes are in flight, not applied: " + cause.getMessage());
         }
         if (cause instanceof CommandTooLargeException) {
