@@ -90,7 +90,11 @@ final class Courier {
             } else if (hasOverdueTargets() && !waitsUntil(nextTakeoverMillis)) {
                 // A follower whose tables lag would otherwise repeat finished work without a pause.
                 nextTakeoverMillis = nowMillis + retryMillis();
-                work(tables, overdueRequests::contains, overdueMessages::contains);
+                // A message may be waiting for an upgrade. Old code cannot tell, and its target would refuse it.
+                work(
+                        tables,
+                        overdueRequests::contains,
+                        source.isOutdated() ? target -> false : overdueMessages::contains);
             }
             unlockOrphans(tables);
         }

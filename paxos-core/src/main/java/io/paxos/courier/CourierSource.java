@@ -10,5 +10,8 @@ public interface CourierSource {
     /** Returns whether another replica leads, whose courier does the work. */
     boolean followsOther();
 
+    /** Returns whether another member has reported a later release than this replica has. */
+    boolean isOutdated();
+
     int commandBytesMax();
 }

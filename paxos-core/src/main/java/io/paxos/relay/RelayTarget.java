@@ -47,9 +47,6 @@ public interface RelayTarget extends CourierSource {
     @Nullable
     Objection objectionToRelease(int required);
 
-    /** Returns whether another member has reported a later release than this replica has. */
-    boolean isOutdated();
-
     /** Returns whether the replica knows that a witness of its group is full. */
     boolean isWitnessFull();
 

@@ -248,6 +248,11 @@ final class RestoredBank implements CourierPorts {
         }
 
         @Override
+        public boolean isOutdated() {
+            return false;
+        }
+
+        @Override
         public boolean followsOther() {
             return false;
         }

@@ -58,7 +58,10 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
      */
     protected void check(C command) {}
 
-    /** Returns the lowest release that knows a command. See {@link StateMachine#requiredRelease}. The default is 0. */
+    /**
+     * Returns the lowest release that knows a command. See {@link StateMachine#requiredRelease}. The default is 0. A
+     * machine with release 1 takes all members to have that release, so declare your first new command with release 2.
+     */
     protected int releaseFor(C command) {
         return 0;
     }

@@ -151,6 +151,11 @@ class CouriersTest {
         }
 
         @Override
+        public boolean isOutdated() {
+            return false;
+        }
+
+        @Override
         public boolean followsOther() {
             return isFollower;
         }

@@ -228,6 +228,17 @@ class ExchangeProgressTest {
     }
 
     @Test
+    void aFollowerWithAnOldReleaseTakesOverNoMessage() {
+        cluster.follower.isOutdated = true;
+        cluster.leader.unreachable.add(2);
+        cluster.begin("100 a", "200 b");
+        cluster.submit("110 sends 1 of 210 note");
+        cluster.runFor(3);
+
+        assertEquals(List.of("200 b"), cluster.group(2).applied);
+    }
+
+    @Test
     void aFollowerServesOnlyTheOverdueTarget() {
         cluster.fail(3);
         cluster.submit("100 sends 1 of 300 note");

@@ -160,6 +160,8 @@ final class ScriptedCluster {
         /** The groups to which this host has no link. */
         final Set<Integer> unreachable = new TreeSet<>();
 
+        boolean isOutdated;
+
         int submissions;
 
         private final boolean isFollower;
@@ -227,9 +229,10 @@ final class ScriptedCluster {
 
         @Override
         public CourierSource source(int group) {
-            return failed.contains(group) ? null : new Replica(exchanges.get(group), isFollower, 1 << 20);
+            return failed.contains(group) ? null : new Replica(exchanges.get(group), isFollower, isOutdated, 1 << 20);
         }
     }
 
-    private record Replica(Exchange exchange, boolean followsOther, int commandBytesMax) implements CourierSource {}
+    private record Replica(Exchange exchange, boolean followsOther, boolean isOutdated, int commandBytesMax)
+            implements CourierSource {}
 }
