@@ -6,6 +6,7 @@ import io.paxos.commit.run.TransactionRun;
 import io.paxos.exchange.ExchangeStatus;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
+import io.paxos.model.admission.WitnessGate;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementCommand;
@@ -45,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 final class ExchangeScenes {
     private static final int BURST_MAX = 3;
     private static final int MISSING_GROUP = 99;
+    private static final int AUDIT_ATTEMPTS_MAX = 10;
     private static final int END_ELECTION_TIMEOUTS = 200;
 
     /** This number of open transactions shows that the groups cannot keep up. */
@@ -259,6 +261,27 @@ final class ExchangeScenes {
 
     // ---- after the faults ----
 
+    /** Repeats the audit while a tiny witness is still full, because a voter may be catching up. */
+    private void requireAudit(
+            SimulatedHostProcess process,
+            Predicate<BooleanSupplier> await,
+            BiPredicate<Integer, BooleanSupplier> awaitUpTo) {
+        List<TransactionOutcome> outcomes = new ArrayList<>();
+        for (int attempt = 1; ; attempt++) {
+            outcomes.clear();
+            begin(process, audit(), outcomes::add);
+            requireEnd(await);
+            boolean meetsFullWitness = outcomes.stream()
+                    .anyMatch(outcome -> outcome instanceof TransactionOutcome.Refused refused
+                            && refused.detail().equals(WitnessGate.FULL.reason()));
+            if (!meetsFullWitness || attempt == AUDIT_ATTEMPTS_MAX) {
+                break;
+            }
+            var unused = awaitUpTo.test(1, () -> false);
+        }
+        outcomes.forEach(outcome -> require(outcome.isCommitted(), "LocksEnd", "an audit ends with " + outcome));
+    }
+
     /** @param awaitUpTo runs the cluster until the condition holds. Returns false after that many election timeouts */
     void finish(BiPredicate<Integer, BooleanSupplier> awaitUpTo, HostOperator operator, Runnable reachTargets) {
         Predicate<BooleanSupplier> await = condition -> awaitUpTo.test(END_ELECTION_TIMEOUTS, condition);
@@ -275,11 +298,7 @@ final class ExchangeScenes {
             requireEnd(await);
         }
         if (process != null) {
-            begin(
-                    process,
-                    audit(),
-                    outcome -> require(outcome.isCommitted(), "LocksEnd", "an audit ends with " + outcome));
-            requireEnd(await);
+            requireAudit(process, await, awaitUpTo);
             timedReads.finish(process, await);
         }
         backups.checkMoments();

@@ -36,6 +36,10 @@ final class RunConfig {
 
     private static final long STALL_MILLIS = 5_000;
     private static final long TINY_WITNESS_BYTES = 1_000;
+
+    /** Exceeds what transactions write between two polls of a witness. Otherwise their retries would keep it full. */
+    private static final long TINY_WITNESS_HOST_BYTES = 48_000;
+
     private static final int LEARNERS_MAX = 2;
     private static final int SPARE_NODES_MAX = 3;
     private static final int FRAME_OVERHEAD_BYTES = 64 << 10;
@@ -64,6 +68,7 @@ final class RunConfig {
     private final LeaseTerms leases;
     private final NodeId witness;
     private final boolean hasTinyWitness;
+    private final long tinyWitnessBytes;
     private final PreferredLeaders preferredLeaders;
     private final LogRetention retention;
     private final ExchangeLimits exchangeLimits;
@@ -156,6 +161,7 @@ final class RunConfig {
         }
         this.witness = has(FaultClass.WITNESS) && !overrides.hosts() ? new NodeId(voterCount) : NodeId.NONE;
         this.hasTinyWitness = has(FaultClass.WITNESS) && separateRandom.nextBoolean();
+        this.tinyWitnessBytes = overrides.hosts() ? TINY_WITNESS_HOST_BYTES : TINY_WITNESS_BYTES;
         this.exchangeLimits = overrides.exchange() ? DrawnLimits.draw(separateRandom) : ExchangeLimits.STANDARD;
     }
 
@@ -190,7 +196,7 @@ final class RunConfig {
     }
 
     LogRetention witnessRetention() {
-        return LogRetention.ofWitness(hasTinyWitness ? TINY_WITNESS_BYTES : 1L << 30, false);
+        return LogRetention.ofWitness(hasTinyWitness ? tinyWitnessBytes : 1L << 30, false);
     }
 
     boolean hasStores() {
