@@ -30,8 +30,12 @@ class WitnessDriverTest {
     private TurnedNode w;
 
     private void start(boolean dropsLog) {
+        start(LogRetention.ofWitness(LOG_BYTES_MAX, dropsLog));
+    }
+
+    private void start(LogRetention retention) {
         var options = DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000)
-                .with(LeaseTerms.OFF, LogRetention.ofWitness(LOG_BYTES_MAX, dropsLog), PreferredLeaders.NONE);
+                .with(LeaseTerms.OFF, retention, PreferredLeaders.NONE);
         cluster = new TurnedCluster(3, options);
         a = cluster.node(1);
         b = cluster.node(2);
@@ -80,6 +84,34 @@ class WitnessDriverTest {
                 List.of("the witness n3 lacks log that n2 needs, so one more loss could lose writes."
                         + " Start n2, or replace or remove it"),
                 a.driver.snapshots().witnessLog().problems());
+    }
+
+    /** B stops between two snapshots of A. A new member could not fetch the log from B's slot on. */
+    @Test
+    void aLogWithoutAStateMachineBeginsAtASnapshotDespiteAWitness() {
+        start(new LogRetention(1, 0, 1 << 30, true));
+        a.takesSnapshots = true;
+        long snapshotSlot = writeAndTakeSnapshot();
+        a.submit("between", 500);
+        cluster.run(2_000);
+        cluster.down.add(2);
+        cluster.settle();
+        assertTrue(b.driver.replicaStatus().knownChosen() > snapshotSlot);
+
+        for (int i = 0; i < 4; i++) {
+            writeAndTakeSnapshot();
+        }
+
+        assertEquals(snapshotSlot, a.driver.snapshots().floor());
+    }
+
+    private long writeAndTakeSnapshot() {
+        a.submit("x", 500);
+        cluster.run(1_000);
+        long slot = a.driver.status().applied();
+        a.driver.snapshots().takeNow();
+        cluster.run(1_000);
+        return slot;
     }
 
     @Test

@@ -146,15 +146,6 @@ class SimulationTest {
         };
     }
 
-    /** The slowest full voter is between two snapshots when another one trims. A new member then fetches the log. */
-    @Test
-    void aLogWithoutAStateMachineBeginsAtASnapshotDespiteAWitness() {
-        FaultPlan faults = FaultPlan.drawn().with(FaultClass.WITNESS).with(FaultClass.LOCAL_READERS);
-        SimulationOptions options = SimulationOptions.DEFAULT.withFaults(faults);
-
-        TestRuns.ofKind("plain", options).run(3051).assertGood();
-    }
-
     /**
      * Hazard S17: a leader with a slow disk transfers leadership. It reports the change while its ballot is still
      * current.

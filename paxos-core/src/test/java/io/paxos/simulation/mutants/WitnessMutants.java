@@ -182,8 +182,7 @@ final class WitnessMutants {
                 Mutant.of("witness-floor-between-snapshots", "M15", "a new member cannot fetch the oldest slots")
                         .in("driver/RetainedLog", "Math.min(slot, snapshotSlot)", "slot")
                         .caughtBy(
-                                "io.paxos.simulation.SimulationTest#"
-                                        + "aLogWithoutAStateMachineBeginsAtASnapshotDespiteAWitness",
+                                DRIVERS + "aLogWithoutAStateMachineBeginsAtASnapshotDespiteAWitness",
                                 "one run of 20,000 shows it"),
                 Mutant.of("witness-changes-role", "M15", "a full member starts on the directory of a witness")
                         .in("NodeStarter", "recovered.self().isWitness() != configuration.isWitness()", "false")
