@@ -10,6 +10,7 @@ import io.paxos.session.client.CommandOutcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
@@ -110,7 +111,9 @@ final class OwnCommands {
         if (!includesWaiting) {
             return chunk;
         }
-        for (Iterator<Pending> iterator = duties.iterator(); iterator.hasNext(); ) {
+        // Each iteration of the driver passes here, so the usual case allocates no iterator.
+        Iterator<Pending> iterator = duties.isEmpty() ? Collections.emptyIterator() : duties.iterator();
+        while (iterator.hasNext()) {
             Pending duty = iterator.next();
             if (!chunk.isEmpty() && bytes + duty.encodedLength() > bytesMax) {
                 return chunk;
