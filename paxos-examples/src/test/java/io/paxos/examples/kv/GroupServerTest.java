@@ -149,6 +149,11 @@ class GroupServerTest {
     void clientPortRefusesWritesToAFullStoreUntilKeysAreDeleted(boolean hasGroups) throws Exception {
         try (KvHosts hosts = hasGroups ? hostsOf(1) : new KvHosts(home, 1)) {
             hosts.embed(1, "--client-port=" + hosts.sparePort(1), "--store-bytes-max=1000");
+            // The server counts a new replica from its first Redis request, or from its next search for replicas.
+            KvCluster.await(
+                    "both keys",
+                    () -> hosts.ask(1, "EXISTS a").equals(":0")
+                            && hosts.ask(1, "EXISTS b").equals(":0"));
             byte[] key = {'a'};
             byte[] increment = KvCommand.add(new byte[] {'b'}, 1).encode();
             try (PaxosClient client = PaxosClient.builder()
