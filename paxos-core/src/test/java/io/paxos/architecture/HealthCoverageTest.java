@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
  * A lasting failure must reach the health, and not only the log. So each warning, each background task and each method
  * of the application needs a {@link MonitoredTask}, or a reason in a table of {@code src/test/resources/health}.
  *
- * <p>A table has paragraphs. Each begins with its reason, in lines after {@code #}, and then lists names. A name appears
- * once for each of its occurrences in the code.
+ * <p>A table has paragraphs. Each begins with its reason, in lines after {@code #}, and then lists names. A name
+ * appears once for each of its occurrences in the code.
  */
 class HealthCoverageTest {
     private static final Pattern WARNING = Pattern.compile(

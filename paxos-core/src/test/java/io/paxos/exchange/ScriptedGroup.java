@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 
 /**
  * The tables of one group, with a state machine that records its commands. A command is text: its hash slot, and then
- * any word. The check refuses the word "bad". "1 sends 3 of 2 a" sends the message "2 a" three times. Each call passes through a snapshot, so the codec must keep all state.
+ * any word. The check refuses the word "bad". "1 sends 3 of 2 a" sends the message "2 a" three times.
+ *
+ * <p>Each call passes through a snapshot, so the codec must keep all state.
  */
 final class ScriptedGroup implements ExchangeMachine {
     static final String KEYLESS = "all";
