@@ -53,6 +53,9 @@ module io.paxos {
             io.paxos.transport.netty;
     exports io.paxos.health to
             io.paxos.transport.netty;
+    // The signatures of io.paxos.exchange name its records, and Javadoc 17 fails on a link to a hidden record.
+    exports io.paxos.model.admission to
+            io.paxos.transport.netty;
     exports io.paxos.pass to
             io.paxos.transport.netty;
     exports io.paxos.placement to
