@@ -67,6 +67,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +78,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedProcess implements WorkQueues, NodeLoad {
 
+    private static final Pattern LIBRARY_PACKAGE = Pattern.compile("io\\.paxos\\.([a-z]+\\.)*");
     private static final int HOLDS_DISK_CALLS_MAX = 12;
 
     /**
@@ -562,9 +564,10 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
         notifyCallers(NodeOutcomes.CLOSED);
     }
 
-    /** Stops the process after a fatal error. */
-    void fail(String reason, boolean explainedByFault) {
+    /** Stops the process after a fatal error. The trace omits the library's packages, so it survives a refactoring. */
+    void fail(String error, boolean explainedByFault) {
         if (!dead) {
+            String reason = LIBRARY_PACKAGE.matcher(error).replaceAll("");
             markDead();
             node.onProcessStopped(this, reason, explainedByFault);
             notifyCallers(new CommandOutcome.Failed(reason, null));
