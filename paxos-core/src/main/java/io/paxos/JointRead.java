@@ -2,13 +2,14 @@
 package io.paxos;
 
 import io.paxos.model.CommitTimes;
-import io.paxos.runtime.RelayThread;
+import io.paxos.time.JointReadRun;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Reads several keys or groups at one commit time. The answers include every write that was acknowledged before the
@@ -32,11 +33,8 @@ public final class JointRead {
      */
     public record Answers(List<byte[]> values, Instant time) {}
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Part(ReplicatedLog log, byte[] query) {}
-
     private final ReplicatedGroups groups;
-    private final List<Part> parts = new ArrayList<>();
+    private final List<JointReadPort.Query> parts = new ArrayList<>();
 
     JointRead(ReplicatedGroups groups) {
         this.groups = groups;
@@ -44,7 +42,7 @@ public final class JointRead {
 
     /** Adds a query for the group that owns the key. */
     public JointRead add(byte[] key, byte[] query) {
-        parts.add(new Part(groups.forKey(key), query.clone()));
+        parts.add(partOf(groups.forKey(key), query));
         return this;
     }
 
@@ -55,7 +53,7 @@ public final class JointRead {
 
     /** Adds a query for a group. To read all groups, use {@link ReplicatedGroups#queryAll}, which notices splits. */
     public JointRead add(int group, byte[] query) {
-        parts.add(new Part(groups.log(group), query.clone()));
+        parts.add(partOf(groups.log(group), query));
         return this;
     }
 
@@ -74,34 +72,36 @@ public final class JointRead {
         if (parts.isEmpty()) {
             throw new IllegalStateException("the read has no query; call add first");
         }
-        List<Part> all = List.copyOf(parts);
-        ReadAttempts.Queries queries = (level, left) -> all.stream()
-                .map(part -> part.log.query(level, part.query, left))
-                .toList();
-        return new ReadAttempts(groups, queries, timeout)
-                .run()
-                .thenApply(done -> new Answers(
-                        done.results().stream().map(ReadResult::value).toList(), CommitTimes.toInstant(done.micros())));
+        var queries = JointReadPort.queriesOf(List.copyOf(parts), ReadResult::value);
+        return start(new JointReadPort(groups), timeout, run -> run.read(queries));
     }
 
-    /** Implements {@link ReplicatedGroups#queryAll}. A group that is created meanwhile may hold keys at that time. */
+    /** Implements {@link ReplicatedGroups#queryAll}. */
     static CompletableFuture<Answers> ofAll(ReplicatedGroups groups, byte[] query, Duration timeout) {
-        long deadlineMillis = RelayThread.nowMillis()
-                + NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
-        return groups.groupNumbers().thenCompose(numbers -> ofAll(groups, numbers, query, deadlineMillis));
+        var port = new JointReadPort(groups);
+        return start(
+                port,
+                timeout,
+                run -> run.readAll(
+                        port,
+                        numbers -> JointReadPort.queriesOf(
+                                numbers.stream()
+                                        .map(group -> partOf(groups.log(group), query))
+                                        .toList(),
+                                ReadResult::value)));
     }
 
-    private static CompletableFuture<Answers> ofAll(
-            ReplicatedGroups groups, List<Integer> numbers, byte[] query, long deadlineMillis) {
-        if (numbers.isEmpty()) {
-            return CompletableFuture.completedFuture(new Answers(List.of(), groups.presentTime()));
-        }
-        JointRead read = new JointRead(groups);
-        numbers.forEach(group -> read.add(group, query));
-        return read.run(Duration.ofMillis(Math.max(1, deadlineMillis - RelayThread.nowMillis())))
-                .thenCompose(answers -> groups.groupNumbers()
-                        .thenCompose(later -> later.equals(numbers)
-                                ? CompletableFuture.completedFuture(answers)
-                                : ofAll(groups, later, query, deadlineMillis)));
+    private static JointReadPort.Query partOf(ReplicatedLog log, byte[] query) {
+        byte[] copy = query.clone();
+        return (level, left) -> log.query(level, copy, left);
+    }
+
+    private static CompletableFuture<Answers> start(
+            JointReadPort port, Duration timeout, Consumer<JointReadRun<byte[]>> read) {
+        long timeoutMillis =
+                NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+        CompletableFuture<JointReadRun.Result<byte[]>> result = new CompletableFuture<>();
+        read.accept(new JointReadRun<>(port, timeoutMillis, result::complete, result::completeExceptionally));
+        return result.thenApply(done -> new Answers(done.values(), CommitTimes.toInstant(done.micros())));
     }
 }

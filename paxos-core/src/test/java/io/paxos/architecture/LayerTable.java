@@ -23,7 +23,8 @@ import java.util.Set;
  *   <li>{@code rocksdb} uses {@code callback} for the thread that frees disk space after a split.
  *   <li>{@code journal} uses {@code hostlog}. Groups share forces, but repair and retention stay per replica.
  *   <li>{@code host} uses {@code node} and {@code transport}, so that the simulator runs the parts that groups share.
- *   <li>{@code backup} uses {@code exchange} to find out whether a restore can break transactions.
+ *   <li>{@code backup} uses {@code exchange} to find out whether a restore can break transactions. It uses
+ *       {@code time} to read all groups at one time.
  *   <li>{@code beat} uses {@code driver} to read the state of each replica.
  * </ul>
  */
@@ -62,7 +63,8 @@ final class LayerTable {
         MAY_USE.put("journal", Set.of("model", "storage", "hostlog"));
         MAY_USE.put("snapshot", Set.of("model", "storage"));
         MAY_USE.put("split", Set.of("model"));
-        MAY_USE.put("backup", Set.of("model", "storage", "journal", "snapshot", "split", "placement", "exchange"));
+        MAY_USE.put(
+                "backup", Set.of("model", "storage", "journal", "snapshot", "split", "placement", "exchange", "time"));
         MAY_USE.put("session", Set.of("model", "split"));
         MAY_USE.put("transport", Set.of("model", "message"));
         MAY_USE.put("event", Set.of("model", "storage"));

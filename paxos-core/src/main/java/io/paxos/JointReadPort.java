@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.model.CommitTimes;
+import io.paxos.runtime.RelayThread;
+import io.paxos.time.JointReadRun;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Connects a {@link JointReadRun} to the futures and exceptions of a host or a client. */
+final class JointReadPort implements JointReadRun.Port, JointReadRun.GroupList {
+
+    /** Sends one query. */
+    interface Query extends BiFunction<ReadLevel, Duration, CompletableFuture<ReadResult<byte[]>>> {}
+
+    private final ReplicatedGroups groups;
+
+    JointReadPort(ReplicatedGroups groups) {
+        this.groups = groups;
+    }
+
+    /** @param answerOf selects the part of each result that the run passes on */
+    static <T> JointReadRun.Queries<T> queriesOf(List<Query> queries, Function<ReadResult<byte[]>, T> answerOf) {
+        return (time, timeoutMillis, onEnded) -> {
+            var level = new ReadLevel(ReadLevel.Kind.LINEARIZABLE, 0, 0, time.micros(), time.pausesLocks());
+            List<CompletableFuture<JointReadRun.Reply<T>>> calls = queries.stream()
+                    .map(query -> query.apply(level, Duration.ofMillis(timeoutMillis))
+                            .<JointReadRun.Reply<T>>thenApply(done -> new JointReadRun.Answered<>(answerOf.apply(done)))
+                            .exceptionally(JointReadPort::replyOf))
+                    .toList();
+            passOn(
+                    CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)),
+                    none -> onEnded.accept(
+                            calls.stream().map(CompletableFuture::join).toList()),
+                    thrown -> onEnded.accept(List.of(new JointReadRun.Failed<>(thrown))));
+        };
+    }
+
+    private static <T> JointReadRun.Reply<T> replyOf(Throwable thrown) {
+        Throwable failure = thrown instanceof CompletionException ? Objects.requireNonNull(thrown.getCause()) : thrown;
+        ReadRefusal reason = failure instanceof ReadAtTimeException refused ? refused.reason() : null;
+        if (reason == ReadRefusal.LOCKED_AT_TIME
+                || (failure instanceof KeyMovedException moved && moved.isTransient())) {
+            return new JointReadRun.Locked<>();
+        }
+        return reason == ReadRefusal.TIME_PASSED ? new JointReadRun.Passed<>() : new JointReadRun.Failed<>(failure);
+    }
+
+    /** The second callback also receives an exception of the first one, so that the run always ends. */
+    private static <V> void passOn(CompletableFuture<V> call, Consumer<V> onDone, Consumer<Throwable> onFailed) {
+        var unused = call.thenAccept(onDone).exceptionally(thrown -> {
+            onFailed.accept(thrown);
+            return null;
+        });
+    }
+
+    @Override
+    public void load(Consumer<List<Integer>> onLoaded, Consumer<Throwable> onFailed) {
+        passOn(groups.groupNumbers(), onLoaded, onFailed);
+    }
+
+    @Override
+    public long nowMillis() {
+        return RelayThread.nowMillis();
+    }
+
+    @Override
+    public long presentMicros() {
+        return CommitTimes.toMicros(groups.presentTime());
+    }
+
+    @Override
+    public Throwable newTimeout(String detail) {
+        return new ReadTimedOutException(detail);
+    }
+}
