@@ -38,12 +38,12 @@ final class WorkerPool extends ThreadPoolExecutor {
 
     @Override
     protected void beforeExecute(Thread thread, Runnable task) {
-        ((LibraryThread) thread).busySinceTick = tick;
+        ((LibraryThread) thread).setBusySinceTick(tick);
     }
 
     @Override
     protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
-        ((LibraryThread) Thread.currentThread()).busySinceTick = 0;
+        ((LibraryThread) Thread.currentThread()).setBusySinceTick(0);
     }
 
     /** Adjusts the size to the number of tasks that have run for a whole tick. Only one thread may call this method. */
@@ -53,7 +53,7 @@ final class WorkerPool extends ThreadPoolExecutor {
         threads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
         int size = unblockedMax;
         for (LibraryThread thread : threads) {
-            long since = thread.busySinceTick;
+            long since = thread.busySinceTick();
             size += since != 0 && since < previous ? 1 : 0;
         }
         if (size > getMaximumPoolSize() && !getQueue().isEmpty()) {
