@@ -74,7 +74,7 @@ final class ComparedProcess<P> {
     /** Answers the operation after the time that a state machine takes, if its client waits here. */
     void answer(long operation, long result) {
         if (completions.containsKey(operation)) {
-            long applyMicros = machine.random().nextLong(1, cluster.conditions().applyMicrosMax + 1);
+            long applyMicros = cluster.conditions().applyMicros(machine.random());
             schedule(applyMicros, running -> complete(operation, result));
         }
     }

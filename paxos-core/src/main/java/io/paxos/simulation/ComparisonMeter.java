@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class ComparisonMeter implements Property {
 
     private final VirtualTimeScheduler scheduler;
-    private final Regions regions;
+    private final RegionMap regions;
     private final long windowMicros;
 
     /** One entry per region, followed by one for the whole cluster. */
@@ -39,11 +39,11 @@ final class ComparisonMeter implements Property {
     private Ballot lastElected = Ballot.NONE;
     private @Nullable NodeId firstLeader;
 
-    ComparisonMeter(VirtualTimeScheduler scheduler, ProtocolComparison comparison) {
+    ComparisonMeter(VirtualTimeScheduler scheduler, ProtocolComparison comparison, RegionMap regions) {
         this.scheduler = scheduler;
-        this.regions = comparison.regions();
+        this.regions = regions;
         this.windowMicros = 1_000 * comparison.windowMillis();
-        for (int i = 0; i <= regions.names().size(); i++) {
+        for (int i = 0; i <= comparison.regions().names().size(); i++) {
             windows.add(FigureWindows.unbounded(comparison.windowMillis()));
         }
     }

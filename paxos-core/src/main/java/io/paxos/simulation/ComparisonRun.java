@@ -3,6 +3,7 @@ package io.paxos.simulation;
 
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import io.paxos.model.QuorumSystem;
 import io.paxos.simulation.comparison.SynodSafety;
 import io.paxos.simulation.comparison.TicketCheck;
 import io.paxos.simulation.epaxos.EPaxosSafety;
@@ -35,14 +36,16 @@ final class ComparisonRun {
     /** @param observers further properties that receive the run's events */
     ComparisonRun(
             ProtocolComparison comparison,
+            RegionMap regions,
             PaxosVariant variant,
+            QuorumSystem quorums,
             Conflicts conflicts,
             long seed,
             List<Property> observers) {
         this.comparison = comparison;
         this.variant = variant;
         this.scheduler = new VirtualTimeScheduler(seed);
-        this.meter = new ComparisonMeter(scheduler, comparison);
+        this.meter = new ComparisonMeter(scheduler, comparison, regions);
         List<Property> properties = new ArrayList<>(variant.hasLeader() ? Properties.all() : List.of());
         properties.add(meter);
         properties.addAll(observers);
@@ -52,9 +55,9 @@ final class ComparisonRun {
                 comparison.options().withNodes(voters, voters),
                 scheduler.newRandom(),
                 scheduler.independentRandom("config"),
-                new RunOverrides(comparison.quorumsOf(variant), true, true, false));
+                new RunOverrides(quorums, true, true, false));
         this.cluster = new SimulatedCluster(scheduler, recorder, config, ComparedLogNode.WORKLOAD::newStateMachine);
-        cluster.network().setRegions(comparison.regions());
+        cluster.network().setRegions(regions);
         Membership membership = new Membership(
                 1,
                 cluster.nodes().stream().map(SimulatedNode::member).toList(),

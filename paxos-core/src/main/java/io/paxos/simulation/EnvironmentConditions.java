@@ -13,33 +13,115 @@ final class EnvironmentConditions {
     boolean reorders;
 
     /** Whether nodes sometimes crash while they install a snapshot into a store. */
-    boolean crashesInInstalls;
+    private boolean crashesInInstalls;
 
     /** Whether a state machine computes a wrong result on purpose, so that members may differ. */
-    boolean hasWrongResults;
+    private boolean hasWrongResults;
 
     /** The bandwidth of each link; 0 means unlimited. */
     long bytesPerMilli;
 
     long linkQueueBytesMax;
     /** The time that a frame now spends in a queue that all links share. */
-    long sharedQueueMicros;
+    private long sharedQueueMicros;
 
     /** The delay that the transports report for congested links; 0 means no congestion. */
     long congestionMillis;
 
-    long delayMicrosMin = 100;
-    long delayMicrosMax = 1_000;
+    private long delayMicrosMin = 100;
+    private long delayMicrosMax = 1_000;
 
     /** Frames per thousand that get an extra delay of up to {@link #stragglerMicros}. */
-    int stragglersPerMille;
+    private int stragglersPerMille;
 
-    long stragglerMicros;
+    private long stragglerMicros;
 
-    long forceMicrosMin = 50;
-    long forceMicrosMax = 1_000;
-    long applyMicrosMax = 200;
+    private long forceMicrosMin = 50;
+    private long forceMicrosMax = 1_000;
+    private long applyMicrosMax = 200;
 
+    void setLoss(int perMille) {
+        lossPerMille = perMille;
+    }
+
+    void setDuplication(int perMille) {
+        duplicatePerMille = perMille;
+    }
+
+    void setReplay(int perMille) {
+        replayPerMille = perMille;
+    }
+
+    void setDamagedPieces(int perMille) {
+        damagedPiecesPerMille = perMille;
+    }
+
+    void setReordering(boolean isOn) {
+        reorders = isOn;
+    }
+
+    void setBandwidth(long bytesPerMilli, long queueBytesMax) {
+        this.bytesPerMilli = bytesPerMilli;
+        linkQueueBytesMax = queueBytesMax;
+    }
+
+    void setSharedQueue(long micros) {
+        sharedQueueMicros = micros;
+    }
+
+    void setCongestion(long millis) {
+        congestionMillis = millis;
+    }
+
+    void setDelay(long microsMin, long microsMax) {
+        delayMicrosMin = microsMin;
+        delayMicrosMax = microsMax;
+    }
+
+    void setStragglers(int perMille, long microsMax) {
+        stragglersPerMille = perMille;
+        stragglerMicros = microsMax;
+    }
+
+    void setForceMax(long micros) {
+        forceMicrosMax = micros;
+    }
+
+    void setApplyMax(long micros) {
+        applyMicrosMax = micros;
+    }
+
+    void setCrashesInInstalls(boolean isOn) {
+        crashesInInstalls = isOn;
+    }
+
+    boolean crashesInInstalls() {
+        return crashesInInstalls;
+    }
+
+    void allowWrongResults() {
+        hasWrongResults = true;
+    }
+
+    boolean hasWrongResults() {
+        return hasWrongResults;
+    }
+
+    long forceMicrosMax() {
+        return forceMicrosMax;
+    }
+
+    /** Draws the duration of a force. */
+    long forceMicros(SplittableRandom random) {
+        return random.nextLong(forceMicrosMin, forceMicrosMax + 1);
+    }
+
+    /** Draws the time that a state machine takes for a batch. */
+    long applyMicros(SplittableRandom random) {
+        return random.nextLong(1, applyMicrosMax + 1);
+    }
+
+    /** Draws the delay of a frame. */
     long delayMicros(SplittableRandom random) {
         long delay = random.nextLong(delayMicrosMin, delayMicrosMax + 1);
         if (stragglersPerMille > 0 && random.nextInt(1000) < stragglersPerMille) {

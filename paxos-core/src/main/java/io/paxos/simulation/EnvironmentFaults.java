@@ -27,28 +27,27 @@ final class EnvironmentFaults implements FaultScheduler.Fault {
     private void change() {
         EnvironmentConditions conditions = cluster.conditions();
         if (has(FaultClass.LOSS)) {
-            conditions.lossPerMille = (int) faultScheduler.logUniform(1, 400);
+            conditions.setLoss((int) faultScheduler.logUniform(1, 400));
         }
         if (has(FaultClass.DUPLICATION)) {
-            conditions.duplicatePerMille = (int) faultScheduler.logUniform(1, 500);
+            conditions.setDuplication((int) faultScheduler.logUniform(1, 500));
         }
         if (has(FaultClass.LATE_REPLAY)) {
-            conditions.replayPerMille = (int) faultScheduler.logUniform(1, 200);
+            conditions.setReplay((int) faultScheduler.logUniform(1, 200));
         }
-        conditions.reorders = has(FaultClass.REORDERING);
+        conditions.setReordering(has(FaultClass.REORDERING));
         if (has(FaultClass.DELAY)) {
-            conditions.delayMicrosMax = 1_000 * faultScheduler.logUniform(2, 120);
-            conditions.delayMicrosMin = conditions.delayMicrosMax / 4;
-            conditions.stragglersPerMille = (int) faultScheduler.logUniform(1, 100);
-            conditions.stragglerMicros = 1_000 * faultScheduler.logUniform(50, 2_000);
+            long delayMicrosMax = 1_000 * faultScheduler.logUniform(2, 120);
+            conditions.setDelay(delayMicrosMax / 4, delayMicrosMax);
+            conditions.setStragglers(
+                    (int) faultScheduler.logUniform(1, 100), 1_000 * faultScheduler.logUniform(50, 2_000));
         }
         if (has(FaultClass.BANDWIDTH)) {
-            conditions.bytesPerMilli = faultScheduler.logUniform(10, 2_000);
-            conditions.linkQueueBytesMax = faultScheduler.logUniform(2_000, 200_000);
+            conditions.setBandwidth(faultScheduler.logUniform(10, 2_000), faultScheduler.logUniform(2_000, 200_000));
         }
         if (has(FaultClass.SLOW_DISK) && faultScheduler.oneIn(2)) {
-            conditions.forceMicrosMax = 1_000 * faultScheduler.logUniform(2, 100);
-            conditions.applyMicrosMax = 1_000 * faultScheduler.logUniform(1, 50);
+            conditions.setForceMax(1_000 * faultScheduler.logUniform(2, 100));
+            conditions.setApplyMax(1_000 * faultScheduler.logUniform(1, 50));
         }
     }
 

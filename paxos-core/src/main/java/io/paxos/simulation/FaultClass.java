@@ -70,9 +70,9 @@ public enum FaultClass {
      */
     SNAPSHOTS,
     /** Snapshot files are corrupted, truncated or deleted. The node uses an older one, or fetches one. */
-    DAMAGED_SNAPSHOTS(true, true),
+    DAMAGED_SNAPSHOTS,
     /** Snapshot pieces arrive corrupted, truncated, or with the bytes of another snapshot. */
-    DAMAGED_PIECES(true, true),
+    DAMAGED_PIECES,
     /**
      * Leases are on, and clocks drift by up to 70 %, far beyond the declared bound. Off by default, because leased
      * reads then return stale values.
@@ -136,24 +136,13 @@ public enum FaultClass {
     WITNESS;
 
     private final boolean survivable;
-    private final boolean needsSnapshots;
 
     FaultClass() {
         this(true);
     }
 
     FaultClass(boolean survivable) {
-        this(survivable, false);
-    }
-
-    FaultClass(boolean survivable, boolean needsSnapshots) {
         this.survivable = survivable;
-        this.needsSnapshots = needsSnapshots;
-    }
-
-    /** Returns whether this class needs {@link #SNAPSHOTS}. Turning it on explicitly turns snapshots on too. */
-    boolean needsSnapshots() {
-        return needsSnapshots;
     }
 
     /** Returns whether the library's guarantees hold under this class. {@link FaultPlan#drawn} omits the others. */

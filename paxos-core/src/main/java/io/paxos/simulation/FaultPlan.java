@@ -8,7 +8,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
 /**
@@ -24,24 +23,6 @@ public final class FaultPlan {
         OFF,
         DRAWN,
         ON
-    }
-
-    private static final int SNAPSHOT_DAMAGE_PERCENT = 40;
-    private static final Set<FaultClass> SNAPSHOT_DAMAGE_CLASSES = EnumSet.noneOf(FaultClass.class);
-
-    static {
-        for (FaultClass each : FaultClass.values()) {
-            if (each.needsSnapshots()) {
-                SNAPSHOT_DAMAGE_CLASSES.add(each);
-            }
-        }
-    }
-
-    private static final Set<FaultClass> GENERAL_CLASSES =
-            EnumSet.range(FaultClass.LOSS, FaultClass.CLOCKS_OUT_OF_BOUND);
-
-    static {
-        GENERAL_CLASSES.removeAll(SNAPSHOT_DAMAGE_CLASSES);
     }
 
     private final Map<FaultClass, Choice> choices;
@@ -154,85 +135,6 @@ public final class FaultPlan {
     /** Returns the scheduled partitions. */
     public List<Split> splits() {
         return splits;
-    }
-
-    /**
-     * Picks the fault classes of one run. The probability of a class being on is itself random, so that some runs have
-     * few faults and others have many.
-     *
-     * @param separateRandom a separate random generator for the classes that must not affect the other draws
-     */
-    Set<FaultClass> draw(SplittableRandom random, SplittableRandom separateRandom) {
-        int percent = random.nextInt(5, 60);
-        Set<FaultClass> enabled = EnumSet.noneOf(FaultClass.class);
-        for (FaultClass each : GENERAL_CLASSES) {
-            Choice choice = choices.getOrDefault(each, Choice.OFF);
-            if (each == FaultClass.CLOCKS_OUT_OF_BOUND && choice == Choice.OFF) {
-                continue; // drawing a number here would change the runs of the seeds that tests use
-            }
-            boolean drawnOn = random.nextInt(100) < (each == FaultClass.SNAPSHOTS ? 50 : percent);
-            if (isOn(each, drawnOn)) {
-                enabled.add(each);
-            }
-        }
-        for (FaultClass each : SNAPSHOT_DAMAGE_CLASSES) {
-            boolean drawnOn =
-                    separateRandom.nextInt(100) < SNAPSHOT_DAMAGE_PERCENT && enabled.contains(FaultClass.SNAPSHOTS);
-            if (isOn(each, drawnOn)) {
-                enabled.add(FaultClass.SNAPSHOTS);
-                enabled.add(each);
-            }
-        }
-        if (isOn(FaultClass.STORES_ON_DISK, false)) {
-            enabled.add(FaultClass.SNAPSHOTS);
-        }
-        if (isOn(FaultClass.MEMBERSHIP, separateRandom.nextInt(3) == 0)) {
-            enabled.add(FaultClass.MEMBERSHIP);
-        }
-        if (isOn(FaultClass.BOUNDED_READS, separateRandom.nextBoolean() && enabled.contains(FaultClass.MEMBERSHIP))) {
-            enabled.add(FaultClass.BOUNDED_READS);
-        }
-        return enabled;
-    }
-
-    /**
-     * Picks the classes that change the course of a whole run.
-     *
-     * @param changesMembers whether the run has {@link FaultClass#MEMBERSHIP}
-     */
-    Set<FaultClass> drawRunKinds(SplittableRandom random, boolean changesMembers) {
-        Set<FaultClass> enabled = EnumSet.noneOf(FaultClass.class);
-        addIfOn(FaultClass.IDLE_PERIODS, random.nextInt(16) == 0, enabled);
-        addIfOn(FaultClass.SLOW_LINKS, random.nextInt(16) == 0, enabled);
-        addIfOn(FaultClass.MOVING_ADDRESSES, random.nextBoolean() && changesMembers, enabled);
-        addIfOn(FaultClass.RESTORES, random.nextInt(8) == 0, enabled);
-        addIfOn(FaultClass.PREFERRED_LEADERS, random.nextInt(16) == 0, enabled);
-        addIfOn(FaultClass.LOG_READERS, random.nextInt(16) == 0, enabled);
-        return enabled;
-    }
-
-    /** Decides whether a run with snapshots has stores. */
-    boolean drawStores(SplittableRandom random) {
-        return isOn(FaultClass.STORES_ON_DISK, random.nextInt(4) == 0);
-    }
-
-    boolean drawLocalReaders(SplittableRandom random, boolean hasLeases) {
-        return isOn(FaultClass.LOCAL_READERS, random.nextBoolean() && hasLeases);
-    }
-
-    boolean drawWitness(SplittableRandom random) {
-        return isOn(FaultClass.WITNESS, random.nextInt(8) == 0);
-    }
-
-    private void addIfOn(FaultClass fault, boolean drawnOn, Set<FaultClass> enabled) {
-        if (isOn(fault, drawnOn)) {
-            enabled.add(fault);
-        }
-    }
-
-    private boolean isOn(FaultClass fault, boolean drawnOn) {
-        Choice choice = choices.getOrDefault(fault, Choice.OFF);
-        return choice == Choice.ON || (choice == Choice.DRAWN && drawnOn);
     }
 
     /** Returns a Java expression that creates this plan. */

@@ -299,10 +299,10 @@ final class HostRun<S, I, O> {
         List<SimulatedGroup<?, ?, ?>> groups = cluster.checks().groups();
         return new SimulationMetrics(
                 scheduler.nowMicros() / 1_000,
-                sum(group -> group.clients().counts().submitted),
+                sum(group -> group.clients().counts().submitted()),
                 sum(group -> group.clients().counts().answers()),
-                sum(group -> group.clients().counts().refused),
-                sum(group -> group.clients().counts().unknown),
+                sum(group -> group.clients().counts().refused()),
+                sum(group -> group.clients().counts().unknown()),
                 groups.stream()
                         .mapToLong(group -> group.clients().counts().latencyMicros(50))
                         .max()
@@ -314,9 +314,9 @@ final class HostRun<S, I, O> {
                 sum(SimulatedGroup::appliedSlot),
                 sum(group -> group.cluster().recorder().trace().count(TraceEvent.Kind.LEADER_CHANGED)),
                 -1,
-                sum(group -> group.cluster().snapshotCounters().installed),
-                sum(group -> group.cluster().snapshotCounters().resumedAfterRestart),
-                sum(group -> group.cluster().snapshotCounters().obsoleteSnapshots));
+                sum(group -> group.cluster().snapshotCounters().count(SnapshotCounters.Kind.INSTALLED)),
+                sum(group -> group.cluster().snapshotCounters().count(SnapshotCounters.Kind.RESUMED_AFTER_RESTART)),
+                sum(group -> group.cluster().snapshotCounters().count(SnapshotCounters.Kind.OBSOLETE)));
     }
 
     private long sum(ToLongFunction<SimulatedGroup<?, ?, ?>> figure) {

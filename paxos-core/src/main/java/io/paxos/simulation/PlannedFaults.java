@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Link;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ final class PlannedFaults {
 
     void begin() {
         if (plan.lossPerMille() > 0) {
-            cluster.conditions().lossPerMille = plan.lossPerMille();
+            cluster.conditions().setLoss(plan.lossPerMille());
         }
         // Negative ids cannot collide with those of random partitions.
         long id = 0;
@@ -42,7 +43,7 @@ final class PlannedFaults {
         List<Link> links = new ArrayList<>();
         for (SimulatedNode from : cluster.nodes()) {
             for (SimulatedNode to : cluster.nodes()) {
-                if (split.separates(from.id(), to.id())) {
+                if (separates(split, from.id(), to.id())) {
                     links.add(new Link(from.id(), to.id()));
                 }
             }
@@ -53,6 +54,13 @@ final class PlannedFaults {
         activeCuts.put(id, links);
         links.forEach(cluster.network()::cut);
         cluster.recorder().record(new TraceEvent.PartitionBegan(cluster.nowMicros(), id, "split", links));
+    }
+
+    private static boolean separates(Split split, NodeId a, NodeId b) {
+        return split.parts().stream()
+                        .filter(part -> part.contains(a) != part.contains(b))
+                        .count()
+                == 2;
     }
 
     private void restore(long id) {

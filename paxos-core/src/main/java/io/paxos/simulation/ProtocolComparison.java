@@ -5,6 +5,7 @@ import io.paxos.figures.FigureWindows;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.range.AllowedRange;
 import io.paxos.simulation.epaxos.Quorums;
+import io.paxos.simulation.property.Property;
 import io.paxos.synod.FastVotes;
 import java.util.EnumSet;
 import java.util.List;
@@ -114,7 +115,11 @@ public record ProtocolComparison(
     /** Like {@link #run(PaxosVariant, long)}, with other commands for {@link PaxosVariant#EPAXOS}. */
     public ComparisonResult run(PaxosVariant variant, long seed, Conflicts conflicts) {
         validate(variant);
-        return new ComparisonRun(this, variant, conflicts, seed, List.of()).execute();
+        return newRun(variant, conflicts, seed, List.of()).execute();
+    }
+
+    ComparisonRun newRun(PaxosVariant variant, Conflicts conflicts, long seed, List<Property> observers) {
+        return new ComparisonRun(this, regions.toMap(), variant, quorumsOf(variant), conflicts, seed, observers);
     }
 
     /**
@@ -124,7 +129,7 @@ public record ProtocolComparison(
      */
     public void validate(PaxosVariant variant) {
         QuorumSystem.FlexibleSizes sizes = sizesOf(variant);
-        long roundTrip = regions.quorumRoundTripMillis(Math.max(sizes.phase1(), sizes.phase2()));
+        long roundTrip = regions.toMap().quorumRoundTripMillis(Math.max(sizes.phase1(), sizes.phase2()));
         if (variant.hasLeader() && options.electionTimeoutMaxMillis() <= roundTrip + options.heartbeatMillis()) {
             throw new IllegalArgumentException("election-timeout: the maximum of " + options.electionTimeoutMaxMillis()
                     + "ms must exceed the round trip to a quorum of " + roundTrip + "ms plus one heartbeat of "
@@ -143,7 +148,7 @@ public record ProtocolComparison(
                 };
     }
 
-    QuorumSystem quorumsOf(PaxosVariant variant) {
+    private QuorumSystem quorumsOf(PaxosVariant variant) {
         int phase2 = Math.max(1, regions.nodes() / 2);
         return switch (variant) {
             case BASIC, MULTI, EPAXOS -> new QuorumSystem.Majority();

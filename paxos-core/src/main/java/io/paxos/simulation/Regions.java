@@ -5,7 +5,6 @@ import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -150,26 +149,8 @@ public final class Regions {
                 .orElse(0);
     }
 
-    /** Returns the shortest round-trip time in which any node can reach a quorum of this size. */
-    long quorumRoundTripMillis(int size) {
-        long best = Long.MAX_VALUE;
-        for (long[] fromRegion : roundTripMillis) {
-            long[] sorted = regionByNode.values().stream()
-                    .mapToLong(to -> fromRegion[to])
-                    .sorted()
-                    .toArray();
-            best = Math.min(best, sorted[size - 1]);
-        }
-        return best;
-    }
-
-    /** Returns the index of the node's region in {@link #names}. */
-    int indexOf(NodeId node) {
-        return Objects.requireNonNull(regionByNode.get(node));
-    }
-
-    long oneWayMicros(NodeId from, NodeId to) {
-        return 500 * roundTripMillis[indexOf(from)][indexOf(to)];
+    RegionMap toMap() {
+        return new RegionMap(regionByNode, roundTripMillis);
     }
 
     /** Returns the text that {@link #parse} accepts. */

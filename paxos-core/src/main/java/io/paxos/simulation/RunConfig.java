@@ -81,7 +81,8 @@ final class RunConfig {
             RunOverrides overrides) {
         boolean defaults = overrides.nodeDefaults();
         this.options = options;
-        this.faults = options.faults().draw(random, separateRandom);
+        FaultDraws draws = new FaultDraws(options.faults());
+        this.faults = draws.draw(random, separateRandom);
         this.voterCount = random.nextInt(options.nodesMin(), options.nodesMax() + 1);
         this.quorums =
                 Objects.requireNonNullElse(overrides.quorums(), quorums(random, voterCount, options.flexibleQuorums()));
@@ -142,21 +143,19 @@ final class RunConfig {
                 drifts[i] = random.nextLong(-OUT_OF_BOUND_PARTS_PER_MILLION, OUT_OF_BOUND_PARTS_PER_MILLION + 1);
             }
         }
-        faults.addAll(options.faults().drawRunKinds(separateRandom, changesMembers));
+        faults.addAll(draws.drawRunKinds(separateRandom, changesMembers));
         this.preferredLeaders =
                 has(FaultClass.PREFERRED_LEADERS) ? drawPreferredLeaders(separateRandom) : PreferredLeaders.NONE;
         this.retention = has(FaultClass.LOG_READERS) ? drawRetention(separateRandom) : LogRetention.DEFAULT;
-        if (has(FaultClass.SNAPSHOTS)
-                && !retention.isLogTheState()
-                && options.faults().drawStores(separateRandom)) {
+        if (has(FaultClass.SNAPSHOTS) && !retention.isLogTheState() && draws.drawStores(separateRandom)) {
             faults.add(FaultClass.STORES_ON_DISK);
         }
-        this.leases = withLocalReaders(terms, separateRandom);
+        this.leases = withLocalReaders(terms, draws, separateRandom);
         VoterSet alone = VoterSet.EMPTY.with(0);
         boolean allowsWitness = voterCount >= 3
                 && !quorums.isPhase1Quorum(alone, voterCount)
                 && !quorums.isPhase2Quorum(alone, voterCount);
-        if (options.faults().drawWitness(separateRandom) && (overrides.hosts() || allowsWitness)) {
+        if (draws.drawWitness(separateRandom) && (overrides.hosts() || allowsWitness)) {
             faults.add(FaultClass.WITNESS);
         }
         this.witness = has(FaultClass.WITNESS) && !overrides.hosts() ? new NodeId(voterCount) : NodeId.NONE;
@@ -174,8 +173,8 @@ final class RunConfig {
     }
 
     /** Makes most nodes local readers, if the run has any. */
-    private LeaseTerms withLocalReaders(LeaseTerms terms, SplittableRandom random) {
-        if (!options.faults().drawLocalReaders(random, !terms.equals(LeaseTerms.OFF))) {
+    private LeaseTerms withLocalReaders(LeaseTerms terms, FaultDraws draws, SplittableRandom random) {
+        if (!draws.drawLocalReaders(random, !terms.equals(LeaseTerms.OFF))) {
             return terms;
         }
         faults.add(FaultClass.LOCAL_READERS);

@@ -60,8 +60,7 @@ final class SimulatedApplyWorker implements TaskApplier.Host {
     private void scheduleBatch() {
         if (!applying && !queue.isEmpty()) {
             applying = true;
-            cluster.scheduler()
-                    .after(node.random().nextLong(1, cluster.conditions().applyMicrosMax + 1), this::runBatch);
+            cluster.scheduler().after(cluster.conditions().applyMicros(node.random()), this::runBatch);
         }
     }
 
@@ -139,7 +138,7 @@ final class SimulatedApplyWorker implements TaskApplier.Host {
     /** An installation takes microseconds here, so random crashes would rarely hit it. */
     private boolean crashesInInstall() {
         return node.hasStore()
-                && cluster.conditions().crashesInInstalls
+                && cluster.conditions().crashesInInstalls()
                 && queue.peekFirst() instanceof ApplyTask.Install
                 && node.crashRandom().nextInt(CRASH_IN_INSTALL_ONE_IN) == 0;
     }
@@ -174,10 +173,10 @@ final class SimulatedApplyWorker implements TaskApplier.Host {
     @Override
     public void afterInstall(InstallResult report) {
         if (report.skipped()) {
-            cluster.snapshotCounters().obsoleteSnapshots++;
+            cluster.snapshotCounters().add(SnapshotCounters.Kind.OBSOLETE);
         } else {
             application.recordRestore(report.restored());
-            cluster.snapshotCounters().installed++;
+            cluster.snapshotCounters().add(SnapshotCounters.Kind.INSTALLED);
         }
     }
 }

@@ -291,9 +291,9 @@ final class SimulatedClients<I, O> {
 
     /** The counters and latencies of a run. */
     static final class AnswerCounts {
-        long submitted;
-        long refused;
-        long unknown;
+        private long submitted;
+        private long refused;
+        private long unknown;
         private long[] latencies = new long[256];
         private int count;
 
@@ -302,6 +302,18 @@ final class SimulatedClients<I, O> {
                 latencies = java.util.Arrays.copyOf(latencies, 2 * count);
             }
             latencies[count++] = micros;
+        }
+
+        long submitted() {
+            return submitted;
+        }
+
+        long refused() {
+            return refused;
+        }
+
+        long unknown() {
+            return unknown;
         }
 
         int answers() {

@@ -49,7 +49,6 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
     void begin() {
         wakeWithin(Journal.OWNERSHIP_CHECK_MILLIS);
         if (!tasks.isVerified()) {
-            cluster.snapshotCounters().deferredVerifications++;
             SplittableRandom random = cluster.scheduler().independentRandom("verification at " + cluster.nowMicros());
             scheduleVerification(random, random.nextBoolean() ? FAST_VERIFY_MICROS_MAX : SLOW_VERIFY_MICROS_MAX);
         }

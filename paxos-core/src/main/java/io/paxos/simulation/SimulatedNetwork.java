@@ -101,7 +101,7 @@ final class SimulatedNetwork {
     private final @Nullable Packet[] replayCandidates = new @Nullable Packet[REMEMBERED_FRAMES];
     private ByteBuffer buffer = ByteBuffer.allocate(FRAME_BUFFER_BYTES);
     private long lastFrameId;
-    private @Nullable Regions regions;
+    private @Nullable RegionMap regions;
     private @Nullable HostNetwork hosts;
 
     /** The network whose links carry the packets. All groups share those of their hosts. */
@@ -146,8 +146,7 @@ final class SimulatedNetwork {
 
     /** Limits the bandwidth and the queue of every link. The queues start empty. */
     void throttle(long bytesPerMilli, long queueBytesMax) {
-        conditions.bytesPerMilli = bytesPerMilli;
-        conditions.linkQueueBytesMax = queueBytesMax;
+        conditions.setBandwidth(bytesPerMilli, queueBytesMax);
         for (long[] ofSender : busyUntilMicros) {
             Arrays.fill(ofSender, 0);
         }
@@ -190,7 +189,7 @@ final class SimulatedNetwork {
     }
 
     /** Adds the delays between regions to all later packets. */
-    void setRegions(Regions placement) {
+    void setRegions(RegionMap placement) {
         regions = placement;
     }
 

@@ -245,7 +245,7 @@ final class SimulatedNode {
     }
 
     void setDiskSlow(boolean slow) {
-        disk.volume().isSlow = slow;
+        disk.volume().setSlow(slow);
     }
 
     /** Marks the node's directory as corrupted. */
@@ -259,8 +259,8 @@ final class SimulatedNode {
 
     /** Returns whether an injected fault would explain a stop of this node. */
     boolean hasCauseToStop() {
-        boolean awaitsSlowForce = cluster.nowMicros() <= disk.volume().slowForceEndMicros;
-        return disk.hasFailed() || disk.volume().isSlow || awaitsSlowForce || damaged || formattedByMistake;
+        boolean awaitsSlowForce = disk.volume().awaitsSlowForce(cluster.nowMicros());
+        return disk.hasFailed() || disk.volume().isSlow() || awaitsSlowForce || damaged || formattedByMistake;
     }
 
     /** Draws the duration of the next force (fsync). */
@@ -268,9 +268,8 @@ final class SimulatedNode {
         if (hardware != null) {
             return hardware.forceMicros();
         }
-        EnvironmentConditions conditions = cluster.conditions();
-        long micros = random.nextLong(conditions.forceMicrosMin, conditions.forceMicrosMax + 1);
-        micros += disk.volume().isSlow ? random.nextLong(cluster.config().slowForceMicrosMax()) : 0;
+        long micros = cluster.conditions().forceMicros(random);
+        micros += disk.volume().isSlow() ? random.nextLong(cluster.config().slowForceMicrosMax()) : 0;
         return host == null ? micros : disk.volume().queueForce(cluster.nowMicros(), micros);
     }
 

@@ -107,7 +107,7 @@ final class SimulatedPorts implements DriverPorts {
 
     @Override
     public void onDiverged(Divergence divergence) {
-        if (!cluster.conditions().hasWrongResults) {
+        if (!cluster.conditions().hasWrongResults()) {
             process.fail(divergence.toString(), false); // no other fault excuses replicas that differ
         }
     }

@@ -683,7 +683,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
     }
 
     private void scheduleRead(Runnable read) {
-        scheduler.after(node.random().nextLong(1, cluster.conditions().forceMicrosMax + 1), () -> {
+        scheduler.after(node.random().nextLong(1, cluster.conditions().forceMicrosMax() + 1), () -> {
             if (!dead) {
                 read.run();
             }

@@ -159,7 +159,7 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
     @Override
     public void onReceiving(SnapshotId id, long offset) {
         if (firstReceive && offset > 0) {
-            cluster.snapshotCounters().resumedAfterRestart++;
+            cluster.snapshotCounters().add(SnapshotCounters.Kind.RESUMED_AFTER_RESTART);
         }
         firstReceive = false;
     }
@@ -188,9 +188,7 @@ final class SimulatedSnapshots implements SnapshotTasks.Host {
     @Override
     public void onReceiveFailed(SnapshotId id, IOException failure) {
         if (failure instanceof SnapshotException refusal && refusal.kind() == SnapshotException.Kind.STALE) {
-            cluster.snapshotCounters().obsoleteSnapshots++;
-        } else {
-            cluster.snapshotCounters().storeFailures++;
+            cluster.snapshotCounters().add(SnapshotCounters.Kind.OBSOLETE);
         }
     }
 }

@@ -7,10 +7,10 @@ import java.util.function.LongSupplier;
 final class SimulatedVolume {
     private final LongSupplier usedBytes;
     long capacityBytes = Long.MAX_VALUE;
-    boolean isSlow;
+    private boolean isSlow;
 
     /** When the last force ends that was requested while the disk was slow. The fault itself can end earlier. */
-    long slowForceEndMicros = -1;
+    private long slowForceEndMicros = -1;
 
     // The last force that was requested.
     private long startMicros;
@@ -22,6 +22,18 @@ final class SimulatedVolume {
 
     long usedBytes() {
         return usedBytes.getAsLong();
+    }
+
+    void setSlow(boolean slow) {
+        isSlow = slow;
+    }
+
+    boolean isSlow() {
+        return isSlow;
+    }
+
+    boolean awaitsSlowForce(long nowMicros) {
+        return nowMicros <= slowForceEndMicros;
     }
 
     boolean lacksSpaceFor(long bytes) {

@@ -89,10 +89,10 @@ final class SlowLinks {
         }
         long queueMillis = draws.logUniform(Math.max(1, timeoutMillis / 4), 2 * timeoutMillis);
         long delayMillis = 4 * queueMillis + timeoutMillis;
-        cluster.conditions().congestionMillis = delayMillis;
+        cluster.conditions().setCongestion(delayMillis);
         for (int change = 0; change < QUEUE_CHANGES; change++) {
             phase.run(draws.logUniform(Math.max(1, timeoutMillis / 2), delayMillis));
-            cluster.conditions().sharedQueueMicros = change % 2 == 0 ? 1_000 * queueMillis : 0;
+            cluster.conditions().setSharedQueue(change % 2 == 0 ? 1_000 * queueMillis : 0);
         }
         long goalSlot = appliedByLeader() + CONGESTED_SLOTS;
         boolean restarts = draws.oneIn(2);

@@ -1,20 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import java.util.EnumMap;
+import java.util.Map;
+
 /** Counts the outcomes of the snapshots in a run. */
 final class SnapshotCounters {
-    long installed;
 
-    /** The installed snapshots whose state was built during the transfer. */
-    long prepared;
+    enum Kind {
+        INSTALLED,
 
-    /** Snapshots that were obsolete when the node tried to store or install them. */
-    long obsoleteSnapshots;
+        /** The state of an installed snapshot was built during the transfer. */
+        PREPARED,
 
-    long resumedAfterRestart;
-    long storeFailures;
-    long damagedSnapshots;
+        /** A snapshot was obsolete when the node tried to store or install it. */
+        OBSOLETE,
 
-    /** Starts that left the verification of old segments to the background, because snapshots cover them. */
-    long deferredVerifications;
+        RESUMED_AFTER_RESTART
+    }
+
+    private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
+
+    void add(Kind kind) {
+        counts.merge(kind, 1L, Long::sum);
+    }
+
+    long count(Kind kind) {
+        return counts.getOrDefault(kind, 0L);
+    }
 }

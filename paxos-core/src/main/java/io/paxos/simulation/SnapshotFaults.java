@@ -33,7 +33,7 @@ final class SnapshotFaults implements FaultScheduler.Fault {
     }
 
     private void changeCorruptionRate() {
-        cluster.conditions().damagedPiecesPerMille = (int) faultScheduler.logUniform(1, 100);
+        cluster.conditions().setDamagedPieces((int) faultScheduler.logUniform(1, 100));
     }
 
     /**
@@ -56,7 +56,6 @@ final class SnapshotFaults implements FaultScheduler.Fault {
             cluster.recorder()
                     .record(new TraceEvent.DiskFault(
                             cluster.nowMicros(), node.id(), Harm.SNAPSHOTS_DAMAGED, description));
-            cluster.snapshotCounters().damagedSnapshots++;
         }
         node.tryToStart();
     }

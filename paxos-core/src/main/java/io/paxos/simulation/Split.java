@@ -37,21 +37,6 @@ public record Split(long fromMillis, long untilMillis, List<List<NodeId>> parts)
         }
     }
 
-    boolean separates(NodeId a, NodeId b) {
-        int partOfA = partOf(a);
-        int partOfB = partOf(b);
-        return partOfA >= 0 && partOfB >= 0 && partOfA != partOfB;
-    }
-
-    private int partOf(NodeId node) {
-        for (int i = 0; i < parts.size(); i++) {
-            if (parts.get(i).contains(node)) {
-                return i;
-            }
-        }
-        return -1;
-    }
-
     /** Returns a Java expression that creates this split. */
     String toJava() {
         String lists = parts.stream()

@@ -33,7 +33,7 @@ final class StoreFaults implements FaultScheduler.Fault {
         } else {
             cluster.nodes().forEach(SimulatedNode::migrateToStore);
         }
-        cluster.conditions().crashesInInstalls = cluster.config().has(FaultClass.POWER_LOSS);
+        cluster.conditions().setCrashesInInstalls(cluster.config().has(FaultClass.POWER_LOSS));
         if (cluster.config().has(FaultClass.DAMAGED_SNAPSHOTS)) {
             faultScheduler.repeat(700, this::damage);
         }

@@ -303,7 +303,7 @@ final class TracedApplication implements Application {
             counts = nextCounts;
             appliedHash = capturedHash;
             replace.run();
-            cluster.snapshotCounters().prepared++;
+            cluster.snapshotCounters().add(SnapshotCounters.Kind.PREPARED);
         });
     }
 }

@@ -83,7 +83,7 @@ class DivergedStateScenesTest {
                     .toList();
             var options = SimulationOptions.DEFAULT.withNodes(3, 3).withLoad(600, 6_000);
             scene = new Scene(seed, options.withFaults(FaultPlan.only(kindOfState)), this, properties);
-            scene.cluster.conditions().hasWrongResults = true;
+            scene.cluster.conditions().allowWrongResults();
             if (kindOfState == FaultClass.STORES_ON_DISK) {
                 scene.cluster.nodes().forEach(SimulatedNode::migrateToStore);
             }

@@ -98,7 +98,7 @@ class InterruptedChangesTest {
                 });
         scene.complete(scene.node(1), scene.change().voter(added));
         assertTrue(offsets.size() > 3, offsets::toString);
-        assertTrue(scene.cluster.snapshotCounters().resumedAfterRestart > 0);
+        assertTrue(scene.cluster.snapshotCounters().count(SnapshotCounters.Kind.RESUMED_AFTER_RESTART) > 0);
         scene.assertWorks();
     }
 

@@ -88,8 +88,7 @@ class MembershipScenesTest {
         scene.node(4).crash(false);
         scene.runMillis(3_000);
         // With two slots per round trip, the learner fetches the log more slowly than it grows.
-        scene.cluster.conditions().delayMicrosMin = 30_000;
-        scene.cluster.conditions().delayMicrosMax = 30_000;
+        scene.cluster.conditions().setDelay(30_000, 30_000);
         scene.node(4).start();
         IntendedChange promotion = scene.change().voter(scene.node(4));
         assertOpen(Reason.NOT_CAUGHT_UP, "n4 is ", scene.ask(scene.node(1), promotion, 1_000));

@@ -87,8 +87,8 @@ class ProtocolComparisonTest {
                 return null;
             }
         };
-        assertNull(new ComparisonRun(
-                        comparison(LINE, 3, 10, 4_000, ALL_FAULTS), variant, Conflicts.ALL, 3, List.of(observer))
+        assertNull(comparison(LINE, 3, 10, 4_000, ALL_FAULTS)
+                .newRun(variant, Conflicts.ALL, 3, List.of(observer))
                 .execute()
                 .violation());
         long end = events.stream()
@@ -162,8 +162,8 @@ class ProtocolComparisonTest {
         Regions regions = Regions.parse(" us-east-1-eu-west=1s  eu-west:n2 us-east-1:n3,n1 ");
 
         assertEquals(List.of("eu-west", "us-east-1"), regions.names());
-        assertEquals(500_000, regions.oneWayMicros(new NodeId(2), new NodeId(3)));
-        assertEquals(500_000, regions.oneWayMicros(new NodeId(1), new NodeId(2)));
-        assertEquals(0, regions.oneWayMicros(new NodeId(1), new NodeId(3)));
+        assertEquals(500_000, regions.toMap().oneWayMicros(new NodeId(2), new NodeId(3)));
+        assertEquals(500_000, regions.toMap().oneWayMicros(new NodeId(1), new NodeId(2)));
+        assertEquals(0, regions.toMap().oneWayMicros(new NodeId(1), new NodeId(3)));
     }
 }

@@ -40,6 +40,7 @@ public final class ScalingModel {
     private static final int REPLICAS = 3;
     private static final int COMMAND_BYTES = 256;
     private static final long ELECTION_MICROS = 1_250_000;
+    private static final long DELAY_MICROS = 100;
     private static final long TRANSFER_MICROS = 250_000;
 
     /**
@@ -116,8 +117,8 @@ public final class ScalingModel {
             recorder.ignoreVotes();
             this.cluster = new SimulatedCluster(
                     scheduler, recorder, config, () -> entry -> new byte[0], SimulatedCluster.NAME, plan, 0);
-            cluster.conditions().delayMicrosMax = cluster.conditions().delayMicrosMin;
-            cluster.conditions().applyMicrosMax = 1;
+            cluster.conditions().setDelay(DELAY_MICROS, DELAY_MICROS);
+            cluster.conditions().setApplyMax(1);
             List<MemberId> voters = plan.voters().stream()
                     .map(node -> new MemberId(node, new Incarnation(node.number())))
                     .toList();
@@ -161,7 +162,7 @@ public final class ScalingModel {
         void submit() {
             cluster.nodes().get(0).submit(OperationPayload.of(1, new byte[0], COMMAND_BYTES), 60_000, outcome -> {
                 answers += outcome instanceof CommandOutcome.Applied ? 1 : 0;
-                scheduler.after(cluster.conditions().delayMicrosMin, this::submit);
+                scheduler.after(DELAY_MICROS, this::submit);
             });
         }
     }

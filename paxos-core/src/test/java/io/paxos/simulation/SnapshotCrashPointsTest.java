@@ -33,7 +33,8 @@ class SnapshotCrashPointsTest {
             assertTrue(seed < 100, "no seed installs");
             CrashPoint write = new CrashPoint(Step.WRITE, STEPS, Integer.MAX_VALUE);
             Scene scene = scene(write);
-            installs = scene.cluster.snapshotCounters().installed > 0 && write.hasStepOccurred();
+            installs = scene.cluster.snapshotCounters().count(SnapshotCounters.Kind.INSTALLED) > 0
+                    && write.hasStepOccurred();
         }
     }
 

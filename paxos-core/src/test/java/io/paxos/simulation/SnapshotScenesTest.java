@@ -67,8 +67,8 @@ class SnapshotScenesTest {
             scene.runMillis(1_000);
             assertEquals("", scene.endedBy(30_000), "seed " + seed);
             together += fetching.together ? 1 : 0;
-            installed += scene.cluster.snapshotCounters().installed;
-            prepared += scene.cluster.snapshotCounters().prepared;
+            installed += scene.cluster.snapshotCounters().count(SnapshotCounters.Kind.INSTALLED);
+            prepared += scene.cluster.snapshotCounters().count(SnapshotCounters.Kind.PREPARED);
         }
         assertTrue(together >= 2 && installed >= 6, together + " runs with two at once, installed " + installed);
         assertTrue(prepared > 0, "no state was built during its transfer");
@@ -84,20 +84,19 @@ class SnapshotScenesTest {
             scene.runMillis(400);
             scene.node(3).crash(false);
             scene.runMillis(1_500);
-            scene.cluster.conditions().bytesPerMilli = 40;
-            scene.cluster.conditions().linkQueueBytesMax = 20_000;
+            scene.cluster.conditions().setBandwidth(40, 20_000);
             scene.node(3).start();
             scene.runUntil(() -> scene.node(3).isUp(), 100);
-            long before = scene.cluster.snapshotCounters().installed;
+            long before = scene.cluster.snapshotCounters().count(SnapshotCounters.Kind.INSTALLED);
             boolean caughtUp = scene.runUntil(
-                    () -> scene.cluster.snapshotCounters().installed > before
+                    () -> scene.cluster.snapshotCounters().count(SnapshotCounters.Kind.INSTALLED) > before
                             && scene.isEqual()
                             && !scene.clients.isDone(),
                     1_500);
             underLoad += caughtUp ? 1 : 0;
             scene.cluster.conditions().clear();
             assertEquals("", scene.endedBy(30_000), "seed " + seed);
-            installed += scene.cluster.snapshotCounters().installed;
+            installed += scene.cluster.snapshotCounters().count(SnapshotCounters.Kind.INSTALLED);
         }
         assertTrue(underLoad >= 2 && installed >= 4, underLoad + " caught up under load, installed " + installed);
     }
@@ -120,7 +119,7 @@ class SnapshotScenesTest {
             assertTrue(node.isUp(), "seed " + seed);
             scene.runMillis(1_000);
             assertEquals("", scene.endedBy(30_000), "seed " + seed);
-            fetched += gone && scene.cluster.snapshotCounters().installed > 0 ? 1 : 0;
+            fetched += gone && scene.cluster.snapshotCounters().count(SnapshotCounters.Kind.INSTALLED) > 0 ? 1 : 0;
         }
         assertTrue(fetched >= 4, "fetched in " + fetched + " runs");
     }
