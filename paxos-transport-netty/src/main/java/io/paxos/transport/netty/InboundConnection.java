@@ -198,7 +198,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             closeUnidentified(ctx, ForeignProtocol.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shownBytes)));
             return;
         }
-        security = ConnectionSecurity.of(ctx.channel());
+        security = ChannelSecurity.of(ctx.channel());
         if (security != ConnectionSecurity.TLS && local.requiresTls()) {
             closeUnidentified(ctx, "it uses plain TCP, but this node requires TLS");
             return;

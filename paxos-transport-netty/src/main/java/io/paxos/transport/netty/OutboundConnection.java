@@ -87,7 +87,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
         connectNanos = ctx.executor().ticker().nanoTime() - createdNanos;
         int millis = local.limits().helloTimeoutMillis();
         timeout = ctx.executor().schedule(() -> onTimeout(ctx, millis), millis, TimeUnit.MILLISECONDS);
-        tlsMayBeRejected = ConnectionSecurity.of(ctx.channel()) == ConnectionSecurity.TLS;
+        tlsMayBeRejected = ChannelSecurity.of(ctx.channel()) == ConnectionSecurity.TLS;
         if (tlsMayBeRejected) {
             ctx.flush(); // sends the first handshake message, which the engine has prepared
         } else {

@@ -395,8 +395,7 @@ final class OutboundLink implements PeerConnector.Listener {
         boolean hasBundles = version >= FrameCodec.HOST_VERSION && answer.group() == HandshakeInfo.ALL_GROUPS;
         bundleBytesMax = hasBundles ? Math.min(FrameBundles.BYTES_MAX, frameBytesMax) : 0;
         CongestionDetector congestion = detectorFor(answer, Duration.ofNanos(roundTripNanos));
-        open = new OpenConnection(
-                channel, frameBytesMax, version, ConnectionSecurity.of(channel), watchdog, congestion);
+        open = new OpenConnection(channel, frameBytesMax, version, ChannelSecurity.of(channel), watchdog, congestion);
     }
 
     /** Keeps the measurements across a reconnection, unless the peer has restarted and may have moved. */

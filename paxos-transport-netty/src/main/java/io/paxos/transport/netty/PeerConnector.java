@@ -322,7 +322,7 @@ final class PeerConnector implements OutboundConnection.Owner {
                 local.nodeName(),
                 answer,
                 address,
-                ConnectionSecurity.of(openChannel) == ConnectionSecurity.TLS ? "TLS" : "plain TCP",
+                ChannelSecurity.of(openChannel) == ConnectionSecurity.TLS ? "TLS" : "plain TCP",
                 local.greeting().commonVersion(answer));
         listener.onConnected(openChannel, answer, roundTripNanos);
     }

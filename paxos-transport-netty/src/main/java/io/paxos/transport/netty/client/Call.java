@@ -50,7 +50,7 @@ sealed interface Call extends QueuedCall
     }
 
     /** Reports that a watch has begun or ended. An open watch has no deadline. */
-    record WatchUpdate(QueryWatch watch) implements Call {
+    record WatchUpdate(RemoteWatch watch) implements Call {
         @Override
         public long deadlineMillis() {
             return watch.isClosed() ? Long.MIN_VALUE : Long.MAX_VALUE;
@@ -60,7 +60,7 @@ sealed interface Call extends QueuedCall
         public void refuse(Outcome.Reason reason, String text, FutureCompleter completer) {
             if (!watch.isClosed()) {
                 completer.add(
-                        () -> watch.end(reason == Outcome.Reason.CLOSED ? null : RemoteReadException.permanent(text)));
+                        () -> watch.end(reason == Outcome.Reason.CLOSED ? null : ClientFailures.readDenied(text)));
             }
         }
     }

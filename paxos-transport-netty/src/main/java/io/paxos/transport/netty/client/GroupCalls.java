@@ -58,9 +58,7 @@ final class GroupCalls implements KeyRouter.Port {
             return router.groupOf(lookup.query().session(), owner);
         }
         if (request instanceof LogCall call) {
-            ReaderBinding reader = call.reader();
-            reader.group = reader.group == 0 ? owner : reader.group;
-            return reader.group;
+            return call.reader().bindTo(owner);
         }
         return owner;
     }

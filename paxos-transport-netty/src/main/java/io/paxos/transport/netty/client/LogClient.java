@@ -173,7 +173,7 @@ final class LogClient implements RemoteReads.Port {
         denial = denials.ofAll();
         if (denial != null && (reads.isBusy() || !watches.isEmpty())) {
             reads.abandon(PendingRead.denial(denial));
-            watches.failAll(RemoteReadException.permanent(denial));
+            watches.failAll(ClientFailures.readDenied(denial));
         }
         String ofCommands = denial != null ? denial : denials.ofCommands();
         if (ofCommands != null) {

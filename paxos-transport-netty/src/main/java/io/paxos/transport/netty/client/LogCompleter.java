@@ -57,11 +57,11 @@ final class LogCompleter {
         return switch (refusal.status()) {
             case NO_LEADER -> exceptionOf(Outcome.Reason.NO_LEADER, refusal.text());
             case OVERLOADED -> exceptionOf(Outcome.Reason.OVERLOADED, refusal.text());
-            case TIMED_OUT -> new RemoteReadException(ReadRefusal.TIMED_OUT, refusal.text());
-            case CLOSED -> new RemoteReadException(ReadRefusal.CLOSED, refusal.text());
-            case DISABLED -> RemoteReadException.permanent(refusal.text());
+            case TIMED_OUT -> ClientFailures.readFailed(ReadRefusal.TIMED_OUT, refusal.text());
+            case CLOSED -> ClientFailures.readFailed(ReadRefusal.CLOSED, refusal.text());
+            case DISABLED -> ClientFailures.readDenied(refusal.text());
             case BEYOND_END -> new IllegalArgumentException(refusal.text());
-            case FAILED, ANSWERED, TRIMMED -> new RemoteReadException(ReadRefusal.FAILED, refusal.text());
+            case FAILED, ANSWERED, TRIMMED -> ClientFailures.readFailed(ReadRefusal.FAILED, refusal.text());
         };
     }
 
@@ -86,7 +86,7 @@ final class LogCompleter {
 
     /** Returns the failure of a read for {@link Call#refuse}. */
     static PaxosException refusalOf(Outcome.Reason reason, String text) {
-        return reason == Outcome.Reason.INVALID ? RemoteReadException.permanent(text) : exceptionOf(reason, text);
+        return reason == Outcome.Reason.INVALID ? ClientFailures.readDenied(text) : exceptionOf(reason, text);
     }
 
     /** The core creates its exceptions only from outcomes. */

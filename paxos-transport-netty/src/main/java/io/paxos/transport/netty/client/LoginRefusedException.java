@@ -8,7 +8,11 @@ public final class LoginRefusedException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
-    LoginRefusedException(String message) {
+    static {
+        ClientFailures.installForLogins(LoginRefusedException::new);
+    }
+
+    private LoginRefusedException(String message) {
         super(message);
     }
 

@@ -488,10 +488,10 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     @Override
     public QueryWatch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
         CallTarget log = targetOf(query, true);
-        Consumer<QueryWatch> report = changed -> submitUnlimited(log, new Call.WatchUpdate(changed));
-        QueryWatch watch = new QueryWatch(query.clone(), Objects.requireNonNull(listener, "listener"), report);
+        Consumer<RemoteWatch> report = changed -> submitUnlimited(log, new Call.WatchUpdate(changed));
+        RemoteWatch watch = new RemoteWatch(query.clone(), Objects.requireNonNull(listener, "listener"), report);
         report.accept(watch);
-        return watch;
+        return new QueryWatch(watch);
     }
 
     /**
@@ -515,7 +515,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     }
 
     private RemoteReadException tooManyReads() {
-        return new RemoteReadException(
+        return ClientFailures.readFailed(
                 ReadRefusal.OVERLOADED,
                 loop.isSaturated()
                         ? SATURATED_MESSAGE

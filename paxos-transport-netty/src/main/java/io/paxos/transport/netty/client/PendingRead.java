@@ -177,8 +177,8 @@ final class PendingRead implements Call, Runnable {
                     Objects.requireNonNull(answer.status().refusal()), text);
         }
         return answer.slot() < 0 || GroupDenial.matches(text)
-                ? RemoteReadException.permanent(text)
-                : new RemoteReadException(answer.status().refusal(), text);
+                ? ClientFailures.readDenied(text)
+                : ClientFailures.readFailed(answer.status().refusal(), text);
     }
 
     private static Optional<Duration> ageOf(ReadAnswer answer) {

@@ -1,31 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import io.paxos.ReadResult;
 import io.paxos.Watch;
-import io.paxos.callback.WatchDelivery;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** A watch of a remote client. See {@link PaxosClient#watch}. Thread-safe. */
 public final class QueryWatch implements Watch, AutoCloseable {
 
-    private final byte[] query;
-    private final WatchDelivery<ReadResult<byte[]>> delivery;
-    private volatile boolean connected;
+    private final RemoteWatch watch;
 
-    /** Null unless the watch follows its key through a split. Only the event loop uses it. */
-    private @Nullable FollowedKey key;
-
-    QueryWatch(byte[] query, Consumer<ReadResult<byte[]>> listener, Consumer<QueryWatch> onClose) {
-        this.query = query;
-        this.delivery = new WatchDelivery<>(ReadResult::value, listener, () -> onClose.accept(this));
+    QueryWatch(RemoteWatch watch) {
+        this.watch = watch;
     }
 
     @Override
     public boolean isConnected() {
-        return connected && !isClosed();
+        return watch.isConnected();
     }
 
     /**
@@ -35,45 +25,11 @@ public final class QueryWatch implements Watch, AutoCloseable {
      */
     @Override
     public CompletableFuture<Void> ended() {
-        return delivery.ended();
+        return watch.ended();
     }
 
     @Override
     public void close() {
-        end(null);
-    }
-
-    void end(@Nullable Throwable failure) {
-        delivery.end(failure);
-    }
-
-    byte[] query() {
-        return query;
-    }
-
-    @Nullable
-    FollowedKey key() {
-        return key;
-    }
-
-    void follow(FollowedKey followed) {
-        key = followed;
-    }
-
-    boolean isClosed() {
-        return delivery.isClosed();
-    }
-
-    void setConnected(boolean value) {
-        connected = value;
-    }
-
-    /** Replaces any undelivered answer. Returns true if the caller must schedule {@link #deliver}. */
-    boolean offer(ReadResult<byte[]> result) {
-        return delivery.offer(result);
-    }
-
-    void deliver() {
-        delivery.deliver();
+        watch.close();
     }
 }

@@ -22,4 +22,11 @@ final class ReaderBinding {
 
     /** Whether a call has reported another log. Only then may a new reader replace this one. */
     volatile boolean hasMetOtherLog;
+
+    /** Returns the reader's group. The owner of the key becomes that group at the first call. */
+    int bindTo(int owner) {
+        int bound = group == 0 ? owner : group;
+        group = bound;
+        return bound;
+    }
 }

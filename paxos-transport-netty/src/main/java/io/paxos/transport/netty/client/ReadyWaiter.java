@@ -23,7 +23,7 @@ record ReadyWaiter(long deadlineMillis, CompletableFuture<Optional<Outcome>> fai
             Thread.currentThread().interrupt();
             fail(Outcome.Reason.NO_LEADER, "interrupted before the client was ready");
         } catch (ExecutionException refused) {
-            throw new LoginRefusedException(
+            throw ClientFailures.loginRefused(
                     String.valueOf(Objects.requireNonNull(refused.getCause()).getMessage()));
         }
         failure.join().ifPresent(Outcome::resultOrThrow);
@@ -38,7 +38,7 @@ record ReadyWaiter(long deadlineMillis, CompletableFuture<Optional<Outcome>> fai
     }
 
     void onLoginRefused(String text) {
-        failure.completeExceptionally(new LoginRefusedException(text));
+        failure.completeExceptionally(ClientFailures.loginRefused(text));
     }
 
     void onClosed() {

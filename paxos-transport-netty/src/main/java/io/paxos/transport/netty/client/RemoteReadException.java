@@ -3,32 +3,23 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.PaxosException;
 import io.paxos.ReadRefusal;
-import org.jspecify.annotations.Nullable;
 
 /** A read of a {@link PaxosClient} failed. It had no effect, and can be repeated. */
 public final class RemoteReadException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
+    static {
+        ClientFailures.installForReads(RemoteReadException::new);
+    }
+
     private final ReadRefusal reason;
     private final boolean isTransient;
-
-    RemoteReadException(@Nullable ReadRefusal reason, String detail) {
-        this(
-                reason == null ? ReadRefusal.FAILED : reason,
-                reason + ": " + detail,
-                reason != ReadRefusal.TOO_LARGE && reason != ReadRefusal.THREW && reason != ReadRefusal.KEY_MOVED);
-    }
 
     private RemoteReadException(ReadRefusal reason, String message, boolean isTransient) {
         super(message);
         this.reason = reason;
         this.isTransient = isTransient;
-    }
-
-    /** Returns the failure of a request that no node allows, because of the login or because none serves its log. */
-    static RemoteReadException permanent(String message) {
-        return new RemoteReadException(ReadRefusal.FAILED, message, false);
     }
 
     /** Returns why the read failed. */

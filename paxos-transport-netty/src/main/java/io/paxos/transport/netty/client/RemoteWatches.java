@@ -31,7 +31,7 @@ final class RemoteWatches {
     private static final int NONE = NodeSelector.NONE;
 
     private static final class WatchState {
-        private final QueryWatch watch;
+        private final RemoteWatch watch;
 
         /** The id of the open subscription or poll, or 0. */
         private long id;
@@ -41,7 +41,7 @@ final class RemoteWatches {
 
         private long notBeforeMillis = Long.MIN_VALUE;
 
-        WatchState(QueryWatch watch) {
+        WatchState(RemoteWatch watch) {
             this.watch = watch;
         }
     }
@@ -50,7 +50,7 @@ final class RemoteWatches {
     private final NodeSelector selector;
     private final FutureCompleter completer;
     private final int answerMillis;
-    private final Map<QueryWatch, WatchState> stateByWatch = new LinkedHashMap<>();
+    private final Map<RemoteWatch, WatchState> stateByWatch = new LinkedHashMap<>();
     private final Map<Long, WatchState> stateByRequestId = new HashMap<>();
     private int source = NONE;
     private boolean sourceFailed;
@@ -68,20 +68,20 @@ final class RemoteWatches {
     }
 
     /** Adds a new watch, or removes a closed one. */
-    void update(QueryWatch watch) {
+    void update(RemoteWatch watch) {
         if (watch.isClosed()) {
             remove(watch);
         } else if (stateByWatch.size() >= ClientMessage.Subscribe.WATCHES_MAX) {
             fail(
                     watch,
-                    new RemoteReadException(
+                    ClientFailures.readFailed(
                             ReadRefusal.OVERLOADED, "the client has " + stateByWatch.size() + " watches; close some"));
         } else {
             stateByWatch.put(watch, new WatchState(watch));
         }
     }
 
-    private void remove(QueryWatch watch) {
+    private void remove(RemoteWatch watch) {
         WatchState state = stateByWatch.remove(watch);
         if (state != null) {
             withdraw(state);
@@ -89,8 +89,8 @@ final class RemoteWatches {
     }
 
     /** Removes and returns the watches that follow a key outside the range. */
-    List<QueryWatch> takeOutside(HashSlotRange owned) {
-        List<QueryWatch> taken = stateByWatch.keySet().stream()
+    List<RemoteWatch> takeOutside(HashSlotRange owned) {
+        List<RemoteWatch> taken = stateByWatch.keySet().stream()
                 .filter(watch -> FollowedKey.hasLeft(watch.key(), owned))
                 .toList();
         taken.forEach(this::remove);
@@ -101,7 +101,7 @@ final class RemoteWatches {
         List.copyOf(stateByWatch.keySet()).forEach(watch -> fail(watch, failure));
     }
 
-    private void fail(QueryWatch watch, PaxosException failure) {
+    private void fail(RemoteWatch watch, PaxosException failure) {
         remove(watch);
         completer.add(() -> watch.end(failure));
     }
@@ -165,7 +165,7 @@ final class RemoteWatches {
         int bytesMax = FramePacker.queryBytesMax(link.limits().frameBytesMax());
         if (query.length > bytesMax) {
             String text = "query: " + query.length + " bytes are outside the allowed range 0.." + bytesMax;
-            fail(state.watch, new RemoteReadException(ReadRefusal.TOO_LARGE, text));
+            fail(state.watch, ClientFailures.readFailed(ReadRefusal.TOO_LARGE, text));
             return;
         }
         state.id = --lastId;

@@ -63,7 +63,7 @@ final class RouteTable {
     int requireOwnerOf(int hashSlot) {
         int owner = ownerOf(hashSlot);
         if (owner == 0) {
-            throw RemoteReadException.permanent(NO_KEYS);
+            throw ClientFailures.readDenied(NO_KEYS);
         }
         return owner;
     }

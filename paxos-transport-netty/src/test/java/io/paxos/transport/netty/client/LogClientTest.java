@@ -187,7 +187,7 @@ class LogClientTest {
         openNextNode(true);
         submit();
         offer(new PendingRead(ReadLevel.LOCAL, BYTES, deadlineMillis, new CompletableFuture<>()));
-        offer(new Call.WatchUpdate(new QueryWatch(BYTES, result -> {}, watch -> {})));
+        offer(new Call.WatchUpdate(new RemoteWatch(BYTES, result -> {}, watch -> {})));
         assertEquals(List.of(), sent);
 
         links.set(0, new RecordingLink(new NodeId(1), false, sent));

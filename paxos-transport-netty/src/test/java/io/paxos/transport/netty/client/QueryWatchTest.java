@@ -104,7 +104,7 @@ class QueryWatchTest {
 
     @Test
     void busyListenerGetsOnlyTheLatestAnswer() {
-        QueryWatch watch = new QueryWatch(QUERY, this::record, closed -> {});
+        RemoteWatch watch = new RemoteWatch(QUERY, this::record, closed -> {});
         for (byte letter = 'a'; letter <= 'z'; letter++) {
             assertEquals(letter == 'a', watch.offer(new ReadResult<>(new byte[] {letter}, letter, Optional.empty())));
         }
