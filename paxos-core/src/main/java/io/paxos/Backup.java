@@ -2,30 +2,15 @@
 package io.paxos;
 
 import io.paxos.backup.BackupFile;
-import io.paxos.backup.BackupObserver;
-import io.paxos.backup.BackupWriter;
-import io.paxos.backup.RestoreWriter;
-import io.paxos.backup.RestoredSlots;
-import io.paxos.host.HostIdentity;
 import io.paxos.model.ClusterId;
-import io.paxos.model.CommitTimes;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
 import io.paxos.runtime.WallClock;
-import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotMeta;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.storage.DirectoryTree;
-import io.paxos.storage.FileStorage;
-import io.paxos.storage.PathCheck;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Copies the state of a node into a file, and makes a new cluster from such a file or from a surviving directory.
@@ -41,18 +26,6 @@ import java.util.function.Consumer;
 public final class Backup {
     private static final BackupListener LOGGING = new BackupListener() {};
     private static final BackupOption[] NO_OPTIONS = {};
-
-    record ListenerObserver(BackupListener listener) implements BackupObserver {
-        @Override
-        public void warning(String text) {
-            listener.warning(text);
-        }
-
-        @Override
-        public void progress(long bytesRead, long bytesTotal) {
-            listener.progress(bytesRead, bytesTotal);
-        }
-    }
 
     private Backup() {}
 
@@ -79,20 +52,7 @@ public final class Backup {
     /** Like {@link #copy(Path, Path, BackupListener)}, with options. */
     public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener, BackupOption... options)
             throws IOException {
-        return infoOf(writerOf(nodeDirectory, listener, WallClock.epochMicros(), options)
-                .writeToFile(PathCheck.locate(nodeDirectory), target));
-    }
-
-    /** Copies the directory of a running node, with the date that the node confirms. */
-    static BackupInfo copy(PaxosNode node, Path target, BackupListener listener) throws IOException {
-        Path directory = node.configuration().directory();
-        return infoOf(
-                writerOf(directory, listener, epochMicrosOf(node)).writeToFile(PathCheck.locate(directory), target));
-    }
-
-    /** Returns the confirmed time of day. Backups and restores must also work without one. */
-    static long epochMicrosOf(PaxosNode node) {
-        return node.timeOfDay().map(CommitTimes::toMicros).orElseGet(WallClock::epochMicros);
+        return DirectoryBackups.copy(nodeDirectory, target, listener, WallClock.epochMicros(), options);
     }
 
     /**
@@ -108,8 +68,7 @@ public final class Backup {
     public static BackupInfo copy(
             Path nodeDirectory, OutputStream target, BackupListener listener, BackupOption... options)
             throws IOException {
-        return infoOf(writerOf(nodeDirectory, listener, WallClock.epochMicros(), options)
-                .writeToStream(target));
+        return DirectoryBackups.copy(nodeDirectory, target, listener, options);
     }
 
     /**
@@ -201,99 +160,14 @@ public final class Backup {
             RestoreOption... options)
             throws IOException {
         List<RestoreOption> chosen = List.of(options);
-        return restoreAt(WallClock.epochMicros(), source, newDirectory, cluster, node, listener, writer -> {
-            if (chosen.contains(RestoreOption.KEEP_AGREED_TIME)) {
-                writer.keepAgreedTime();
-            }
-            if (chosen.contains(RestoreOption.RESET_COMMIT_TIME)) {
-                writer.resetCommitTime(0);
-            }
-        });
-    }
-
-    /** @param setup configures the writer */
-    static RestoreReport restoreAt(
-            long epochMicros,
-            Path source,
-            Path newDirectory,
-            ClusterId cluster,
-            NodeId node,
-            BackupListener listener,
-            Consumer<RestoreWriter> setup)
-            throws IOException {
-        Path target = PathCheck.resolve(newDirectory);
-        if (Files.exists(target) && !Files.isDirectory(target)) {
-            throw new IOException(newDirectory + " is not a directory");
-        }
-        RestoreWriter writer = new RestoreWriter(
-                new FileStorage(target, false),
-                cluster,
-                node,
-                new SecureRandom(),
-                epochMicros,
-                new ListenerObserver(listener));
-        setup.accept(writer);
-        if (Files.isDirectory(PathCheck.resolve(source))) {
-            requireOneLog(source, "Name the directory of one replica, which is in its subdirectory groups");
-            DirectoryTree stores = DirectoryProbes.hasStore(source) ? DirectoryProbes.storesIn(source) : null;
-            return finishRestore(target, writer.restoreDirectory(new FileStorage(source), stores));
-        }
-        try (SnapshotSource backup = BackupFile.open(source)) {
-            return finishRestore(target, writer.restoreBackup(backup));
-        } catch (SnapshotException unusable) {
-            throw BackupFile.explain(source, unusable);
-        }
-    }
-
-    /** Throws if a group cannot be restored from this directory, whose node may be running. */
-    static void checkDirectory(Path source, ClusterId cluster, NodeId node, Consumer<ClusterId> groupCheck)
-            throws IOException {
-        FileStorage files = new FileStorage(source);
-        var writer = new RestoreWriter(files, cluster, node, new SecureRandom(), 0, new ListenerObserver(LOGGING));
-        writer.restoreAsGroup(groupCheck);
-        writer.checkDirectory(files, DirectoryProbes.hasStore(source));
-    }
-
-    private static void requireOneLog(Path directory, String advice) throws IOException {
-        try {
-            if (HostIdentity.read(new FileStorage(directory)) == null) {
-                return;
-            }
-        } catch (IOException notOfAHost) {
-            return;
-        }
-        throw new IOException(directory + " is the directory of a host with groups. " + advice);
-    }
-
-    /** Creates the empty directory for a store, from which an application can see which state machine it needs. */
-    private static RestoreReport finishRestore(Path target, RestoredSlots slots) throws IOException {
-        String name = SnapshotSource.fileOf(slots.firstNew() - 1);
-        try (SnapshotSource restored = SnapshotSource.open(new FileStorage(target), name)) {
-            if (restored.meta().isArchive()) {
-                DirectoryProbes.storesIn(target).createDirectory(DirectoryTree.ROOT);
-            }
-        }
-        return reportOf(slots);
-    }
-
-    private static BackupWriter writerOf(
-            Path nodeDirectory, BackupListener listener, long epochMicros, BackupOption... options) throws IOException {
-        if (!Files.isDirectory(PathCheck.resolve(nodeDirectory))) {
-            throw new IOException(nodeDirectory + " is not a directory");
-        }
-        requireOneLog(nodeDirectory, "Use PaxosHost.backup or Backup.copyGroups");
-        return new BackupWriter(
-                new FileStorage(nodeDirectory),
-                new ListenerObserver(listener),
-                epochMicros / 1_000,
-                List.of(options).contains(BackupOption.ALLOW_STALE));
-    }
-
-    private static BackupInfo infoOf(SnapshotId written) {
-        return new BackupInfo(written.slot(), written.bytes());
-    }
-
-    static RestoreReport reportOf(RestoredSlots slots) {
-        return new RestoreReport(slots.certain(), slots.uncertainCount(), slots.last(), slots.firstNew());
+        return DirectoryBackups.restoreAt(
+                WallClock.epochMicros(), source, newDirectory, cluster, node, listener, writer -> {
+                    if (chosen.contains(RestoreOption.KEEP_AGREED_TIME)) {
+                        writer.keepAgreedTime();
+                    }
+                    if (chosen.contains(RestoreOption.RESET_COMMIT_TIME)) {
+                        writer.resetCommitTime(0);
+                    }
+                });
     }
 }

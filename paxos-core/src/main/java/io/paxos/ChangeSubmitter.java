@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.MembershipOutcome.Reason;
 import io.paxos.driver.ChangeOutcome;
 import io.paxos.driver.MembershipEdits;
@@ -14,11 +16,10 @@ import org.jspecify.annotations.Nullable;
 record ChangeSubmitter(NodeRuntime runtime, Transport transport) {
 
     CompletableFuture<MembershipOutcome> submit(MembershipChange change, Duration timeout) {
-        long timeoutMillis =
-                NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+        long timeoutMillis = Timeouts.millisOf(timeout);
         MembershipEdits request;
         try {
-            request = change.toRequest(transport);
+            request = api().editsOf(change, transport);
         } catch (IllegalArgumentException invalid) {
             return CompletableFuture.completedFuture(
                     new MembershipOutcome.Refused(Reason.INVALID, String.valueOf(invalid.getMessage())));

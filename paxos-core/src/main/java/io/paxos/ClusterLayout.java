@@ -207,18 +207,12 @@ public final class ClusterLayout {
      * right in a root covers all of its descendants.
      */
     public int rootOf(int group) {
-        return rootOf(group, source);
-    }
-
-    static int rootOf(int group, Placement placement) {
-        GroupRecord record = placement.groups().get(group);
-        Lineage.Origin origin = record == null ? null : record.lineage().origin();
-        return origin == null ? group : rootOf(origin.parent(), placement);
+        return GroupSplits.rootOf(group, source);
     }
 
     /** Returns the split at which the group's current log began, if there is one. See {@link LogReader#origin}. */
     public Optional<LogOrigin> originOf(int group) {
-        return LogOrigin.of(source.groups().get(group));
+        return GroupSplits.originOf(source.groups().get(group));
     }
 
     /** Returns whether a split has ever paused or moved hash slots. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.runtime.NodeRuntime;
@@ -14,13 +16,13 @@ import java.util.concurrent.CompletableFuture;
 /** Checks and copies the commands of local callers, and creates their futures. */
 final class CommandSubmitter {
 
-    private final NodeConfiguration configuration;
+    private final CheckedConfiguration configuration;
     private final NodeRuntime runtime;
     private final OutcomeMapper outcomeMapper;
     private final CommandValidator validator;
 
     CommandSubmitter(
-            NodeConfiguration configuration,
+            CheckedConfiguration configuration,
             NodeRuntime runtime,
             OutcomeMapper outcomeMapper,
             CommandValidator validator) {
@@ -31,11 +33,11 @@ final class CommandSubmitter {
     }
 
     CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        return submit(command, millisOf(timeout), true);
+        return submit(command, Timeouts.millisOf(timeout), true);
     }
 
     List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
-        long timeoutMillis = millisOf(timeout);
+        long timeoutMillis = Timeouts.millisOf(timeout);
         List<CompletableFuture<byte[]>> futures = new ArrayList<>(commands.size());
         for (byte[] command : List.copyOf(commands)) { // the copy rejects a null before any command is submitted
             futures.add(submit(command, timeoutMillis, false));
@@ -44,14 +46,10 @@ final class CommandSubmitter {
         return Collections.unmodifiableList(futures);
     }
 
-    private static long millisOf(Duration timeout) {
-        return NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
-    }
-
     private CompletableFuture<byte[]> submit(byte[] command, long timeoutMillis, boolean flushes) {
         if (command.length > configuration.commandBytesMax()) {
             runtime.instruments().commands().onRefused();
-            return CompletableFuture.failedFuture(new CommandTooLargeException(tooLargeMessage(command)));
+            return CompletableFuture.failedFuture(api().tooLarge(tooLargeMessage(command)));
         }
         byte[] copy = command.clone();
         CommandValidator.Verdict verdict = validator.check(copy);
@@ -68,7 +66,7 @@ final class CommandSubmitter {
     }
 
     CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
-        long timeoutMillis = millisOf(timeout);
+        long timeoutMillis = Timeouts.millisOf(timeout);
         if (command.length > configuration.commandBytesMax()) {
             runtime.instruments().commands().onRefused();
             return CompletableFuture.completedFuture(
@@ -92,7 +90,7 @@ final class CommandSubmitter {
     }
 
     CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
-        long timeoutMillis = millisOf(timeout);
+        long timeoutMillis = Timeouts.millisOf(timeout);
         CompletableFuture<Outcome> future = new CompletableFuture<>();
         runtime.lookUpOutcome(token.session(), token.boot(), token.sequence(), timeoutMillis, outcome -> {
             future.complete(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.driver.MemberReleases;
 import io.paxos.driver.MembersView;
 import io.paxos.health.CallTimer;
@@ -47,9 +49,7 @@ final class CommandValidator {
             if (objection == null || objection.isUndecided()) {
                 return null;
             }
-            return cause == null
-                    ? new InvalidCommandException(objection.reason())
-                    : new InvalidCommandException(objection.reason(), cause);
+            return cause == null ? api().invalid(objection.reason()) : api().invalid(objection.reason(), cause);
         }
     }
 

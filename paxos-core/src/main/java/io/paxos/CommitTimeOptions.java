@@ -6,19 +6,29 @@ import io.paxos.time.CommitClock;
 import io.paxos.time.TimeSettings;
 import io.paxos.time.TimeSource;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The settings for commit time that {@link NodeBuilder} and {@link HostBuilder} share. */
 final class CommitTimeOptions {
 
-    boolean isWanted;
+    private boolean isWanted;
+    private @Nullable Duration clockErrorMax;
+    private TimeSource source = WallClock.SOURCE;
 
-    @Nullable
-    Duration clockErrorMax;
+    void setWanted(boolean isOn) {
+        isWanted = isOn;
+    }
 
-    /** Tests replace the machine's clocks. */
-    TimeSource source = WallClock.SOURCE;
+    void setClockErrorMax(Duration error) {
+        clockErrorMax = Objects.requireNonNull(error, "clockErrorMax");
+    }
+
+    /** Lets a test replace the machine's clocks. */
+    void setSource(TimeSource clocks) {
+        source = clocks;
+    }
 
     boolean isSet() {
         return isWanted || clockErrorMax != null;

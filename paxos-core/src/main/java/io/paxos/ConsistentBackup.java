@@ -46,15 +46,15 @@ final class ConsistentBackup {
         }
     }
 
-    private final PaxosHost<?> host;
+    private final HostRuntime<?> host;
     private final BackupListener listener;
     private final Duration lease;
 
-    ConsistentBackup(PaxosHost<?> host, BackupListener listener) {
+    ConsistentBackup(HostRuntime<?> host, BackupListener listener) {
         this(host, listener, LEASE);
     }
 
-    ConsistentBackup(PaxosHost<?> host, BackupListener listener, Duration lease) {
+    ConsistentBackup(HostRuntime<?> host, BackupListener listener, Duration lease) {
         this.lease = lease;
         this.host = host;
         this.listener = listener;
@@ -62,8 +62,8 @@ final class ConsistentBackup {
 
     /** Implements {@link PaxosHost#backupConsistently}. */
     BackupReport write(Path target) throws IOException, InterruptedException {
-        host.placementNode().prepareToBlock();
-        CommitClock clock = host.runtime().core.commitClock();
+        host.placementNode.prepareToBlock();
+        CommitClock clock = host.core.commitClock();
         if (clock.seenMicros() == 0 && !clock.problems().isEmpty()) {
             throw new IOException(clock.problems().get(0));
         }
@@ -71,10 +71,14 @@ final class ConsistentBackup {
             throw new IOException("a consistent backup needs commit time; start the hosts with commitTime(true), or"
                     + " with --commit-time. Without transactions and messages, an ordinary backup may be enough");
         }
-        new HostBackupWriter(target, host.cluster(), host.node()).prepare(host.runtime().configuration.directory);
+        new HostBackupWriter(target, host.configuration.cluster(), host.configuration.node())
+                .prepare(host.configuration.directory());
         try (var files = new ConsistentBackupFiles(target)) {
             var port = new BlockingPort(files);
-            BackupManifest manifest = new BackupRun(host.node(), port, new JointReadPort(host))
+            BackupManifest manifest = new BackupRun(
+                            host.configuration.node(),
+                            port,
+                            new JointReadPort(host::presentTime, host.relay::groupNumbers))
                     .start()
                     .get();
             return new BackupReport(port.written, List.copyOf(manifest.slots().keySet()), List.of());
@@ -108,12 +112,12 @@ final class ConsistentBackup {
 
         @Override
         public CompletableFuture<?> await(BooleanSupplier condition, long millis) {
-            return outcomeOf(() -> host.runtime().thread.await(condition, millis));
+            return outcomeOf(() -> host.thread.await(condition, millis));
         }
 
         @Override
         public boolean hasEnded() {
-            return host.runtime().end() != null;
+            return host.end() != null;
         }
 
         @Override
@@ -128,7 +132,7 @@ final class ConsistentBackup {
 
         @Override
         public CompletableFuture<Placement> readPlacement() {
-            return host.placementNode()
+            return host.placementNode
                     .read(ReadLevel.LINEARIZABLE, host::placement)
                     .thenApply(ReadResult::value);
         }
@@ -143,7 +147,8 @@ final class ConsistentBackup {
             written.clear();
             Attempt begun = new Attempt();
             attempt = begun;
-            var unused = BackgroundCall.start("paxos-" + host.node() + "-backup-lease", () -> renewLeases(begun));
+            var unused = BackgroundCall.start(
+                    "paxos-" + host.configuration.node() + "-backup-lease", () -> renewLeases(begun));
             return CompletableFuture.completedFuture(true);
         }
 
@@ -241,6 +246,6 @@ final class ConsistentBackup {
 
     private <T> CompletableFuture<T> call(Source source, ReplicaCall<T> call, Duration timeout) {
         GroupRecord.Log log = Objects.requireNonNull(source.group().log());
-        return host.relay().log(source.group().number()).call(log.founding().id(), source.host(), call, timeout);
+        return host.relay.log(source.group().number()).call(log.founding().id(), source.host(), call, timeout);
     }
 }

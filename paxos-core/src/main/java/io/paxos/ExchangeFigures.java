@@ -46,7 +46,7 @@ record ExchangeFigures(
      * Returns null if the group has exchanged nothing. A replica that is not ready reports no ages and no full outbox,
      * because its group may have ended them long ago.
      */
-    static @Nullable ExchangeFigures of(PaxosNode replica) {
+    static @Nullable ExchangeFigures of(LocalNode replica) {
         Exchange exchange = replica.runtime().exchange();
         ExchangeStatus status = exchange.status();
         if (status == null) {

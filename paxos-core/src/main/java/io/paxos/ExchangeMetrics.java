@@ -31,8 +31,8 @@ final class ExchangeMetrics {
     private final IntSupplier firstOtherGroup;
     private final List<Metric> ofHost = metrics("paxos.groups.", HOST);
     private final List<Metric> ofOtherGroups = tagged(OTHER, OtherGroupMetrics.OTHER);
-    private final Map<PaxosNode, List<Metric>> ofReplicas = new WeakHashMap<>();
-    private final Map<PaxosNode, Totals> lastTotals = new WeakHashMap<>();
+    private final Map<LocalNode, List<Metric>> ofReplicas = new WeakHashMap<>();
+    private final Map<LocalNode, Totals> lastTotals = new WeakHashMap<>();
 
     private Map<Integer, ExchangeFigures> figures = Map.of();
     private long dueMillis = Long.MIN_VALUE;
@@ -50,7 +50,7 @@ final class ExchangeMetrics {
         return current().containsKey(OTHER) ? ofOtherGroups : List.of();
     }
 
-    synchronized List<Metric> of(int group, PaxosNode replica) {
+    synchronized List<Metric> of(int group, LocalNode replica) {
         return current().containsKey(group)
                 ? ofReplicas.computeIfAbsent(replica, absent -> tagged(group, group))
                 : List.of();
@@ -97,7 +97,7 @@ final class ExchangeMetrics {
             }
         }
         int firstOther = firstOtherGroup.getAsInt();
-        for (HostedGroup<?> replica : host.groups()) {
+        for (NodeHandle<?> replica : host.groups()) {
             ExchangeFigures own = ExchangeFigures.of(replica.node());
             if (own != null) {
                 Totals last = lastTotals.put(replica.node(), own.totals());

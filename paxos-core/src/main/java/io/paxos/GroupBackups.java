@@ -60,14 +60,15 @@ final class GroupBackups {
     private final Map<Integer, NodeBackup> begun = new TreeMap<>();
 
     /** Implements {@link PaxosHost#backup}. */
-    BackupReport write(PaxosHost<?> host, Path target) throws IOException, InterruptedException {
-        host.placementNode().prepareToBlock();
-        HostRuntime<?> runtime = host.runtime();
+    BackupReport write(RunningHost<?> host, Path target) throws IOException, InterruptedException {
+        HostRuntime<?> runtime = host.runtime;
+        runtime.placementNode.prepareToBlock();
         if (runtime.end() != null || !runtime.readiness.hasLoaded()) {
-            throw new IOException(host.node() + " has stopped, or has not loaded its groups yet: " + host.health());
+            throw new IOException(
+                    host.node() + " has stopped, or has not loaded its groups yet: " + host.health.judge());
         }
-        var writer = new HostBackupWriter(target, host.cluster(), host.node());
-        writer.prepare(runtime.configuration.directory);
+        var writer = new HostBackupWriter(target, runtime.configuration.cluster(), host.node());
+        writer.prepare(runtime.configuration.directory());
         NavigableSet<Integer> own =
                 groupsOf(host).filter(group -> votes(host, group)).collect(Collectors.toCollection(TreeSet::new));
         writeAll(writer, own, (group, file) -> {
@@ -79,12 +80,12 @@ final class GroupBackups {
         return reportOf(groupsOf(host).toList());
     }
 
-    private static Stream<Integer> groupsOf(PaxosHost<?> host) {
+    private static Stream<Integer> groupsOf(RunningHost<?> host) {
         return host.layout().groups().stream().map(GroupLayout::number);
     }
 
-    private static boolean votes(PaxosHost<?> host, int group) {
-        GroupRecord known = host.placement().groups().get(group);
+    private static boolean votes(RunningHost<?> host, int group) {
+        GroupRecord known = host.runtime.placement().groups().get(group);
         return known != null && known.fullVoters().contains(host.node());
     }
 
@@ -94,12 +95,12 @@ final class GroupBackups {
     }
 
     /** A group that has moved away meanwhile is skipped, because another host now covers it. */
-    private @Nullable BackupInfo copyRunning(PaxosHost<?> host, int group, Path file)
+    private @Nullable BackupInfo copyRunning(RunningHost<?> host, int group, Path file)
             throws IOException, InterruptedException {
         try {
             NodeBackup backup = begun.remove(group);
             if (backup == null) {
-                throw new IOException(host.failedGroups().getOrDefault(group, "its replica does not run"));
+                throw new IOException(host.runtime.problems().getOrDefault(group, "its replica does not run"));
             }
             return backup.writeTo(file, new GroupWarnings(group));
         } catch (IOException failed) {

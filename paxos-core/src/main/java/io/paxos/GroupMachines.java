@@ -53,7 +53,7 @@ final class GroupMachines<M extends StateMachine> implements RelayMachine {
     synchronized M createForReplica() {
         try {
             M machine = create();
-            String user = "group " + group + " in " + configuration.directory;
+            String user = "group " + group + " in " + configuration.directory();
             UsedMachines.claim(machine, user, machine instanceof DiskStateMachine);
             latest = new WeakReference<>(machine);
             replicaChecks = newChecks();
@@ -64,7 +64,7 @@ final class GroupMachines<M extends StateMachine> implements RelayMachine {
     }
 
     private M create() {
-        return Objects.requireNonNull(configuration.stateMachines.apply(group), "the result is null");
+        return Objects.requireNonNull(configuration.stateMachines().apply(group), "the result is null");
     }
 
     /** Returns an instance for the methods that any thread may call. */

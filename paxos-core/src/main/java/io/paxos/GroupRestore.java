@@ -58,7 +58,7 @@ record GroupRestore(
 
     RestoreReport run(Path source) throws IOException, InterruptedException {
         await(planner -> planner.checkRestore(group, self()));
-        if (host.configuration.agentSettings.isWitness()) { // The placement may not know that yet.
+        if (host.configuration.agentSettings().isWitness()) { // The placement may not know that yet.
             throw new IllegalArgumentException(self() + " runs as a witness, and stores no state; use another host");
         }
         boolean isOffered = false;
@@ -110,7 +110,7 @@ record GroupRestore(
 
     private String shortageFor(long stateBytes) {
         return new Capacities(host.placement())
-                .shortageFor(self(), group, stateBytes, host.configuration.stateBytesMax);
+                .shortageFor(self(), group, stateBytes, host.configuration.stateBytesMax());
     }
 
     private RestoreReport stopAndStage(OwnReplica own) throws IOException, InterruptedException {
@@ -118,7 +118,7 @@ record GroupRestore(
         if (Files.isDirectory(own.path())) {
             GroupRecord.Log log = log();
             if (log != null) {
-                Backup.checkDirectory(own.path(), nameOfGroup().toClusterId(), self(), this::checkSource);
+                DirectoryBackups.checkDirectory(own.path(), nameOfGroup().toClusterId(), self(), this::checkSource);
                 requireStateMachine(DirectoryProbes.hasStore(own.path()));
                 own.requireComplete(log, timeout);
                 own.requireSpace();
@@ -142,8 +142,8 @@ record GroupRestore(
         StateMachine machine;
         try {
             machine = host.group(group)
-                    .<StateMachine>map(HostedGroup::stateMachine)
-                    .orElseGet(() -> host.configuration.stateMachines.apply(group));
+                    .<StateMachine>map(NodeHandle::stateMachine)
+                    .orElseGet(() -> host.configuration.stateMachines().apply(group));
         } catch (RuntimeException | AssertionError | LinkageError thrown) {
             throw new IOException(self() + " cannot create a state machine for group " + group + ": " + thrown, thrown);
         }
@@ -171,7 +171,7 @@ record GroupRestore(
     }
 
     private NodeId self() {
-        return host.configuration.node;
+        return host.configuration.node();
     }
 
     private GroupRecord.@Nullable Log log() {
@@ -185,16 +185,16 @@ record GroupRestore(
 
     private GroupName nameOfGroup() {
         int hashSlotGroups = Objects.requireNonNull(host.placement().settings()).groups();
-        return new GroupName(host.configuration.cluster, group, hashSlotGroups);
+        return new GroupName(host.configuration.cluster(), group, hashSlotGroups);
     }
 
     private RestoreReport stage(Path source) throws IOException {
         Path staged = replicas().pathOf(stagedName());
         GroupRecord known = Objects.requireNonNull(host.placement().groups().get(group));
         requireHashSlots(known.hashSlots());
-        long nowMicros = Backup.epochMicrosOf(host.placementNode);
+        long nowMicros = host.placementNode.epochMicros();
         ClusterId name = nameOfGroup().toClusterId();
-        RestoreReport report = Backup.restoreAt(nowMicros, source, staged, name, self(), listener, writer -> {
+        RestoreReport report = DirectoryBackups.restoreAt(nowMicros, source, staged, name, self(), listener, writer -> {
             writer.resetCommitTime(host.core.commitClock().seenMicros()); // A future time would spread to all groups.
             writer.restoreAsGroup(this::checkSource);
             Optional.ofNullable(known.range()).ifPresent(writer::restrictTo);
@@ -234,7 +234,8 @@ record GroupRestore(
     private void stopReplicas() throws IOException, InterruptedException {
         // A long wait would let the restore begin after its operator has given up.
         long reconnectMillis = Math.min(
-                timeout.toMillis(), RECONNECT_TIMEOUTS * host.configuration.agentSettings.electionTimeoutMillis());
+                timeout.toMillis(),
+                RECONNECT_TIMEOUTS * host.configuration.agentSettings().electionTimeoutMillis());
         if (!isStopped() && !host.thread.await(() -> silentHosts().isEmpty(), reconnectMillis)) {
             throw new IOException("group " + group + " is unchanged, because " + silentHosts() + " cannot be reached"
                     + " to stop it." + ADVICE_FOR_SILENT_HOSTS);
@@ -292,6 +293,6 @@ record GroupRestore(
 
     private void await(Function<PlacementPlanner, Plan> command) throws InterruptedException {
         host.placementNode.prepareToBlock();
-        PaxosNode.await(plans.submit(command, timeout));
+        LocalNode.await(plans.submit(command, timeout));
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Lineage;
@@ -44,8 +46,8 @@ record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
             throw cancelled(Objects.requireNonNull(host.placement().groups().get(group)));
         }
         if (!isDecided) {
-            throw new NoLeaderException("the split of group " + group + " has not ended after " + timeout
-                    + ", and continues: " + describeWait(child));
+            throw api().noLeader("the split of group " + group + " has not ended after " + timeout + ", and continues: "
+                    + describeWait(child));
         }
         return child.number();
     }
@@ -60,7 +62,7 @@ record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
                     () -> hasEnded(host.placement())
                             || host.placement().owners().size() > owners,
                     timeout)) {
-                throw new NoLeaderException("the splits have not ended after " + timeout + ", and continue: "
+                throw api().noLeader("the splits have not ended after " + timeout + ", and continue: "
                         + describeSeries(host.placement()).orElse("a new group has no leader"));
             }
         }
@@ -90,7 +92,7 @@ record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
 
     private Plan requireKeys(int group, Plan plan) {
         // A witness may have no state machine. The other hosts check theirs before anything pauses.
-        String obstacle = host.configuration.agentSettings.isWitness()
+        String obstacle = host.configuration.agentSettings().isWitness()
                 ? null
                 : SplitObstacles.ofMachine(host.relayMachineOf(group).latest());
         if (obstacle != null) {
@@ -107,6 +109,18 @@ record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
     static boolean isInProgress(GroupRecord group) {
         GroupRecord.Log log = group.originOfLog() == null ? null : group.log();
         return group.isUnborn() || (log != null && log.leader().isNone());
+    }
+
+    /** See {@link ClusterLayout#rootOf}. */
+    static int rootOf(int group, Placement placement) {
+        GroupRecord record = placement.groups().get(group);
+        Lineage.Origin origin = record == null ? null : record.lineage().origin();
+        return origin == null ? group : rootOf(origin.parent(), placement);
+    }
+
+    static Optional<LogOrigin> originOf(@Nullable GroupRecord group) {
+        Lineage.Origin origin = group == null ? null : group.originOfLog();
+        return origin == null ? Optional.empty() : Optional.of(new LogOrigin(origin.parent(), origin.slot()));
     }
 
     /** See {@link ClusterLayout#splitsInProgress}. */
@@ -151,6 +165,6 @@ record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
 
     private <T> T join(CompletableFuture<T> future) throws InterruptedException {
         host.placementNode.prepareToBlock();
-        return PaxosNode.await(future);
+        return LocalNode.await(future);
     }
 }

@@ -52,8 +52,7 @@ final class HashSlotLog extends RoutedLog {
     @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         CompletableFuture<ReadResult<byte[]>> answer = new CompletableFuture<>();
-        long timeoutMillis =
-                NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+        long timeoutMillis = Timeouts.millisOf(timeout);
         attempt(level, query.clone(), RelayThread.nowMillis() + timeoutMillis, answer);
         return answer;
     }

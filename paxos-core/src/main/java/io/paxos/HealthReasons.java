@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.driver.ClusterView;
+import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembersView;
+import io.paxos.driver.SnapshotStatus;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.PlanMismatch;
 import java.util.ArrayList;
@@ -13,33 +18,52 @@ final class HealthReasons {
 
     private HealthReasons() {}
 
+    /** Returns the reasons that the status shows. */
+    static List<String> of(NodeStatus status, String command) {
+        return of(status, List.of(), false, command);
+    }
+
+    /** Returns the reasons that the status, the configuration and the connections show. */
+    static List<String> of(NodeStatus status, CheckedConfiguration configuration, String command) {
+        MemberChecks checks = MemberChecks.of(configuration);
+        Membership membership = api().driverStatusOf(status).cluster().membership();
+        List<String> unreachable = membership == null ? List.of() : checks.unreachableVoters(membership);
+        List<String> reasons = of(status, unreachable, configuration.settings().joining(), command);
+        if (!configuration.settings().joining() || membership == null) {
+            reasons.addAll(checks.mistakes(membership));
+        }
+        reasons.addAll(configuration.transport().problems());
+        return reasons;
+    }
+
     /**
      * @param unreachable sentences that name the voters that the transport cannot reach
      * @param command the operator command that the advice names: {@code member} or {@code host}
      */
-    static List<String> of(NodeStatus status, List<String> unreachable, boolean joining, String command) {
+    private static List<String> of(NodeStatus status, List<String> unreachable, boolean joining, String command) {
+        DriverStatus driver = api().driverStatusOf(status);
         List<String> reasons = new ArrayList<>(status.diskReasons());
-        if (!status.driverStatus().ready() && status.mayVote()) {
+        if (!driver.ready() && status.mayVote()) {
             reasons.add(0, describeNotReady(status, unreachable, joining, command));
         }
-        reasons.addAll(0, status.stallReasons());
+        reasons.addAll(0, api().stallReasonsOf(status));
         if (!status.unknownSlots().isEmpty()) {
             reasons.add(describeDamage(status));
         }
-        MembersView members = status.driverStatus().cluster().members();
+        MembersView members = driver.cluster().members();
         if (members != null && !members.history().isComplete()) {
             reasons.add("the change to membership version "
                     + members.history().current().version() + " is not complete: keep "
                     + members.history().voterNodes() + " running");
         }
-        if (status.driverStatus().ready() && status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE) {
+        if (driver.ready() && status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE) {
             reasons.add("has no vote, so the cluster tolerates fewer failures: run `" + command + " replace "
                     + status.node() + "`");
         }
         if (members != null && status.leader().isPresent()) { // without a leader, the first reason names the voters
             reasons.addAll(describeMissingVotes(status, members, unreachable, command));
         }
-        List<NodeId> slowPeers = status.driverStatus().cluster().slowPeers();
+        List<NodeId> slowPeers = driver.cluster().slowPeers();
         if (!slowPeers.isEmpty()) {
             reasons.add("slow link: data to or from " + slowPeers
                     + " is queued, and delays elections and commands; write less, or add bandwidth");
@@ -51,7 +75,7 @@ final class HealthReasons {
     /** Names the other voters with which this voter could not form a quorum if the leader failed. */
     private static List<String> describeMissingVotes(
             NodeStatus status, MembersView members, List<String> unreachable, String command) {
-        if (!members.history().current().isVoter(status.driverStatus().self())) {
+        if (!members.history().current().isVoter(api().driverStatusOf(status).self())) {
             return List.of();
         }
         List<String> reasons = new ArrayList<>(unreachable);
@@ -69,6 +93,11 @@ final class HealthReasons {
         return "the log is damaged, slots " + status.unknownSlots() + " are unknown here until other members send them"
                 + (unrepaired.isEmpty() ? "" : "; " + unrepaired.get(0))
                 + (unrepaired.size() < 2 ? "" : "; and " + (unrepaired.size() - 1) + " more places");
+    }
+
+    /** Returns whether the node asks for a snapshot, or receives one. */
+    private static boolean isFetching(SnapshotStatus snapshots) {
+        return !snapshots.from().isNone() || !snapshots.fetching().isNone();
     }
 
     private static String describeFetch(SnapshotProgress progress) {
@@ -91,7 +120,7 @@ final class HealthReasons {
 
     private static String describeNotReady(
             NodeStatus status, List<String> unreachable, boolean joining, String command) {
-        ClusterView cluster = status.driverStatus().cluster();
+        ClusterView cluster = api().driverStatusOf(status).cluster();
         if (status.role() == NodeStatus.Role.REMOVED) {
             return "this node was removed from the cluster: stop it and delete its directory";
         }
@@ -132,7 +161,8 @@ final class HealthReasons {
                     + " was lost here to damage, and no other member has sent it yet; nothing"
                     + " above it can be applied";
         }
-        if (status.applied() < status.floor() || status.isFetching()) {
+        if (status.applied() < status.floor()
+                || isFetching(api().driverStatusOf(status).snapshots())) {
             String gap = status.applied() < status.floor()
                     ? "the local log begins after slot " + status.floor()
                     : "the other members have trimmed their logs";

@@ -9,7 +9,7 @@ import io.paxos.transport.Transport;
 record HostAddressCheck(HostRuntime<?> runtime) {
     /** Returns the address, or throws {@link IllegalArgumentException}. */
     String checked(NodeId host, String address) {
-        Transport transport = runtime.configuration.transport;
+        Transport transport = runtime.configuration.transport();
         if (!address.isEmpty()) {
             transport.checkAddress(address);
             requireUnused(host, address);

@@ -192,13 +192,13 @@ public final class HostBuilder<M extends StateMachine> {
 
     /** Like {@link NodeBuilder#commitTime}, for all groups. The first transaction or message switches it on too. */
     public HostBuilder<M> commitTime(boolean isOn) {
-        time.isWanted = isOn;
+        time.setWanted(isOn);
         return this;
     }
 
     /** Like {@link NodeBuilder#clockErrorMax}, for all groups. */
     public HostBuilder<M> clockErrorMax(Duration error) {
-        time.clockErrorMax = Objects.requireNonNull(error, "clockErrorMax");
+        time.setClockErrorMax(error);
         return this;
     }
 
@@ -336,8 +336,9 @@ public final class HostBuilder<M extends StateMachine> {
      * @throws NodeStartException if the directory or the transport cannot be opened
      */
     public PaxosHost<M> start() {
-        PaxosHost<M> host = new PaxosHost<>(HostRuntime.start(new HostConfiguration<>(this)));
-        host.runtime().leaderTasks.begin(host);
+        HostRuntime<M> runtime = HostRuntime.start(HostSetup.check(this));
+        PaxosHost<M> host = new PaxosHost<>(new RunningHost<>(runtime));
+        runtime.leaderTasks.begin(host);
         return host;
     }
 }

@@ -8,39 +8,42 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Implements the {@link HostGateway} of a host. */
-record HostClientGateway(PaxosHost<?> host) implements HostGateway {
+record HostClientGateway(RunningHost<?> host) implements HostGateway {
     @Override
     public Optional<ClientGateway> group(int number) {
-        return host.group(number).map(group -> group.node().clients());
+        return host.group(number).map(group -> group.node().gateway);
     }
 
     @Override
     public void runAtEnd(int group, ClientGateway replica, Runnable action) {
         host.group(group)
-                .map(HostedGroup::node)
-                .filter(node -> node.clients() == replica)
+                .map(NodeHandle::node)
+                .filter(node -> node.gateway == replica)
                 .ifPresentOrElse(node -> node.runtime().runAtEnd(action), action);
     }
 
     @Override
     public ClientGateway placement() {
-        return host.placementNode().clients();
+        return host.runtime.placementNode.gateway;
     }
 
     @Override
     public CompletableFuture<ClusterLayout> confirmedLayout() {
-        return host.placementNode().read(ReadLevel.LINEARIZABLE, () -> true).thenApply(confirmed -> host.layout());
+        return host.runtime
+                .placementNode
+                .read(ReadLevel.LINEARIZABLE, () -> true)
+                .thenApply(confirmed -> host.layout());
     }
 
     @Override
     public boolean hasTransactions() {
-        return host.placement().hasExchange();
+        return host.runtime.placement().hasExchange();
     }
 
     @Override
     public CompletableFuture<Optional<String>> prepareTransactions(Duration timeout) {
         CompletableFuture<Optional<String>> obstacle = new CompletableFuture<>();
-        HostRelay relay = host.relay();
+        HostRelay relay = host.runtime.relay;
         relay.executeInExchange(() -> relay.port()
                 .loadRoutes(
                         true,
@@ -57,7 +60,8 @@ record HostClientGateway(PaxosHost<?> host) implements HostGateway {
 
     @Override
     public void advertiseClientAddress(String address) {
-        String member = host.placementNode()
+        String member = host.runtime
+                .placementNode
                 .configuration()
                 .transport()
                 .advertisedAddress()

@@ -1,280 +1,70 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.callback.CallbackDispatcher;
 import io.paxos.host.AgentSettings;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostSettings;
-import io.paxos.host.PlacementMembers;
-import io.paxos.hostlog.HostLogOptions;
-import io.paxos.journal.JournalOptions;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Entry;
-import io.paxos.model.FoundingPlan;
-import io.paxos.model.GroupName;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import io.paxos.model.QuorumSystem;
-import io.paxos.model.range.AllowedRange;
-import io.paxos.placement.PlacementPlanner;
 import io.paxos.placement.PlacementSettings;
-import io.paxos.placement.PlannedHost;
-import io.paxos.protocol.Timing;
 import io.paxos.relay.RelaySettings;
 import io.paxos.time.CommitClock;
 import io.paxos.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalInt;
-import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
-import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The checked settings of a {@link HostBuilder}. It configures the nodes of the host. */
-final class HostConfiguration<M extends StateMachine> {
-    private static final int REPLICA_ALPHA = 128;
-    private static final long REPLICA_SNAPSHOT_EVERY_BYTES = 16 << 20;
+/**
+ * The checked settings of a {@link HostBuilder}.
+ *
+ * @param relayExecutor completes the relay's futures. They never run inline, because all groups would wait
+ * @param commitClocks creates the clock of a start
+ */
+record HostConfiguration<M extends StateMachine>(
+        IntFunction<M> stateMachines,
+        ClusterId cluster,
+        NodeId node,
+        Path directory,
+        Transport transport,
+        PlacementSettings settings,
+        boolean formatIfEmpty,
+        boolean join,
+        OptionalInt meteredGroupsMax,
+        long stateBytesMax,
+        @Nullable ToLongFunction<? super M> stateBytes,
+        List<BiFunction<PaxosHost<M>, Integer, @Nullable LeaderTask>> leaderTasks,
+        List<NodeId> localReaders,
+        Duration submitTimeout,
+        @Nullable Executor relayExecutor,
+        Supplier<CommitClock> commitClocks,
+        HostSettings coreSettings,
+        Nodes nodes) {
 
-    /** The snapshots of a witness are tiny, and frequent ones keep the logs of many groups short. */
-    private static final long WITNESS_SNAPSHOT_EVERY_BYTES = 1 << 20;
+    /** Creates the builders of the host's nodes. They still lack their transport and state machine. */
+    interface Nodes {
+        /** The result formats no directory unless the host has never belonged to a cluster. */
+        NodeBuilder placement(boolean isNewHost);
 
-    /** A restart replays at most this much of the placement's log. */
-    private static final long PLACEMENT_SNAPSHOT_EVERY_SLOTS = 1_000;
-
-    /** Holds the largest plan, which has about 220 KiB, and fits into small frames. */
-    private static final int PLACEMENT_PAGE_BYTES_MAX = 256 << 10;
-
-    private static final int PLACEMENT_PAGE_SLOTS_MAX = 256;
-    private static final int CONCURRENT_MAX = 64;
-    private static final Duration RELAY_SESSION_TIMEOUT = Duration.ofMinutes(20);
-    private static final int RELAY_CHUNK_BYTES_MAX = 64 << 10;
-
-    /** Small files and buffers, because a host has many replicas. */
-    static final JournalOptions JOURNAL = new JournalOptions(8 << 20, true, 32 << 10);
-
-    final IntFunction<M> stateMachines;
-    final ClusterId cluster;
-    final NodeId node;
-    final Path directory;
-    final Transport transport;
-    final PlacementSettings settings;
-    final boolean formatIfEmpty;
-    final boolean join;
-    final int snapshotWritersMax;
-    final OptionalInt meteredGroupsMax;
-    final long backlogBytesMax;
-    final long stateBytesMax;
-    final @Nullable ToLongFunction<? super M> stateBytes;
-    final AgentSettings agentSettings;
-    final List<BiFunction<PaxosHost<M>, Integer, @Nullable LeaderTask>> leaderTasks;
-
-    private final HostLogOptions hostLog;
-    private final Supplier<CommitClock> commitClocks;
-    private final List<PlannedHost> hosts;
-    private final ObjIntConsumer<NodeBuilder> eachReplica;
-
-    /** The replicas' settings, as the application has adjusted them for group 0. */
-    private final NodeBuilder template;
-
-    HostConfiguration(HostBuilder<M> builder) {
-        stateMachines = builder.stateMachines;
-        cluster = NodeConfiguration.requirePresent("cluster", builder.cluster);
-        AllowedRange.require("cluster", cluster.name().length(), "characters", 1, GroupName.CLUSTER_LENGTH_MAX);
-        node = NodeConfiguration.requirePresent("node", builder.node);
-        directory = NodeConfiguration.requirePresent("directory", builder.directory);
-        transport = NodeConfiguration.requirePresent("transport", builder.transport);
-        formatIfEmpty = builder.formatIfEmpty;
-        join = builder.join || builder.rejoin;
-        leaderTasks = List.copyOf(builder.leaderTasks);
-        hosts = plannedHosts(NodeConfiguration.requirePresent("hosts", builder.hosts), builder.zones);
-        eachReplica = builder.eachReplica;
-        template = adjustedBuilder(builder.eachReplica, 0);
-        settings = new PlacementSettings(
-                NodeConfiguration.requirePresent("groups", builder.groups), builder.replicas, template.alpha);
-        if (!join && hosts.size() < builder.replicas) {
-            throw new IllegalArgumentException(
-                    "hosts: " + builder.hosts + " are too few for " + builder.replicas + " replicas of each group");
-        }
-        snapshotWritersMax = requireConcurrency("snapshotWritersMax", builder.snapshotWritersMax);
-        backlogBytesMax = AllowedRange.require("backlogBytesMax", builder.backlogBytesMax, 16 << 20, 1L << 40);
-        var unused = template.cluster(cluster)
-                .node(node)
-                .voters(node)
-                .directory(directory)
-                .transport(transport)
-                .stateMachine(Entry::command)
-                .witness(builder.witness)
-                .witnessDropsLog(false)
-                .build();
-        stateBytesMax = AllowedRange.require("stateBytesMax", builder.stateBytesMax, "bytes", 1, Long.MAX_VALUE);
-        stateBytes = builder.stateBytes;
-        meteredGroupsMax = builder.meteredGroupsMax;
-        AllowedRange.require("meteredGroupsMax", meteredGroupsMax.orElse(0), 0, PlacementSettings.GROUPS_MAX);
-        commitClocks = builder.time.clocks(template.electionTimeoutMin);
-        hostLog = HostLogOptions.of(builder.sharedForce, template.directWrites);
-        boolean restoring = builder.restoring;
-        List<PlannedHost> firstHosts = hosts;
-        PlacementSettings firstSettings = settings;
-        agentSettings = new AgentSettings(
-                join ? null : () -> PlacementPlanner.firstPlan(firstSettings, firstHosts, restoring),
-                template.electionTimeoutMax.toMillis(),
-                requireConcurrency("incomingReplicasMax", builder.incomingReplicasMax),
-                NodeConfiguration.requireTimeout("leaderWait", builder.leaderWait)
-                        .toMillis(),
-                join,
-                AgentSettings.STARTS_MAX,
-                builder.witness);
+        /** The result also lacks its directory. */
+        NodeBuilder replica(HostPorts.ReplicaStart start);
     }
 
-    private static int requireConcurrency(String field, int value) {
-        return (int) AllowedRange.require(field, value, 1, CONCURRENT_MAX);
-    }
-
-    private static List<PlannedHost> plannedHosts(List<NodeId> nodes, Map<NodeId, String> zones) {
-        AllowedRange.require("hosts", nodes.size(), 1, Membership.MEMBERS_MAX);
-        if (new TreeSet<>(nodes).size() < nodes.size()) {
-            throw new IllegalArgumentException("hosts: " + nodes + " names a host twice");
-        }
-        if (!nodes.containsAll(zones.keySet())) {
-            throw new IllegalArgumentException("zone: " + zones.keySet() + " are not all among the hosts " + nodes);
-        }
-        return nodes.stream()
-                .map(host -> new PlannedHost(host, zones.getOrDefault(host, ""), "", PlannedHost.Goal.SERVE))
-                .toList();
-    }
-
-    private static NodeBuilder adjustedBuilder(ObjIntConsumer<NodeBuilder> adjustment, int group) {
-        NodeBuilder replica = PaxosNode.builder().alpha(REPLICA_ALPHA).snapshotEveryBytes(REPLICA_SNAPSHOT_EVERY_BYTES);
-        adjustment.accept(replica, group);
-        boolean setsOwnPart = Stream.of(
-                        replica.cluster,
-                        replica.node,
-                        replica.voters,
-                        replica.directory,
-                        replica.transport,
-                        replica.stateMachine)
-                .anyMatch(Objects::nonNull);
-        if (setsOwnPart
-                || replica.join
-                || replica.rejoin
-                || !replica.learners.isEmpty()
-                || !replica.preferredLeaders.isEmpty()
-                || !(replica.quorums instanceof QuorumSystem.Majority)) {
-            throw new IllegalArgumentException("eachReplica: the host sets the cluster, node, members, quorums, leader,"
-                    + " directory, transport and state machine of each replica. Use moveGroup to choose a leader");
-        }
-        if (replica.witness) {
-            throw new IllegalArgumentException(
-                    "eachReplica: only a whole host is a witness; call witness on its builder");
-        }
-        if (replica.time.isSet()) {
-            throw new IllegalArgumentException("eachReplica: all groups share one clock; call commitTime and"
-                    + " clockErrorMax on the host's builder");
-        }
-        return replica;
-    }
-
-    List<NodeId> localReaders() {
-        return template.localReaders;
-    }
-
-    CommitClock newCommitClock() {
-        return commitClocks.get();
-    }
-
-    HostSettings coreSettings() {
-        var timing = new Timing(
-                heartbeatMillis(),
-                template.electionTimeoutMin.toMillis(),
-                template.electionTimeoutMax.toMillis(),
-                template.retransmit.toMillis());
-        return new HostSettings(
-                agentSettings,
-                timing,
-                HostSettings.Crowding.DEFAULT,
-                backlogBytesMax,
-                snapshotWritersMax,
-                JOURNAL,
-                hostLog,
-                relaySettings());
+    AgentSettings agentSettings() {
+        return coreSettings.agent();
     }
 
     RelaySettings relaySettings() {
-        return new RelaySettings(
-                template.electionTimeoutMax.toMillis(),
-                RELAY_SESSION_TIMEOUT.toMillis(),
-                template.submittedCommandsMax,
-                (int) Math.min(Integer.MAX_VALUE, template.submittedBytesMax),
-                Math.min(RELAY_CHUNK_BYTES_MAX, transport.frameBytesMax() / 2));
+        return coreSettings.relay();
     }
 
-    Duration submitTimeout() {
-        return template.submitTimeout;
-    }
-
-    /** Returns the executor for the relay's futures, or null. They never run inline, because all groups would wait. */
-    @Nullable
-    Executor relayExecutor() {
-        return CallbackDispatcher.INLINE.equals(template.completionExecutor) ? null : template.completionExecutor;
-    }
-
-    long heartbeatMillis() {
-        return template.heartbeat.toMillis();
-    }
-
-    /** @param mayFormat whether the host has never belonged to a cluster */
-    NodeConfiguration placementNode(StateMachine machine, Transport placementTransport, boolean mayFormat) {
-        NodeBuilder builder = PaxosNode.builder()
-                .cluster(cluster)
-                .node(node)
-                .alpha(REPLICA_ALPHA)
-                .directory(HostDirectory.placementIn(directory))
-                .formatIfEmpty(formatIfEmpty && mayFormat)
-                .join(join)
-                .transport(placementTransport)
-                .stateMachine(machine)
-                .snapshotEverySlots(PLACEMENT_SNAPSHOT_EVERY_SLOTS)
-                .directWrites(template.directWrites)
-                .heartbeat(template.heartbeat)
-                .electionTimeout(template.electionTimeoutMin, template.electionTimeoutMax)
-                .retransmit(template.retransmit)
-                .diskStopAfter(template.diskStopAfter)
-                .pageSlotsMax(PLACEMENT_PAGE_SLOTS_MAX)
-                .pageBytesMax(PLACEMENT_PAGE_BYTES_MAX)
-                .batchBytesMax(PLACEMENT_PAGE_BYTES_MAX);
-        builder.diskResignAfter = template.diskResignAfter;
-        builder.diskWellAfter = template.diskWellAfter;
-        builder.foundingLearnersMax = Membership.MEMBERS_MAX;
-        FoundingPlan plan = PlacementMembers.foundingPlan(hosts, REPLICA_ALPHA);
-        if (join) { // A joining node asks only its voters, and any host may vote by now.
-            Stream<NodeId> all = Stream.concat(plan.voters().stream(), plan.learners().stream());
-            return builder.voters(all.limit(Membership.VOTERS_MAX).toList()).build();
-        }
-        return builder.voters(plan.voters()).learners(plan.learners()).build();
-    }
-
-    /** Returns the settings of a replica, which still lack its directory, transport and state machine. */
-    NodeBuilder replica(HostPorts.ReplicaStart start) {
-        NodeBuilder replica = adjustedBuilder(eachReplica, start.group());
-        if (start.isWitness()) {
-            replica.witness(true).snapshotEveryBytes(WITNESS_SNAPSHOT_EVERY_BYTES);
-        } else {
-            replica.witnessDropsLog(false); // All hosts may share their adjustments.
-        }
-        return replica.cluster(start.cluster())
-                .node(node)
-                .voters(start.contacts().voters())
-                .alpha(start.contacts().alpha())
-                .formatIfEmpty(false)
-                .join(true);
+    long backlogBytesMax() {
+        return coreSettings.backlogBytesMax();
     }
 }

@@ -14,11 +14,11 @@ final class HostCounts {
 
     /** The part of one replica in the sums. */
     final class Share {
-        private final PaxosNode replica;
+        private final LocalNode replica;
         private NodeCounts counted = NONE;
         private volatile boolean isRead;
 
-        private Share(PaxosNode replica) {
+        private Share(LocalNode replica) {
             this.replica = replica;
         }
 
@@ -49,12 +49,12 @@ final class HostCounts {
         }
     }
 
-    private final PaxosNode placementNode;
+    private final LocalNode placementNode;
     private final Set<Share> read = new LinkedHashSet<>();
     private NodeCounts sums = NONE;
 
     /** @param placementNode supplies the uptime */
-    HostCounts(PaxosNode placementNode) {
+    HostCounts(LocalNode placementNode) {
         this.placementNode = placementNode;
     }
 
@@ -62,7 +62,7 @@ final class HostCounts {
         return placementNode.runtime().instruments().uptimeNanos();
     }
 
-    Share add(PaxosNode replica) {
+    Share add(LocalNode replica) {
         Share share = new Share(replica);
         share.onActivity();
         return share;

@@ -39,8 +39,8 @@ record HostDirectory(Storage root, Closeable lock, HostIdentity identity, FileHo
 
     /** Locks the directory, and formats it if it is empty and the settings allow that. */
     static HostDirectory open(HostConfiguration<?> configuration) throws IOException {
-        FileStorage root = new FileStorage(configuration.directory);
-        boolean mayFormat = configuration.formatIfEmpty || configuration.join;
+        FileStorage root = new FileStorage(configuration.directory());
+        boolean mayFormat = configuration.formatIfEmpty() || configuration.join();
         if (HostIdentity.read(root) == null && !mayFormat) {
             throw new NodeStartException("directory " + root + " holds no host. If the cluster is new, call"
                     + " formatIfEmpty(true). If the host ran before, mount its disk, or call join(true) and"
@@ -49,13 +49,14 @@ record HostDirectory(Storage root, Closeable lock, HostIdentity identity, FileHo
         Closeable lock = root.lock("lock");
         boolean isOpen = false;
         try {
-            FileHostStorage replicas = new FileHostStorage(configuration.directory);
+            FileHostStorage replicas = new FileHostStorage(configuration.directory());
             if (HostIdentity.read(root) == null) {
-                requireNoData(configuration.directory);
+                requireNoData(configuration.directory());
             }
-            HostIdentity identity = HostIdentity.open(root, configuration.cluster, configuration.node);
-            boolean hasPlacement = SegmentedJournal.isFormatted(new FileStorage(placementIn(configuration.directory)));
-            if (!identity.founding().isNone() && !hasPlacement && !configuration.join) {
+            HostIdentity identity = HostIdentity.open(root, configuration.cluster(), configuration.node());
+            boolean hasPlacement =
+                    SegmentedJournal.isFormatted(new FileStorage(placementIn(configuration.directory())));
+            if (!identity.founding().isNone() && !hasPlacement && !configuration.join()) {
                 throw new JournalException(
                         JournalException.Kind.NOT_FORMATTED,
                         "its subdirectory " + PLACEMENT + " holds no log. Mount it, or start with --rejoin or"

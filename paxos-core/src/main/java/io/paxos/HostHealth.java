@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.driver.DriverStatus;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
@@ -46,7 +48,7 @@ final class HostHealth {
         this.plans = plans;
         this.layouts = layouts;
         this.host = host;
-        this.self = host.configuration.node;
+        this.self = host.configuration.node();
     }
 
     boolean isReady() {
@@ -56,7 +58,7 @@ final class HostHealth {
     NodeHealth judge() {
         NodeEnd end = host.end();
         if (end != null) {
-            return new NodeHealth(false, false, List.of(end.reason()));
+            return api().health(false, false, List.of(end.reason()));
         }
         Placement placement = host.placement();
         List<String> reasons = new ArrayList<>();
@@ -82,7 +84,7 @@ final class HostHealth {
         if (ofGroups.size() > NAMED_MAX) {
             reasons.add((ofGroups.size() - NAMED_MAX) + " further reasons concern groups");
         }
-        return new NodeHealth(true, isReady && !isDrained, reasons);
+        return api().health(true, isReady && !isDrained, reasons);
     }
 
     private boolean isDrained(Placement placement) {
@@ -110,7 +112,7 @@ final class HostHealth {
         List<NodeId> silent = placement.hosts().keySet().stream()
                 .filter(node -> !host.isReachable(node) && !placement.isAbandoned(node))
                 .toList();
-        for (String reason : host.placementNode.health(COMMAND).reasons()) {
+        for (String reason : host.placementNode.health(COMMAND, List.of()).reasons()) {
             // The reason about the silent hosts names the placement's voters too.
             String rest =
                     silent.isEmpty() ? reason : SILENT_VOTERS.matcher(reason).replaceAll("");
@@ -181,9 +183,9 @@ final class HostHealth {
         for (GroupRecord group : placement.groups().values()) {
             List<String> reasons = new ArrayList<>(reasonsInPlacement(placement, group));
             boolean votes = group.voters().contains(self) && !group.hasLostVote(self);
-            HostedGroup<?> local = host.replica(group.number()).orElse(null);
+            NodeHandle<?> local = host.replica(group.number()).orElse(null);
             if (local != null && (votes || HostReadiness.hangs(local))) {
-                reasons.addAll(NodeHealth.of(local.node().status(), COMMAND).reasons());
+                reasons.addAll(HealthReasons.of(local.node().status(), COMMAND));
                 reasons.addAll(local.node().runtime().witnessProblems());
                 ExchangeFigures exchange = ExchangeFigures.of(local.node());
                 if (exchange != null) {

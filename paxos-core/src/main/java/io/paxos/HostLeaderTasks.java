@@ -23,7 +23,7 @@ final class HostLeaderTasks<M extends StateMachine> {
         host.complete(started);
     }
 
-    void addTo(HostedGroup<M> replica) {
+    void addTo(NodeHandle<M> replica) {
         if (isStopping) {
             return;
         }
@@ -34,7 +34,7 @@ final class HostLeaderTasks<M extends StateMachine> {
     }
 
     /** Stops the tasks of all replicas together, so that the host waits five seconds at most. */
-    void stopAndAwait(Supplier<List<HostedGroup<M>>> replicas) {
+    void stopAndAwait(Supplier<List<NodeHandle<M>>> replicas) {
         isStopping = true; // A replica that starts from now on gets no task.
         List<LeaderTasks> all = replicas.get().stream()
                 .map(replica -> replica.node().runtime().leaderTasks())

@@ -46,7 +46,7 @@ public final class HostMetrics implements ServerMetrics {
     private final SplitPauses pauses = new SplitPauses();
     private final ExchangeMetrics exchange;
     private final ReplicaMetrics placement;
-    private final Map<PaxosNode, ReplicaMetrics> replicas = new ConcurrentHashMap<>();
+    private final Map<LocalNode, ReplicaMetrics> replicas = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<NodeTimings> observers = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isSampling = new AtomicBoolean();
 
@@ -54,7 +54,8 @@ public final class HostMetrics implements ServerMetrics {
     private long figuresNanos;
     private long sampleNanos;
 
-    private HostMetrics(PaxosHost<?> host, HostRuntime<?> runtime) {
+    private HostMetrics(RunningHost<?> host) {
+        HostRuntime<?> runtime = host.runtime;
         this.runtime = runtime;
         this.counts = new HostCounts(runtime.placementNode);
         this.sizes = new MeasuredCapacity<>(runtime);
@@ -67,10 +68,11 @@ public final class HostMetrics implements ServerMetrics {
         this.ofOtherGroups = new OtherGroupMetrics(this::otherReplicas, counts::uptimeNanos).metricsLike(models);
         this.ofHost = List.of(
                 flag("paxos.live", "1 if the node runs", () -> runtime.end() == null),
-                flag("paxos.ready", "1 if a command is likely to succeed", host::isReady),
-                gauge("paxos.health.reasons", NodeMetrics.HEALTH_REASONS, () -> host.health()
-                        .reasons()
-                        .size()),
+                flag("paxos.ready", "1 if a command is likely to succeed", host.health::isReady),
+                gauge(
+                        "paxos.health.reasons",
+                        NodeMetrics.HEALTH_REASONS,
+                        () -> host.health.judge().reasons().size()),
                 flag(
                         "paxos.clock.problem",
                         NodeMetrics.CLOCK_PROBLEM,
@@ -80,7 +82,7 @@ public final class HostMetrics implements ServerMetrics {
                                 !replica.node().runtime().witnessProblems().isEmpty())),
                 gauge("paxos.groups.hosted", "Replicas that run on this host", () -> runtime.replicas()
                         .size()),
-                gauge("paxos.groups.led", "Groups that this host leads", () -> (double) host.groups().stream()
+                gauge("paxos.groups.led", "Groups that this host leads", () -> (double) runtime.groups().stream()
                         .filter(group -> group.node().leader().equals(Optional.of(host.node())))
                         .count()),
                 gauge("paxos.groups.awake", "Replicas that do not sleep", () -> runtime.core
@@ -95,7 +97,7 @@ public final class HostMetrics implements ServerMetrics {
                         "Commands in flight through this host's logs of groups",
                         runtime.relay::openCommands),
                 gauge("paxos.relay.reads", "Open reads through this host's logs of groups", runtime.relay::openCalls),
-                gauge("paxos.groups.failed", "Replicas that have failed on this host", () -> host.failedGroups()
+                gauge("paxos.groups.failed", "Replicas that have failed on this host", () -> runtime.problems()
                         .size()),
                 gauge(
                         "paxos.groups.moving",
@@ -125,15 +127,16 @@ public final class HostMetrics implements ServerMetrics {
                 .count();
     }
 
-    private static double countGroups(PaxosHost<?> host, GroupLayout.State state) {
+    private static double countGroups(RunningHost<?> host, GroupLayout.State state) {
         return (double) host.layout().groups().stream()
                 .filter(group -> group.state() == state)
                 .count();
     }
 
-    static HostMetrics start(PaxosHost<?> host, HostRuntime<?> runtime) {
-        HostMetrics metrics = new HostMetrics(host, runtime);
-        runtime.startListener = metrics::add;
+    static HostMetrics start(RunningHost<?> host) {
+        HostRuntime<?> runtime = host.runtime;
+        HostMetrics metrics = new HostMetrics(host);
+        runtime.setStartListener(metrics::add);
         runtime.replicas().forEach(metrics::add);
         var unused = runtime.placementNode.observe(new NodeTimings() {
             @Override
@@ -144,8 +147,8 @@ public final class HostMetrics implements ServerMetrics {
         return metrics;
     }
 
-    private void add(HostedGroup<?> group) {
-        PaxosNode node = group.node();
+    private void add(NodeHandle<?> group) {
+        LocalNode node = group.node();
         if (replicas.putIfAbsent(node, new ReplicaMetrics(group.number(), node)) == null) {
             HostCounts.Share share = counts.add(node);
             var unused = node.observe(new ReplicaTimings(share));
@@ -185,8 +188,12 @@ public final class HostMetrics implements ServerMetrics {
     /** A cluster of a size that older releases allow keeps all its series, because dashboards may use them. */
     private int meteredGroupsMax() {
 
-        return runtime.configuration.meteredGroupsMax.orElse(
-                runtime.placement().isLarge() ? METERED_GROUPS_OF_LARGE_CLUSTER : PlacementSettings.LEVEL_1_GROUPS_MAX);
+        return runtime.configuration
+                .meteredGroupsMax()
+                .orElse(
+                        runtime.placement().isLarge()
+                                ? METERED_GROUPS_OF_LARGE_CLUSTER
+                                : PlacementSettings.LEVEL_1_GROUPS_MAX);
     }
 
     /** All hosts choose the same groups, because an alert counts the leaders of each one. */
@@ -197,17 +204,17 @@ public final class HostMetrics implements ServerMetrics {
                 .orElse(Integer.MAX_VALUE);
     }
 
-    private List<HostedGroup<?>> groupsBelow(int end) {
+    private List<? extends NodeHandle<?>> groupsBelow(int end) {
         if (end == Integer.MAX_VALUE) {
             return runtime.replicas();
         }
-        List<HostedGroup<?>> running = new ArrayList<>();
+        List<NodeHandle<?>> running = new ArrayList<>();
         runtime.placement().groups().headMap(end).keySet().forEach(number -> runtime.replica(number)
                 .ifPresent(running::add));
         return running;
     }
 
-    private List<PaxosNode> otherReplicas() {
+    private List<LocalNode> otherReplicas() {
         int firstOther = firstOtherGroup();
         return replicas.values().stream()
                 .filter(replica -> replica.group >= firstOther)
@@ -239,7 +246,7 @@ public final class HostMetrics implements ServerMetrics {
      */
     public OptionalLong stateBytes(int group) {
         OptionalLong bytes = sizes.stateBytes(group);
-        return runtime.configuration.stateBytes == null && bytes.orElse(0) == 0 ? OptionalLong.empty() : bytes;
+        return runtime.configuration.stateBytes() == null && bytes.orElse(0) == 0 ? OptionalLong.empty() : bytes;
     }
 
     /**
@@ -286,7 +293,7 @@ public final class HostMetrics implements ServerMetrics {
                     runtime.tasks.onFailure(MonitoredTask.OBSERVER, thrown);
                     LOG.warn(
                             "{}: a timing observer failed and was removed: {}",
-                            runtime.configuration.node,
+                            runtime.configuration.node(),
                             thrown.toString(),
                             thrown);
                 }
@@ -300,11 +307,11 @@ public final class HostMetrics implements ServerMetrics {
     /** Selects and tags the metrics of one replica. It repeats that only after they have changed. */
     private final class ReplicaMetrics {
         private final int group;
-        private final PaxosNode node;
+        private final LocalNode node;
         private final NodeMetrics source;
         private volatile Listing listing = new Listing(List.of(), List.of(), List.of());
 
-        ReplicaMetrics(int group, PaxosNode node) {
+        ReplicaMetrics(int group, LocalNode node) {
             this.group = group;
             this.node = node;
             this.source = new NodeMetrics(node, recent, counts::total);

@@ -35,7 +35,7 @@ final class HostReadiness {
 
     HostReadiness(HostRuntime<?> host) {
         this.host = host;
-        this.self = host.configuration.node;
+        this.self = host.configuration.node();
     }
 
     /**
@@ -49,7 +49,7 @@ final class HostReadiness {
             return;
         }
         Predicate<GroupRecord> isLoading = lacks(status -> !status.loading());
-        long timeoutMillis = host.configuration.agentSettings.electionTimeoutMillis();
+        long timeoutMillis = host.configuration.agentSettings().electionTimeoutMillis();
         if (isStartingReplicas) {
             progressMillis = nowMillis;
         }
@@ -72,7 +72,7 @@ final class HostReadiness {
         }
     }
 
-    private static long progressOf(HostedGroup<?> replica) {
+    private static long progressOf(NodeHandle<?> replica) {
         DriverStatus status = replica.node().runtime().status();
         return status.applied() + status.snapshots().fetchedBytes();
     }
@@ -84,8 +84,8 @@ final class HostReadiness {
     /** Returns whether a command is likely to succeed in some group. A host without a vote needs only the placement. */
     boolean servesSomeCommands() {
         return hasLoaded
-                && (host.core.hasReplica(local -> local.status().ready()
-                                && local.group().node().status().isReady())
+                && (host.core.hasReplica(local ->
+                                local.status().ready() && local.node().status().isReady())
                         || (host.placementNode.status().isReady()
                                 && host.placement().groups().values().stream().noneMatch(this::isNeeded)));
     }
@@ -97,7 +97,7 @@ final class HostReadiness {
                 && !hasGroup(placement, lacks(DriverStatus::ready).or(group -> !hasHadLeader(group)));
     }
 
-    static boolean hangs(HostedGroup<?> replica) {
+    static boolean hangs(NodeHandle<?> replica) {
         return replica.node().status().applyStalledMillis() >= HANG_MILLIS_MIN;
     }
 

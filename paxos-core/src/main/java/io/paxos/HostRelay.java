@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.commit.TransactionBuilder;
 import io.paxos.commit.run.TransactionPort;
@@ -58,12 +60,12 @@ final class HostRelay implements RelayThread.Work, TransactionBuilder.Runner {
 
     HostRelay(HostRuntime<?> host, HostConfiguration<?> configuration) {
         this.host = host;
-        this.thread = new RelayThread(configuration.node.toString(), this);
+        this.thread = new RelayThread(configuration.node().toString(), this);
         this.callbacks = new CallbackDispatcher(
-                "paxos-" + configuration.node + "-relay", configuration.relayExecutor(), this::onFailure);
-        this.allCommands = new SubmissionLimiter(Integer.MAX_VALUE, configuration.backlogBytesMax);
-        this.allCalls = new SubmissionLimiter(CALLS_MAX, configuration.backlogBytesMax);
-        this.transactions = new SubmissionLimiter(CALLS_MAX, configuration.backlogBytesMax);
+                "paxos-" + configuration.node() + "-relay", configuration.relayExecutor(), this::onFailure);
+        this.allCommands = new SubmissionLimiter(Integer.MAX_VALUE, configuration.backlogBytesMax());
+        this.allCalls = new SubmissionLimiter(CALLS_MAX, configuration.backlogBytesMax());
+        this.transactions = new SubmissionLimiter(CALLS_MAX, configuration.backlogBytesMax());
         this.timedOut = new TimedOutCommands(
                 allCommands, (group, query) -> execute(() -> host.core.relay().query(group, query)));
     }
@@ -91,14 +93,13 @@ final class HostRelay implements RelayThread.Work, TransactionBuilder.Runner {
                     if (thrown != null) {
                         numbers.completeExceptionally(thrown);
                     } else if (read.value().settings() == null) {
-                        numbers.completeExceptionally(
-                                new NoLeaderException("the cluster has not planned its groups yet"));
+                        numbers.completeExceptionally(api().noLeader("the cluster has not planned its groups yet"));
                     } else {
                         Map<Integer, Integer> roots = new TreeMap<>();
                         read.value().groups().values().stream()
                                 .filter(group -> !group.isUnborn())
                                 .map(GroupRecord::number)
-                                .forEach(group -> roots.put(group, ClusterLayout.rootOf(group, read.value())));
+                                .forEach(group -> roots.put(group, GroupSplits.rootOf(group, read.value())));
                         numbers.complete(answer.apply(roots));
                     }
                 });
@@ -248,7 +249,7 @@ final class HostRelay implements RelayThread.Work, TransactionBuilder.Runner {
     <T> CompletableFuture<T> call(Destination to, ReplicaCall<T> call, long timeoutMillis) {
         byte[] request = call.request();
         if (!reserve(to.limiter, allCalls, request.length)) {
-            return CompletableFuture.failedFuture(new OverloadedException(overloadOf("reads", to.group)));
+            return CompletableFuture.failedFuture(api().overloaded(overloadOf("reads", to.group)));
         }
         CompletableFuture<T> answer = new CompletableFuture<>();
         AtomicBoolean isOpen = new AtomicBoolean(true);
@@ -291,11 +292,11 @@ final class HostRelay implements RelayThread.Work, TransactionBuilder.Runner {
                 answer.completeExceptionally(refusal);
             }
         } else if (result instanceof RelayCall.Unanswered unanswered) {
-            answer.completeExceptionally(new ReadTimedOutException(unanswered.reason()));
+            answer.completeExceptionally(api().readTimedOut(unanswered.reason()));
         } else if (result instanceof RelayCall.OtherLog other) {
             answer.completeExceptionally(new OtherLogException(to.founding, other.actual()));
         } else if (result instanceof RelayCall.NoGroup none) {
-            answer.completeExceptionally(new ReadRefusedException(none.reason()));
+            answer.completeExceptionally(api().readRefused(none.reason()));
         } else {
             answer.completeExceptionally(stopException());
         }
@@ -305,8 +306,8 @@ final class HostRelay implements RelayThread.Work, TransactionBuilder.Runner {
     PaxosException stopException() {
         HostedNode.Failure failure = host.core.failure();
         return failure == null
-                ? new NodeClosedException("the host was closed")
-                : new NodeFailedException(failure.reason(), failure.cause(), false);
+                ? api().closed("the host was closed")
+                : api().failed(failure.reason(), failure.cause(), false);
     }
 
     // ---- the relay's thread ----

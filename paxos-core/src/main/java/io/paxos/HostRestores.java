@@ -108,10 +108,10 @@ final class HostRestores {
     private List<Integer> createdGroups(RestoreSource source, BackupListener listener, Duration timeout)
             throws IOException, InterruptedException {
         host.placementNode.prepareToBlock();
-        var unused = PaxosNode.await(host.placementNode.read(ReadLevel.LINEARIZABLE, () -> true, timeout));
+        var unused = LocalNode.await(host.placementNode.read(ReadLevel.LINEARIZABLE, () -> true, timeout));
         Placement placement = host.placement();
         int replicas = Objects.requireNonNull(placement.settings()).replicas();
-        BackupObserver observer = new Backup.ListenerObserver(listener);
+        BackupObserver observer = new ListenerObserver(listener);
         List<Integer> created = new ArrayList<>();
         for (int number : source.groups()) {
             GroupRecord group = placement.groups().get(number);
@@ -152,11 +152,11 @@ final class HostRestores {
             Collection<Integer> groups, RestoreSource source, BackupListener listener, Duration timeout)
             throws IOException, InterruptedException {
         host.placementNode.prepareToBlock();
-        var unused = PaxosNode.await(host.placementNode.read(ReadLevel.LINEARIZABLE, () -> true, timeout));
+        var unused = LocalNode.await(host.placementNode.read(ReadLevel.LINEARIZABLE, () -> true, timeout));
         if (isExchangeInUse()) {
             return true;
         }
-        BackupObserver observer = new Backup.ListenerObserver(listener);
+        BackupObserver observer = new ListenerObserver(listener);
         for (int group : groups) {
             if (OwnReplica.at(source.pathOf(group, observer), host, group) == null
                     && source.usesExchange(group, observer)) {
@@ -178,7 +178,7 @@ final class HostRestores {
 
     private static SortedMap<Integer, Integer> childrenOf(RestoreSource source, BackupListener listener) {
         try {
-            return source.children(new Backup.ListenerObserver(listener));
+            return source.children(new ListenerObserver(listener));
         } catch (IOException unusable) {
             throw new IllegalArgumentException(IoFailures.describe(unusable), unusable);
         }
@@ -186,7 +186,7 @@ final class HostRestores {
 
     private static @Nullable BackupManifest manifestOf(RestoreSource source, BackupListener listener) {
         try {
-            return source.manifest(new Backup.ListenerObserver(listener));
+            return source.manifest(new ListenerObserver(listener));
         } catch (IOException unusable) {
             throw new IllegalArgumentException(IoFailures.describe(unusable), unusable);
         }
@@ -200,7 +200,7 @@ final class HostRestores {
         while (!host.placement().groups().keySet().containsAll(groups)
                 || !host.placement().deletedGroups().containsAll(deleted)) {
             long revision = host.placement().revision();
-            PaxosNode.await(plans.submit(planner -> planner.restoreTenants(groups, deleted), timeout));
+            LocalNode.await(plans.submit(planner -> planner.restoreTenants(groups, deleted), timeout));
             var unused = host.thread.await(() -> host.placement().revision() > revision, timeout.toMillis());
         }
     }
@@ -231,7 +231,7 @@ final class HostRestores {
     private void addChildren(SortedMap<Integer, Integer> children, Duration timeout) throws InterruptedException {
         if (!children.isEmpty()) {
             host.placementNode.prepareToBlock();
-            PaxosNode.await(plans.submit(planner -> planner.restoreChildren(children), timeout));
+            LocalNode.await(plans.submit(planner -> planner.restoreChildren(children), timeout));
             var unused = host.thread.await(
                     () -> host.placement().groups().keySet().containsAll(children.keySet()), timeout.toMillis());
         }
@@ -240,7 +240,7 @@ final class HostRestores {
     private void begin() throws IOException {
         if (!isRestoring.compareAndSet(false, true)) {
             throw new IOException(
-                    host.configuration.node + " is already restoring a group; wait for it, or use another host");
+                    host.configuration.node() + " is already restoring a group; wait for it, or use another host");
         }
     }
 
@@ -299,7 +299,7 @@ final class HostRestores {
 
     private RestoreReport restore(int group, RestoreSource source, BackupListener listener, Duration timeout)
             throws IOException, InterruptedException {
-        BackupObserver observer = new Backup.ListenerObserver(listener);
+        BackupObserver observer = new ListenerObserver(listener);
         Path path = source.pathOf(group, observer);
         HashSlotRange held = source.hashSlotsOf(group, observer);
         RestoreReport report =

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.driver.DriverStatus;
 import io.paxos.health.MonitoredTask;
 import io.paxos.health.TaskHealth;
@@ -10,6 +12,7 @@ import io.paxos.host.HostPlatform;
 import io.paxos.host.HostPorts;
 import io.paxos.host.HostedNode;
 import io.paxos.journal.Journal;
+import io.paxos.model.CommitTimes;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.pass.Pass;
@@ -30,6 +33,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +62,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     final AgentThread thread;
     final HostCore<NodeHandle<M>> core;
     final PlacementStateMachine machine;
-    final PaxosNode placementNode;
+    final LocalNode placementNode;
     final HostReadiness readiness;
     final HostLeaderTasks<M> leaderTasks;
     final HostRelay relay;
@@ -76,8 +80,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     @SuppressWarnings("UnusedVariable")
     private volatile byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
-    /** Receives each replica after its start. */
-    volatile Consumer<HostedGroup<?>> startListener = group -> {};
+    private volatile Consumer<NodeHandle<?>> startListener = group -> {};
 
     // Only the agent's thread uses these fields.
     private boolean hasCheckedSettings;
@@ -87,9 +90,10 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         this.configuration = configuration;
         this.directory = directory;
         this.readiness = new HostReadiness(this);
-        this.leaderTasks = new HostLeaderTasks<>(configuration.leaderTasks);
-        String name = configuration.node.toString();
-        this.thread = new AgentThread(name, 2 * configuration.heartbeatMillis(), tasks);
+        this.leaderTasks = new HostLeaderTasks<>(configuration.leaderTasks());
+        String name = configuration.node().toString();
+        this.thread =
+                new AgentThread(name, 2 * configuration.coreSettings().timing().heartbeatMillis(), tasks);
         this.machine = new PlacementStateMachine(thread::wake);
         this.relay = new HostRelay(this, configuration);
         this.core = new HostCore<>(
@@ -97,7 +101,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
                 directory.identity(),
                 directory.root(),
                 directory.replicas(),
-                configuration.transport,
+                configuration.transport(),
                 this,
                 new SecureRandom());
         this.threads = new SharedThreads(name, core.ticks(), core::onFailure);
@@ -108,22 +112,23 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
                         ? List.of("the host log cannot be written, so each group forces alone; check the disk")
                         : List.of());
         threads.setTickListener(core.journals().log()::tick);
-        NodeConfiguration ofPlacement = configuration.placementNode(
-                machine,
-                core.links().placementTransport(),
-                directory.identity().founding().isNone());
+        CheckedConfiguration ofPlacement = api().check(configuration
+                .nodes()
+                .placement(directory.identity().founding().isNone())
+                .transport(core.links().placementTransport())
+                .stateMachine(machine));
         NodeRuntime started = NodeStarter.start(
                 ofPlacement,
                 core.placementEnvironment(),
-                HostConfiguration.JOURNAL,
-                HostDirectory.measuredIn(configuration.directory));
-        this.placementNode = new PaxosNode(ofPlacement, started, true);
-        this.placementHandle = new NodeHandle<M>(new HostedGroup<>(0, placementNode, machine), null, this);
+                configuration.coreSettings().journal(),
+                HostDirectory.measuredIn(configuration.directory()));
+        this.placementNode = new LocalNode(ofPlacement, started, true);
+        this.placementHandle = new NodeHandle<M>(0, placementNode, null, this);
     }
 
     static <M extends StateMachine> HostRuntime<M> start(HostConfiguration<M> configuration) {
         try {
-            configuration.transport.carryGroups();
+            configuration.transport().carryGroups();
         } catch (UnsupportedOperationException unsupported) {
             throw new IllegalArgumentException("transport: " + unsupported.getMessage(), unsupported);
         }
@@ -131,7 +136,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
             return start(configuration, HostDirectory.open(configuration));
         } catch (IOException failed) {
             throw new NodeStartException(
-                    "directory " + configuration.directory + " cannot be opened: " + IoFailures.describe(failed),
+                    "directory " + configuration.directory() + " cannot be opened: " + IoFailures.describe(failed),
                     failed);
         }
     }
@@ -146,7 +151,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
             if (!kept.isEmpty()) {
                 LOG.warn(
                         "{}: {} holds the ended replicas {}. Delete them once no restore needs them",
-                        configuration.node,
+                        configuration.node(),
                         directory.replicas().pathOf(""),
                         kept);
             }
@@ -165,32 +170,31 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     }
 
     /** Returns the running replica of the group, unless it is a witness. */
-    Optional<HostedGroup<M>> group(int number) {
-        return handleOf(number).map(NodeHandle::full);
+    Optional<NodeHandle<M>> group(int number) {
+        return replica(number).filter(NodeHandle::hasState);
     }
 
     /** Returns the running replica of the group, even if it is a witness. */
-    Optional<HostedGroup<?>> replica(int number) {
-        return handleOf(number).map(NodeHandle::group);
-    }
-
-    private Optional<NodeHandle<M>> handleOf(int number) {
-        return Optional.ofNullable(core.replica(number))
-                .filter(replica -> replica.runtime().stopOutcome() == null);
+    Optional<NodeHandle<M>> replica(int number) {
+        return Optional.ofNullable(core.replica(number)).filter(NodeHandle::isRunning);
     }
 
     /** Returns the running replicas that are no witnesses. */
-    List<HostedGroup<M>> groups() {
-        return handles().flatMap(replica -> Stream.ofNullable(replica.full())).toList();
+    List<NodeHandle<M>> groups() {
+        return core.replicas().stream()
+                .filter(NodeHandle::isRunning)
+                .filter(NodeHandle::hasState)
+                .toList();
     }
 
     /** Returns all running replicas. */
-    List<HostedGroup<?>> replicas() {
-        return handles().<HostedGroup<?>>map(NodeHandle::group).toList();
+    List<NodeHandle<M>> replicas() {
+        return core.replicas().stream().filter(NodeHandle::isRunning).toList();
     }
 
-    private Stream<NodeHandle<M>> handles() {
-        return core.replicas().stream().filter(replica -> replica.runtime().stopOutcome() == null);
+    /** @param listener receives each replica after its start */
+    void setStartListener(Consumer<NodeHandle<?>> listener) {
+        startListener = listener;
     }
 
     /** Returns why replicas do not run, by group. */
@@ -218,6 +222,10 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     boolean needsOperator() {
         HostedNode.Failure failure = core.failure();
         return failure != null && failure.needsOperator();
+    }
+
+    Instant presentTime() {
+        return CommitTimes.toInstant(core.commitClock().presentMicros());
     }
 
     boolean isReachable(NodeId host) {
@@ -268,11 +276,16 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
 
     @Override
     public CompletableFuture<?> submit(PlacementCommand command) {
-        return placementNode.execute(PlacementCodec.encode(command)).thenAccept(outcome -> {
-            if (outcome instanceof Outcome.Done) {
-                thread.wake();
-            }
-        });
+        return placementNode
+                .submitter
+                .execute(
+                        PlacementCodec.encode(command),
+                        placementNode.configuration().submitTimeout())
+                .thenAccept(outcome -> {
+                    if (outcome instanceof Outcome.Done) {
+                        thread.wake();
+                    }
+                });
     }
 
     @Override
@@ -288,23 +301,24 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     @Override
     public NodeHandle<M> start(HostPorts.ReplicaStart start, ReplicaParts parts) {
         NodeBuilder settings = configuration
+                .nodes()
                 .replica(start)
                 .directory(directory.replicas().pathOf(start.directory()))
                 .transport(parts.link());
         if (start.isWitness()) {
-            PaxosNode node = startNode(start, settings.build(), parts);
-            return new NodeHandle<>(new HostedGroup<>(start.group(), node, new WitnessMachine()), null, this);
+            return new NodeHandle<>(start.group(), startNode(start, settings, parts), null, this);
         }
         M stateMachine = relayMachineOf(start.group()).createForReplica();
-        PaxosNode node = startNode(start, settings.stateMachine(stateMachine).build(), parts);
-        var group = new HostedGroup<>(start.group(), node, stateMachine);
-        return new NodeHandle<>(group, group, this);
+        LocalNode node = startNode(start, settings.stateMachine(stateMachine), parts);
+        var group = new HostedGroup<>(start.group(), api().export(node), stateMachine);
+        return new NodeHandle<>(start.group(), node, group, this);
     }
 
-    private PaxosNode startNode(HostPorts.ReplicaStart start, NodeConfiguration ofReplica, ReplicaParts parts) {
+    private LocalNode startNode(HostPorts.ReplicaStart start, NodeBuilder settings, ReplicaParts parts) {
+        CheckedConfiguration ofReplica = api().check(settings);
         Storage files = directory.replicas().directory(start.directory(), ofReplica.directWrites());
         NodeRuntime started = NodeStarter.startReplica(ofReplica, files, parts, placementNode::diskFreeBytes, threads);
-        PaxosNode node = new PaxosNode(ofReplica, started, true);
+        LocalNode node = new LocalNode(ofReplica, started, true);
         node.logReader.useOrigin(() -> relay.log(start.group()).reader().origin());
         node.gateway.admitTransactionsIf(
                 () -> placement().hasExchange(), core.relay().exchange().releases());
@@ -316,18 +330,20 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         var unused = replica.runtime().observeStatus(new StatusObserver() {
             @Override
             public void onStatus(DriverStatus status) {
-                core.agent().onStatus(replica.group().number());
+                core.agent().onStatus(replica.number());
             }
 
             @Override
             public void onStop() {
-                core.agent().onStatus(replica.group().number());
+                core.agent().onStatus(replica.number());
             }
         });
-        startListener.accept(replica.group());
-        Optional.ofNullable(replica.full()).ifPresent(leaderTasks::addTo);
+        startListener.accept(replica);
+        if (replica.hasState()) {
+            leaderTasks.addTo(replica);
+        }
         replica.runtime().runAtEnd(() -> {
-            core.onEnded(replica.group().number(), replica);
+            core.onEnded(replica.number(), replica);
             thread.wake();
         });
         if (thread.isStopping()) {
@@ -355,7 +371,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     @Override
     public RelayTarget relayTargetOf(NodeHandle<M> replica) {
         return new NodeRelayTarget(
-                replica.group().node(), relayMachineOf(replica.group().number()).replicaChecks());
+                replica.node(), relayMachineOf(replica.number()).replicaChecks());
     }
 
     @Override
@@ -365,7 +381,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
 
     @Override
     public CommitClock newCommitClock() {
-        return configuration.newCommitClock();
+        return configuration.commitClocks().get();
     }
 
     @Override
@@ -397,8 +413,8 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         PlacementSettings founded = placement().settings();
         if (founded != null && !hasCheckedSettings) {
             hasCheckedSettings = true;
-            warnIfIgnored("groups", configuration.settings.groups(), founded.groups());
-            warnIfIgnored("replicas", configuration.settings.replicas(), founded.replicas());
+            warnIfIgnored("groups", configuration.settings().groups(), founded.groups());
+            warnIfIgnored("replicas", configuration.settings().replicas(), founded.replicas());
         }
     }
 
@@ -406,7 +422,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         if (configured != founded) {
             LOG.warn(
                     "{}: {}: {} is ignored, because the cluster was founded with {}",
-                    configuration.node,
+                    configuration.node(),
                     setting,
                     configured,
                     founded);
@@ -448,7 +464,8 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
                 .map(NodeRuntime::transferBeforeClose)
                 .toArray(CompletableFuture<?>[]::new));
         try {
-            var unused = thread.await(transfers::isDone, configuration.agentSettings.electionTimeoutMillis());
+            var unused = thread.await(
+                    transfers::isDone, configuration.agentSettings().electionTimeoutMillis());
         } catch (InterruptedException ignored) {
             // The shutdown must continue, and an interrupt would close its files.
         }
@@ -458,7 +475,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         Membership members = node.status().cluster().membership();
         return members != null
                 && members.voters().stream()
-                        .anyMatch(voter -> !voter.node().equals(configuration.node) && isReachable(voter.node()));
+                        .anyMatch(voter -> !voter.node().equals(configuration.node()) && isReachable(voter.node()));
     }
 
     private void unlock() {
@@ -466,7 +483,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
         try (lock) {
             directory.replicas().deleteUnusedLocks();
         } catch (IOException failed) {
-            LOG.warn("{}: cannot unlock {}: {}", configuration.node, directory.root(), IoFailures.describe(failed));
+            LOG.warn("{}: cannot unlock {}: {}", configuration.node(), directory.root(), IoFailures.describe(failed));
         }
     }
 }

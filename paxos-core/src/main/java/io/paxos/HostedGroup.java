@@ -28,7 +28,7 @@ public record HostedGroup<M extends StateMachine>(int number, PaxosNode node, M 
      * @throws KeyMovedException if the state of a key is outdated or missing here
      */
     public void requireKeys(List<byte[]> keys) {
-        node.keys.requireServed(keys);
+        node.local().keys.requireServed(keys);
     }
 
     /**
@@ -36,7 +36,7 @@ public record HostedGroup<M extends StateMachine>(int number, PaxosNode node, M 
      * those in the {@link ClusterLayout}. Any thread may call this method.
      */
     public HashSlotRange servedHashSlots() {
-        return node.keys.served();
+        return node.local().keys.served();
     }
 
     /**
@@ -44,6 +44,6 @@ public record HostedGroup<M extends StateMachine>(int number, PaxosNode node, M 
      * then wait. The answer can change at once, so use it only as a hint. Any thread may call this method.
      */
     public boolean hasLocks() {
-        return node.keys.hasLocks();
+        return node.local().keys.hasLocks();
     }
 }

@@ -98,8 +98,7 @@ public final class JointRead {
 
     private static CompletableFuture<Answers> start(
             JointReadPort port, Duration timeout, Consumer<JointReadRun<byte[]>> read) {
-        long timeoutMillis =
-                NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+        long timeoutMillis = Timeouts.millisOf(timeout);
         CompletableFuture<JointReadRun.Result<byte[]>> result = new CompletableFuture<>();
         read.accept(new JointReadRun<>(port, timeoutMillis, result::complete, result::completeExceptionally));
         return result.thenApply(done -> new Answers(done.values(), CommitTimes.toInstant(done.micros())));

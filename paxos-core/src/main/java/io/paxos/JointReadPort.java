@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.model.CommitTimes;
 import io.paxos.runtime.RelayThread;
 import io.paxos.time.JointReadRun;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Connects a {@link JointReadRun} to the futures and exceptions of a host or a client. */
 final class JointReadPort implements JointReadRun.Port, JointReadRun.GroupList {
@@ -19,10 +23,16 @@ final class JointReadPort implements JointReadRun.Port, JointReadRun.GroupList {
     /** Sends one query. */
     interface Query extends BiFunction<ReadLevel, Duration, CompletableFuture<ReadResult<byte[]>>> {}
 
-    private final ReplicatedGroups groups;
+    private final Supplier<Instant> presentTime;
+    private final Supplier<CompletableFuture<List<Integer>>> groupNumbers;
 
     JointReadPort(ReplicatedGroups groups) {
-        this.groups = groups;
+        this(groups::presentTime, groups::groupNumbers);
+    }
+
+    JointReadPort(Supplier<Instant> presentTime, Supplier<CompletableFuture<List<Integer>>> groupNumbers) {
+        this.presentTime = presentTime;
+        this.groupNumbers = groupNumbers;
     }
 
     /** @param answerOf selects the part of each result that the run passes on */
@@ -62,7 +72,7 @@ final class JointReadPort implements JointReadRun.Port, JointReadRun.GroupList {
 
     @Override
     public void load(Consumer<List<Integer>> onLoaded, Consumer<Throwable> onFailed) {
-        passOn(groups.groupNumbers(), onLoaded, onFailed);
+        passOn(groupNumbers.get(), onLoaded, onFailed);
     }
 
     @Override
@@ -72,11 +82,11 @@ final class JointReadPort implements JointReadRun.Port, JointReadRun.GroupList {
 
     @Override
     public long presentMicros() {
-        return CommitTimes.toMicros(groups.presentTime());
+        return CommitTimes.toMicros(presentTime.get());
     }
 
     @Override
     public Throwable newTimeout(String detail) {
-        return new ReadTimedOutException(detail);
+        return api().readTimedOut(detail);
     }
 }

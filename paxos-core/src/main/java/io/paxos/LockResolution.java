@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.exchange.ExchangeCodec;
 import io.paxos.exchange.ExchangeCommand;
 import io.paxos.message.buffer.FieldBuffer;
@@ -59,7 +61,7 @@ record LockResolution(HostRelay relay, int group, int coordinator, Duration time
             if (outcome instanceof CommandOutcome.Applied applied) {
                 count.complete(FieldBuffer.wrap(applied.result()).getInt());
             } else if (outcome instanceof CommandOutcome.Refused refused) {
-                count.completeExceptionally(new NoLeaderException("no lock was removed: " + refused.detail()));
+                count.completeExceptionally(api().noLeader("no lock was removed: " + refused.detail()));
             } else {
                 count.completeExceptionally(
                         new OutcomeMapper(relay.host.placementNode::health).exceptionOf(outcome, true));

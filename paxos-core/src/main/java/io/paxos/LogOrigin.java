@@ -3,11 +3,7 @@ package io.paxos;
 
 import io.paxos.model.Position;
 import io.paxos.model.range.AllowedRange;
-import io.paxos.placement.GroupRecord;
-import io.paxos.placement.Lineage;
 import io.paxos.placement.PlacementSettings;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The split at which a group's log began. The earlier entries of its keys are in the parent's log.
@@ -19,11 +15,6 @@ public record LogOrigin(int parent, long slot) {
     public LogOrigin {
         AllowedRange.require("parent", parent, 1, PlacementSettings.GROUP_NUMBER_MAX);
         AllowedRange.require("slot", slot, 1, Long.MAX_VALUE - 1);
-    }
-
-    static Optional<LogOrigin> of(@Nullable GroupRecord group) {
-        Lineage.Origin origin = group == null ? null : group.originOfLog();
-        return origin == null ? Optional.empty() : Optional.of(new LogOrigin(origin.parent(), origin.slot()));
     }
 
     /** Returns the position at which the log begins. */

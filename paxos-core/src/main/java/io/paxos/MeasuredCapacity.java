@@ -23,7 +23,7 @@ final class MeasuredCapacity<M extends StateMachine> implements CapacitySource {
 
     @Override
     public long stateBytesMax() {
-        return host.configuration.stateBytesMax;
+        return host.configuration.stateBytesMax();
     }
 
     @Override
@@ -33,12 +33,12 @@ final class MeasuredCapacity<M extends StateMachine> implements CapacitySource {
 
     @Override
     public OptionalLong stateBytes(int group) {
-        HostedGroup<M> replica = host.group(group).orElse(null);
+        NodeHandle<M> replica = host.group(group).orElse(null);
         DriverStatus status = replica == null ? null : replica.node().runtime().status();
         if (replica == null || status == null || status.loading()) {
             return OptionalLong.empty();
         }
-        ToLongFunction<? super M> measure = host.configuration.stateBytes;
+        ToLongFunction<? super M> measure = host.configuration.stateBytes();
         if (measure == null) {
             return OptionalLong.of(status.snapshots().bytes());
         }
@@ -53,7 +53,7 @@ final class MeasuredCapacity<M extends StateMachine> implements CapacitySource {
                 hasWarned = true;
                 LOG.warn(
                         "{}: the function of stateBytesMax failed for group {}",
-                        host.configuration.node,
+                        host.configuration.node(),
                         group,
                         thrown);
             }

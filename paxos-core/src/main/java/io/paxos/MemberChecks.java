@@ -19,7 +19,7 @@ record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
     /** Follows the list of the voters that do not answer. */
     static final String SILENT_ADVICE = " cannot be reached: start them, or check the network";
 
-    static MemberChecks of(NodeConfiguration configuration) {
+    static MemberChecks of(CheckedConfiguration configuration) {
         return new MemberChecks(configuration.node(), configuration.settings().plan(), configuration.transport());
     }
 

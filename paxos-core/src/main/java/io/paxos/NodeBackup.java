@@ -20,21 +20,21 @@ import org.jspecify.annotations.Nullable;
 final class NodeBackup {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(1);
 
-    private final PaxosNode node;
+    private final LocalNode node;
     private final CompletableFuture<ReadResult<@Nullable Void>> confirmation;
 
-    private NodeBackup(PaxosNode node) {
+    private NodeBackup(LocalNode node) {
         this.node = node;
         this.confirmation = node.catchUp();
     }
 
     /** Asks a quorum whether the node is up to date, without waiting. */
-    static NodeBackup begin(PaxosNode node) {
+    static NodeBackup begin(LocalNode node) {
         return new NodeBackup(node);
     }
 
     /** Implements {@link PaxosNode#backup}. */
-    static BackupReport write(PaxosNode node, Path file) throws IOException, InterruptedException {
+    static BackupReport write(LocalNode node, Path file) throws IOException, InterruptedException {
         node.prepareToBlock();
         BackupWriter.checkTarget(PathCheck.locate(node.configuration().directory()), file);
         return new BackupReport(Map.of(file, begin(node).writeTo(file, new BackupListener() {})), List.of(), List.of());
@@ -46,7 +46,7 @@ final class NodeBackup {
         String obstacle = takeSnapshot(slot);
         BackupInfo info;
         try {
-            info = Backup.copy(node, file, listener);
+            info = DirectoryBackups.copy(node.configuration().directory(), file, listener, node.epochMicros());
         } catch (IOException failed) {
             throw obstacle.isEmpty() ? failed : new IOException(IoFailures.describe(failed) + obstacle, failed);
         }

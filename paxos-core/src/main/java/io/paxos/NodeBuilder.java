@@ -516,7 +516,7 @@ public final class NodeBuilder {
      * Default: off. See {@code docs/commit-time.md}.
      */
     public NodeBuilder commitTime(boolean isOn) {
-        time.isWanted = isOn;
+        time.setWanted(isOn);
         return this;
     }
 
@@ -527,7 +527,7 @@ public final class NodeBuilder {
      * timeout.
      */
     public NodeBuilder clockErrorMax(Duration error) {
-        time.clockErrorMax = Objects.requireNonNull(error, "clockErrorMax");
+        time.setClockErrorMax(error);
         return this;
     }
 
@@ -716,7 +716,7 @@ public final class NodeBuilder {
      * @throws IllegalArgumentException if a value is missing or out of range
      */
     public NodeConfiguration build() {
-        return new NodeConfiguration(this);
+        return new NodeConfiguration(NodeConfiguration.check(this));
     }
 
     /**
@@ -729,6 +729,6 @@ public final class NodeBuilder {
      *     {@link #rejoin}
      */
     public PaxosNode start() {
-        return PaxosNode.start(build());
+        return new PaxosNode(LocalNode.start(NodeConfiguration.check(this)));
     }
 }

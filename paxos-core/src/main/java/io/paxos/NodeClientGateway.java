@@ -42,7 +42,7 @@ final class NodeClientGateway implements ClientGateway {
      */
     private static final long CLIENT_BOOT = 1;
 
-    private final NodeConfiguration configuration;
+    private final CheckedConfiguration configuration;
     private final Supplier<FoundingId> founding;
     private final ClientSessions sessions;
     private final Reader reader;
@@ -65,7 +65,7 @@ final class NodeClientGateway implements ClientGateway {
     }
 
     NodeClientGateway(
-            NodeConfiguration configuration,
+            CheckedConfiguration configuration,
             Supplier<FoundingId> founding,
             ClientSessions sessions,
             CommandValidator validator,

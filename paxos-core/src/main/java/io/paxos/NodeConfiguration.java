@@ -5,12 +5,9 @@ import io.paxos.apply.NodeAddress;
 import io.paxos.driver.DiskTimeouts;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.LogRetention;
-import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.PreferredLeaders;
 import io.paxos.driver.SnapshotOptions;
-import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Command;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
@@ -27,7 +24,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,56 +45,41 @@ public final class NodeConfiguration {
 
     private static final int SLOT_OVERHEAD_BYTES = 64;
 
-    private static final Duration DURATION_MIN = Duration.ofMillis(1);
     private static final Duration INTERVAL_MAX = Duration.ofHours(1);
-    private static final Duration TIMEOUT_MAX = Duration.ofDays(1);
 
-    private final NodeId node;
-    private final NodeSettings settings;
-    private final Path directory;
-    private final boolean directWrites;
-    private final boolean formatIfEmpty;
-    private final boolean rejoin;
-    private final String clientAddress;
-    private final Transport transport;
-    private final StateMachine stateMachine;
-    private final @Nullable Executor completionExecutor;
-    private final NodeListener listener;
-    private final Duration submitTimeout;
-    private final TimeSettings time;
-    private final Supplier<CommitClock> commitClocks;
+    private final CheckedConfiguration checked;
 
-    NodeConfiguration(NodeBuilder builder) {
+    NodeConfiguration(CheckedConfiguration checked) {
+        this.checked = checked;
+    }
+
+    /** @throws IllegalArgumentException if a setting is missing or invalid */
+    static CheckedConfiguration check(NodeBuilder builder) {
         ClusterId cluster = requirePresent("cluster", builder.cluster);
-        node = requirePresent("node", builder.node);
+        NodeId node = requirePresent("node", builder.node);
         boolean join = builder.join;
         AllowedRange.require("founding learners", builder.learners.size(), 0, builder.foundingLearnersMax);
         // A joining node may list only some of the voters, so the cluster's quorums may be invalid for its list.
         QuorumSystem quorums = join ? new QuorumSystem.Majority() : builder.quorums;
         FoundingPlan plan =
                 new FoundingPlan(requirePresent("voters", builder.voters), builder.learners, quorums, builder.alpha);
-        directory = requirePresent("directory", builder.directory);
+        Path directory = requirePresent("directory", builder.directory);
         String pathProblem = PathCheck.problemOf(directory);
         if (pathProblem != null) {
             throw new IllegalArgumentException("directory: " + pathProblem);
         }
-        directWrites = builder.directWrites;
-        formatIfEmpty = builder.formatIfEmpty;
-        rejoin = builder.rejoin;
-        transport = requirePresent("transport", builder.transport);
-        String obstacle = new MemberChecks(node, plan, transport).firstStartObstacle(join, rejoin);
+        Transport transport = requirePresent("transport", builder.transport);
+        String obstacle = new MemberChecks(node, plan, transport).firstStartObstacle(join, builder.rejoin);
         if (obstacle != null && DirectoryProbes.isUnformatted(directory)) { // start() checks any other
             throw new IllegalArgumentException(obstacle);
         }
-        clientAddress = builder.clientAddress;
+        String clientAddress = builder.clientAddress;
         NodeAddress.requireValid(clientAddress);
-        stateMachine = stateMachineOf(builder);
-        completionExecutor = builder.completionExecutor;
-        listener = builder.listener;
-        submitTimeout = requireTimeout("submitTimeout", builder.submitTimeout);
+        StateMachine stateMachine = stateMachineOf(builder);
+        Duration submitTimeout = Timeouts.require("submitTimeout", builder.submitTimeout);
         Timing timing = timing(builder);
-        time = builder.time.check(builder.electionTimeoutMin);
-        commitClocks = builder.time.clocks(builder.electionTimeoutMin);
+        TimeSettings time = builder.time.check(builder.electionTimeoutMin);
+        Supplier<CommitClock> commitClocks = builder.time.clocks(builder.electionTimeoutMin);
         ProtocolLimits limits = limits(builder);
         requirePageFitsFrame(limits, transport.frameBytesMax());
         int submittedCommandsMax =
@@ -124,9 +105,9 @@ public final class NodeConfiguration {
                         retention(builder),
                         new PreferredLeaders(
                                 builder.preferredLeaders,
-                                requireTimeout("preferredLeaderWait", builder.preferredLeaderWait)
+                                Timeouts.require("preferredLeaderWait", builder.preferredLeaderWait)
                                         .toMillis()));
-        settings = new NodeSettings(
+        NodeSettings settings = new NodeSettings(
                 cluster,
                 plan,
                 join,
@@ -136,6 +117,21 @@ public final class NodeConfiguration {
                 readsMax,
                 snapshotWritePercentMax,
                 inboxBytesMax);
+        return new CheckedConfiguration(
+                node,
+                settings,
+                directory,
+                builder.directWrites,
+                builder.formatIfEmpty,
+                builder.rejoin,
+                clientAddress,
+                transport,
+                stateMachine,
+                builder.completionExecutor,
+                builder.listener,
+                submitTimeout,
+                time,
+                commitClocks);
     }
 
     private static StateMachine stateMachineOf(NodeBuilder builder) {
@@ -147,18 +143,7 @@ public final class NodeConfiguration {
 
     /** See {@link NodeBuilder#witness}. */
     public boolean isWitness() {
-        return stateMachine instanceof WitnessMachine;
-    }
-
-    /** Throws for a witness, whose empty tables would give wrong answers about sessions and entries. */
-    void requireState() {
-        if (isWitness()) {
-            throw new IllegalStateException(NodeOutcomes.WITNESS.detail());
-        }
-    }
-
-    CommitClock newCommitClock() {
-        return commitClocks.get();
+        return checked.isWitness();
     }
 
     private static SnapshotOptions snapshots(NodeBuilder builder, ProtocolLimits limits) {
@@ -205,7 +190,7 @@ public final class NodeConfiguration {
                 bytes,
                 age.isZero()
                         ? 0
-                        : requireInRange("logRetainedAge", age, Duration.ofDays(36_500))
+                        : Timeouts.requireInRange("logRetainedAge", age, Duration.ofDays(36_500))
                                 .toMillis(),
                 bytesMax != null ? bytesMax : Math.max(bytes, LogRetention.DEFAULT.bytesMax()),
                 builder.stateMachine == StateMachine.NONE,
@@ -216,11 +201,11 @@ public final class NodeConfiguration {
 
     /** Checks the rules of {@link Timing} first, so that the messages name the methods of the builder. */
     private static Timing timing(NodeBuilder builder) {
-        long heartbeat =
-                requireInRange("heartbeat", builder.heartbeat, INTERVAL_MAX).toMillis();
-        long min = requireInRange("electionTimeout", builder.electionTimeoutMin, INTERVAL_MAX)
+        long heartbeat = Timeouts.requireInRange("heartbeat", builder.heartbeat, INTERVAL_MAX)
                 .toMillis();
-        long max = requireInRange("electionTimeout", builder.electionTimeoutMax, INTERVAL_MAX)
+        long min = Timeouts.requireInRange("electionTimeout", builder.electionTimeoutMin, INTERVAL_MAX)
+                .toMillis();
+        long max = Timeouts.requireInRange("electionTimeout", builder.electionTimeoutMax, INTERVAL_MAX)
                 .toMillis();
         if (min < 3 * heartbeat) {
             throw new IllegalArgumentException(
@@ -239,7 +224,8 @@ public final class NodeConfiguration {
                 heartbeat,
                 min,
                 max,
-                requireInRange("retransmit", builder.retransmit, INTERVAL_MAX).toMillis());
+                Timeouts.requireInRange("retransmit", builder.retransmit, INTERVAL_MAX)
+                        .toMillis());
     }
 
     /** Checks the limits that depend on each other first, so that the messages name both settings. */
@@ -307,7 +293,8 @@ public final class NodeConfiguration {
     }
 
     private static DiskTimeouts diskTimeouts(NodeBuilder builder, Timing timing) {
-        long stopAfter = requireTimeout("diskStopAfter", builder.diskStopAfter).toMillis();
+        long stopAfter =
+                Timeouts.require("diskStopAfter", builder.diskStopAfter).toMillis();
         DiskTimeouts defaults = DiskTimeouts.of(timing, stopAfter);
         Duration resignAfter = builder.diskResignAfter;
         if (resignAfter == null) {
@@ -322,7 +309,7 @@ public final class NodeConfiguration {
                 resignAfter.toMillis(),
                 healthyAfter == null
                         ? DiskTimeouts.healthyAfterMillis(timing, resignAfter.toMillis())
-                        : requireTimeout("diskWellAfter", healthyAfter).toMillis(),
+                        : Timeouts.require("diskWellAfter", healthyAfter).toMillis(),
                 stopAfter);
     }
 
@@ -333,148 +320,58 @@ public final class NodeConfiguration {
         return value;
     }
 
-    private static Duration requireInRange(String field, Duration value, Duration max) {
-        if (value.compareTo(DURATION_MIN) < 0 || value.compareTo(max) > 0) {
-            throw new IllegalArgumentException(
-                    field + ": " + value + " is outside the allowed range " + DURATION_MIN + ".." + max);
-        }
-        return value;
-    }
-
-    /** Checks that a timeout is between 1 ms and 1 day. */
-    static Duration requireTimeout(String field, Duration value) {
-        return requireInRange(field, value, TIMEOUT_MAX);
-    }
-
     public ClusterId cluster() {
-        return settings.cluster();
+        return checked.cluster();
     }
 
     public NodeId node() {
-        return node;
+        return checked.node();
     }
 
     /** Returns the voters that are configured for the cluster's first start, in ascending order. */
     public List<NodeId> voters() {
-        return settings.plan().voters();
+        return checked.voters();
     }
 
     /** Returns the learners that are configured for the cluster's first start, in ascending order. */
     public List<NodeId> learners() {
-        return settings.plan().learners();
+        return checked.settings().plan().learners();
     }
 
     /** Returns the nodes of {@link NodeBuilder#localReaders}. */
     public List<NodeId> localReaders() {
-        return settings.options().leases().localReaders();
+        return checked.localReaders();
     }
 
     public QuorumSystem quorums() {
-        return settings.plan().quorums();
+        return checked.settings().plan().quorums();
     }
 
     public Path directory() {
-        return directory;
+        return checked.directory();
     }
 
     public Duration submitTimeout() {
-        return submitTimeout;
+        return checked.submitTimeout();
     }
 
     /** Returns the maximum size of a command in bytes, which is the size of a batch minus its headers. */
     public int commandBytesMax() {
-        return settings.options().limits().batchBytesMax() - Batch.HEADER_BYTES - Command.OVERHEAD_BYTES;
-    }
-
-    NodeSettings settings() {
-        return settings;
-    }
-
-    String clientAddress() {
-        return clientAddress;
-    }
-
-    boolean rejoin() {
-        return rejoin;
-    }
-
-    boolean directWrites() {
-        return directWrites;
-    }
-
-    boolean formatIfEmpty() {
-        return formatIfEmpty;
+        return checked.commandBytesMax();
     }
 
     /** Returns the upper bound of {@link NodeBuilder#electionTimeout}. */
     public Duration electionTimeoutMax() {
-        return Duration.ofMillis(settings.options().timing().electionTimeoutMaxMillis());
+        return Duration.ofMillis(checked.settings().options().timing().electionTimeoutMaxMillis());
     }
 
     /** Returns the transport, for monitoring. Only the node may send through it, or close it. */
     public Transport transport() {
-        return transport;
-    }
-
-    StateMachine stateMachine() {
-        return stateMachine;
-    }
-
-    @Nullable
-    Executor completionExecutor() {
-        return completionExecutor;
-    }
-
-    NodeListener listener() {
-        return listener;
+        return checked.transport();
     }
 
     @Override
     public String toString() {
-        FoundingPlan plan = settings.plan();
-        DriverOptions options = settings.options();
-        Timing timing = options.timing();
-        ProtocolLimits limits = options.limits();
-        DiskTimeouts diskTimeouts = options.disk();
-        SnapshotOptions snapshots = options.snapshots();
-        LeaseTerms leases = options.leases();
-        return "cluster=" + cluster() + ", node=" + node + ", voters=" + plan.voters() + ", learners="
-                + plan.learners() + ", quorums=" + plan.quorums()
-                + ", alpha=" + plan.alpha() + ", directory=" + directory + ", directWrites=" + directWrites
-                + ", formatIfEmpty=" + formatIfEmpty
-                + ", rejoin=" + rejoin + (settings.joining() ? ", join=true" : "")
-                + (clientAddress.isEmpty() ? "" : ", clientAddress=" + clientAddress)
-                + (time.isWanted() ? ", commitTime=true, clockErrorMax=" + time.errorMicrosMax() + " µs" : "")
-                + ", transport=" + transport.getClass().getName() + ", stateMachine="
-                + stateMachine.getClass().getName() + ", completionExecutor="
-                + (completionExecutor == null
-                        ? "the library's"
-                        : completionExecutor.getClass().getName())
-                + ", listener=" + listener.getClass().getName() + ", submitTimeout=" + submitTimeout + ", heartbeat="
-                + Duration.ofMillis(timing.heartbeatMillis()) + ", electionTimeoutMin="
-                + Duration.ofMillis(timing.electionTimeoutMinMillis()) + ", electionTimeoutMax="
-                + Duration.ofMillis(timing.electionTimeoutMaxMillis()) + ", retransmit="
-                + Duration.ofMillis(timing.retransmitMillis()) + ", inFlightSlotsMax=" + limits.inFlightSlotsMax()
-                + ", batchBytesMax=" + limits.batchBytesMax() + ", batchCommandsMax=" + limits.batchCommandsMax()
-                + ", leaderPendingBytesMax=" + limits.pendingBytesMax() + ", pageBytesMax=" + limits.pageBytesMax()
-                + ", pageSlotsMax=" + limits.pageSlotsMax() + ", openVotesMax=" + limits.openVotesMax()
-                + ", submittedCommandsMax=" + settings.submittedCommandsMax() + ", submittedBytesMax="
-                + settings.submittedBytesMax()
-                + ", readsMax=" + settings.readsMax()
-                + ", leases=" + (leases.equals(LeaseTerms.OFF) ? "off" : leases)
-                + ", inboxBytesMax=" + settings.inboxBytesMax() + ", applyBacklogBytesMax="
-                + options.applyBacklogBytesMax()
-                + ", journalBacklogBytesMax=" + options.journalBacklogBytesMax() + ", diskResignAfter="
-                + Duration.ofMillis(diskTimeouts.resignAfterMillis()) + ", diskWellAfter="
-                + Duration.ofMillis(diskTimeouts.healthyAfterMillis()) + ", diskStopAfter="
-                + Duration.ofMillis(diskTimeouts.stopAfterMillis()) + ", snapshotEveryBytes=" + snapshots.everyBytes()
-                + ", snapshotEverySlots=" + snapshots.everySlots() + ", snapshotRetainedBytesMax="
-                + snapshots.retainedBytesMax() + ", snapshotFetchBytesPerSecond=" + snapshots.bytesPerSecond()
-                + ", snapshotWritePercentMax=" + settings.snapshotWritePercentMax()
-                + ", logRetainedBytes=" + options.retention().bytes() + ", logRetainedAge="
-                + Duration.ofMillis(options.retention().ageMillis()) + ", logRetainedBytesMax="
-                + options.retention().bytesMax()
-                + ", preferredLeaders=" + options.preferredLeaders().order() + ", preferredLeaderWait="
-                + Duration.ofMillis(options.preferredLeaders().waitMillis());
+        return checked.toString();
     }
 }

@@ -11,19 +11,34 @@ import io.paxos.runtime.NodeRuntime;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.split.GroupRange;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Presents a running node to the {@link HostCore}.
  *
- * @param full the same group if the application may use it, and null for a witness or the placement
+ * @param exported the application's view of the node; null for a witness or the placement
  */
 record NodeHandle<M extends StateMachine>(
-        HostedGroup<?> group, @Nullable HostedGroup<M> full, HostRuntime<?> host) implements HostedNode {
+        int number, LocalNode node, @Nullable HostedGroup<M> exported, HostRuntime<?> host) implements HostedNode {
 
     NodeRuntime runtime() {
-        return group.node().runtime();
+        return node.runtime();
+    }
+
+    boolean isRunning() {
+        return runtime().stopOutcome() == null;
+    }
+
+    /** Returns whether the node runs a state machine of the application. */
+    boolean hasState() {
+        return exported != null;
+    }
+
+    /** Needs {@link #hasState}. */
+    M stateMachine() {
+        return Objects.requireNonNull(exported).stateMachine();
     }
 
     @Override
@@ -38,7 +53,7 @@ record NodeHandle<M extends StateMachine>(
             return null;
         }
         return stopOutcome instanceof CommandOutcome.Failed failed
-                ? new Failure(failed.reason(), group.node().needsOperator(), failed.cause())
+                ? new Failure(failed.reason(), node.needsOperator(), failed.cause())
                 : new Failure("it was closed", false, null);
     }
 
@@ -60,7 +75,7 @@ record NodeHandle<M extends StateMachine>(
 
     @Override
     public long applyStalledMillis() {
-        return group.node().status().applyStalledMillis();
+        return node.status().applyStalledMillis();
     }
 
     @Override
@@ -100,7 +115,7 @@ record NodeHandle<M extends StateMachine>(
 
     @Override
     public @Nullable String splitObstacle(List<NodeId> olderHosts) {
-        return full == null ? null : SplitObstacles.ofReplica(full, host, olderHosts);
+        return hasState() ? SplitObstacles.ofReplica(this, host, olderHosts) : null;
     }
 
     @Override

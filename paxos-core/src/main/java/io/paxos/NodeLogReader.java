@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.apply.LogSlice;
 import io.paxos.apply.ReadFailure;
 import io.paxos.callback.CallbackDispatcher;
@@ -43,7 +45,7 @@ final class NodeLogReader implements LogReader {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
     private static final long STATUS_POLL_MILLIS = 10;
 
-    private final PaxosNode node;
+    private final LocalNode node;
     private final NodeRuntime runtime;
     private final OutcomeMapper outcomeMapper;
     private final Semaphore capacity = new Semaphore(READS_MAX);
@@ -58,7 +60,7 @@ final class NodeLogReader implements LogReader {
     /** Only the placement knows the origin, so a host supplies it for its replicas. */
     private volatile Supplier<CompletableFuture<Optional<LogOrigin>>> origin = LogReader.super::origin;
 
-    NodeLogReader(PaxosNode node, NodeRuntime runtime, OutcomeMapper outcomeMapper) {
+    NodeLogReader(LocalNode node, NodeRuntime runtime, OutcomeMapper outcomeMapper) {
         this.node = node;
         this.runtime = runtime;
         this.outcomeMapper = outcomeMapper;
@@ -71,8 +73,8 @@ final class NodeLogReader implements LogReader {
     public CompletableFuture<LogPage> read(Position from, Duration wait) {
         PageReads.requireValid(from, wait);
         if (!capacity.tryAcquire()) {
-            return CompletableFuture.failedFuture(new OverloadedException(
-                    node.configuration().node() + " has " + READS_MAX + " open reads of its log; try again later"));
+            return CompletableFuture.failedFuture(api().overloaded(node.configuration()
+                            .node() + " has " + READS_MAX + " open reads of its log; try again later"));
         }
         return startRead(from, wait, true);
     }
@@ -354,7 +356,7 @@ final class NodeLogReader implements LogReader {
                             node.configuration().node(),
                             IoFailures.describe(failure));
                 }
-                fail(new ReadTimedOutException("the events from " + from + " cannot be read on "
+                fail(api().readTimedOut("the events from " + from + " cannot be read on "
                         + node.configuration().node() + "; read from another node: " + IoFailures.describe(failure)));
                 return;
             }

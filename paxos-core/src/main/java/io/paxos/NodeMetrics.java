@@ -38,7 +38,7 @@ public final class NodeMetrics implements ServerMetrics {
     static final String WITNESS_PROBLEM = "1 if a witness nears its limit, is full, or lacks log";
     static final String HEALTH_REASONS = "Problems that the health names, also while the node is ready";
     static final String CLOCK_PROBLEM = "1 if the clock is wrong, or commit time is stalled";
-    private final PaxosNode node;
+    private final LocalNode node;
     private final RecentFigures recent;
     private final Supplier<NodeCounts> countsOfRecent;
 
@@ -49,13 +49,13 @@ public final class NodeMetrics implements ServerMetrics {
 
     private volatile @Nullable Listing listing;
 
-    NodeMetrics(PaxosNode node) {
+    NodeMetrics(LocalNode node) {
         this(node, new RecentFigures(node::counts), node::counts);
         node.runtime().instruments().commands().setListener(recent);
     }
 
     /** @param recent the figures of the node's host, which the caller feeds */
-    NodeMetrics(PaxosNode node, RecentFigures recent, Supplier<NodeCounts> countsOfRecent) {
+    NodeMetrics(LocalNode node, RecentFigures recent, Supplier<NodeCounts> countsOfRecent) {
         this.node = node;
         this.recent = recent;
         this.countsOfRecent = countsOfRecent;
@@ -67,7 +67,7 @@ public final class NodeMetrics implements ServerMetrics {
         Subjects subjects = new Subjects(
                 membership().members().stream().map(MemberStatus::node).toList(),
                 log().holds().keySet(),
-                List.copyOf(node.transportCounters().keySet()));
+                List.copyOf(node.configuration().transport().counterValues().keySet()));
         Listing current = listing;
         if (current == null || !current.subjects.equals(subjects)) {
             current = new Listing(subjects, build(subjects));
@@ -257,7 +257,7 @@ public final class NodeMetrics implements ServerMetrics {
                         .withTag("outcome", "unknown"),
                 counter("paxos.commands.applied", "Applied commands of all nodes", () -> counts().commandsApplied()),
                 gauge("paxos.commands.pending", "Commands that wait for an outcome", () -> counts().commandsWaiting()),
-                gauge("paxos.sessions", "Open sessions", () -> node.clients().sessionCount()));
+                gauge("paxos.sessions", "Open sessions", () -> node.gateway.sessionCount()));
     }
 
     private List<Metric> storageMetrics() {
@@ -314,7 +314,7 @@ public final class NodeMetrics implements ServerMetrics {
             metrics.add(counter(
                     "paxos.transport." + name,
                     "Transport between members: " + name.replace('.', ' '),
-                    () -> node.transportCounters().getOrDefault(name, 0L)));
+                    () -> node.configuration().transport().counterValues().getOrDefault(name, 0L)));
         }
         return metrics;
     }
@@ -331,7 +331,8 @@ public final class NodeMetrics implements ServerMetrics {
     }
 
     private double certificateRemainingMillis() {
-        return node.firstCertificateExpiry()
+        return node.gateway
+                .firstCertificateExpiry()
                 .map(expiry -> (double) (expiry.toEpochMilli() - WallClock.epochMicros() / 1_000))
                 .orElse(Double.NaN);
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.exchange.Exchange;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.message.buffer.FieldBuffer;
@@ -31,7 +33,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Lets the relays of all hosts use one replica of this host. */
-record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTarget {
+record NodeRelayTarget(LocalNode node, CheckExecutor checks) implements RelayTarget {
 
     private static final long WAIT_MILLIS_MAX = 60_000;
     private static final long HANGING_MILLIS = 1_000;
@@ -42,7 +44,7 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
 
     @Override
     public FoundingId founding() {
-        return node.clients().founding();
+        return node.gateway.founding();
     }
 
     @Override
@@ -201,7 +203,7 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
     /** A hanging replica would answer with empty pages, and its reader would never try another one. */
     private CompletableFuture<LogPage> read(Position from, Duration wait) {
         return node.status().applyStalledMillis() >= HANGING_MILLIS
-                ? CompletableFuture.failedFuture(new ReadTimedOutException("its state machine hangs"))
+                ? CompletableFuture.failedFuture(api().readTimedOut("its state machine hangs"))
                 : node.reader().read(from, wait);
     }
 
@@ -222,13 +224,13 @@ record NodeRelayTarget(PaxosNode node, CheckExecutor checks) implements RelayTar
         });
         var unused = watch.ended()
                 .whenComplete((none, thrown) -> answer.completeExceptionally(
-                        thrown == null ? new NodeClosedException("its replica has stopped") : thrown));
+                        thrown == null ? api().closed("its replica has stopped") : thrown));
         Runnable cancelTimer = RetryTimer.schedule(waitMillis, RetryTimer.TIMER, () -> {
             ReadResult<byte[]> last = unchanged.get();
             if (last != null && watch.isConnected()) {
                 answer.complete(last);
             } else {
-                answer.completeExceptionally(new NoLeaderException("it knows no leader"));
+                answer.completeExceptionally(api().noLeader("it knows no leader"));
             }
         });
         var unusedToo = answer.whenComplete((result, thrown) -> {

@@ -42,7 +42,7 @@ final class NodeStarter {
     private NodeStarter() {}
 
     /** Starts a lone node. */
-    static NodeRuntime start(NodeConfiguration configuration) {
+    static NodeRuntime start(CheckedConfiguration configuration) {
         NodeRuntime runtime = start(
                 configuration,
                 NodeEnvironment.alone(configuration.node()).with(NodeTime.alone(configuration.newCommitClock())),
@@ -59,7 +59,7 @@ final class NodeStarter {
     /**
      * Refuses a state machine that a node has used. A failed start has applied nothing, so it may be repeated.
      */
-    private static void claimMachine(NodeConfiguration configuration) {
+    private static void claimMachine(CheckedConfiguration configuration) {
         StateMachine machine = configuration.stateMachine();
         String first = UsedMachines.tryClaim(machine, "a start in " + configuration.directory(), true);
         if (first != null) {
@@ -70,7 +70,7 @@ final class NodeStarter {
 
     /** Starts a node with its own threads, whose configuration decides about its directory and its vote. */
     static NodeRuntime start(
-            NodeConfiguration configuration,
+            CheckedConfiguration configuration,
             NodeEnvironment environment,
             JournalOptions options,
             Path measuredDirectory) {
@@ -98,7 +98,7 @@ final class NodeStarter {
 
     /** Starts a node on a directory that its host has prepared. */
     static NodeRuntime startReplica(
-            NodeConfiguration configuration,
+            CheckedConfiguration configuration,
             Storage storage,
             HostPlatform.ReplicaParts parts,
             FreeSpace freeSpace,
@@ -110,7 +110,8 @@ final class NodeStarter {
                 () -> assemble(configuration, storage, journal, freeSpace, parts.environment(), threads));
     }
 
-    private static NodeRuntime run(NodeConfiguration configuration, Journal journal, Supplier<NodeRuntime> assembly) {
+    private static NodeRuntime run(
+            CheckedConfiguration configuration, Journal journal, Supplier<NodeRuntime> assembly) {
         NodeRuntime runtime = null;
         try {
             runtime = assembly.get();
@@ -131,7 +132,7 @@ final class NodeStarter {
     }
 
     /** A failure must not stop a node whose disk is full. */
-    private static void recordStoreVolume(NodeConfiguration configuration) {
+    private static void recordStoreVolume(CheckedConfiguration configuration) {
         if (configuration.stateMachine() instanceof DiskStateMachine) {
             try {
                 StoreVolume.record(configuration.directory());
@@ -142,7 +143,7 @@ final class NodeStarter {
         }
     }
 
-    private static void checkMembers(NodeConfiguration configuration, DurableState recovered) {
+    private static void checkMembers(CheckedConfiguration configuration, DurableState recovered) {
         MemberChecks checks = MemberChecks.of(configuration);
         Founding founding = recovered.founding();
         String obstacle = checks.firstStartObstacle(configuration.settings().joining(), configuration.rejoin());
@@ -162,7 +163,7 @@ final class NodeStarter {
     }
 
     private static NodeRuntime assemble(
-            NodeConfiguration configuration,
+            CheckedConfiguration configuration,
             Storage storage,
             Journal journal,
             FreeSpace freeSpace,
@@ -203,7 +204,7 @@ final class NodeStarter {
     }
 
     private static Journal openJournal(
-            NodeConfiguration configuration, Storage storage, HostPlatform.JournalOpener opener) {
+            CheckedConfiguration configuration, Storage storage, HostPlatform.JournalOpener opener) {
         Path directory = configuration.directory();
 
         try {
@@ -229,7 +230,7 @@ final class NodeStarter {
         }
     }
 
-    private static void checkRole(NodeConfiguration configuration, DurableState recovered) {
+    private static void checkRole(CheckedConfiguration configuration, DurableState recovered) {
         if (recovered.self().isWitness() != configuration.isWitness()) {
             throw new NodeStartException("directory " + configuration.directory() + " belongs to a "
                     + (configuration.isWitness() ? "full member" : "witness")
@@ -237,7 +238,7 @@ final class NodeStarter {
         }
     }
 
-    private static void prepare(NodeStart start, NodeConfiguration configuration) throws IOException {
+    private static void prepare(NodeStart start, CheckedConfiguration configuration) throws IOException {
         NodeStart.Intent intent = intentOf(configuration, SegmentedJournal.isFormatted(start.directory()));
         NodeStart.Preparation result;
         try {
@@ -262,7 +263,7 @@ final class NodeStarter {
         }
     }
 
-    private static NodeStart.Intent intentOf(NodeConfiguration configuration, boolean isFormatted) {
+    private static NodeStart.Intent intentOf(CheckedConfiguration configuration, boolean isFormatted) {
         boolean joins = configuration.settings().joining();
         if (!joins && !configuration.rejoin()) {
             return configuration.formatIfEmpty() ? NodeStart.Intent.FOUND : NodeStart.Intent.RESTART;

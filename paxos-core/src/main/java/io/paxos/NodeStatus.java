@@ -237,12 +237,6 @@ public final class NodeStatus {
         return status.snapshots().taking();
     }
 
-    /** Returns whether the node asks for a snapshot, or receives one. */
-    boolean isFetching() {
-        return !status.snapshots().from().isNone()
-                || !status.snapshots().fetching().isNone();
-    }
-
     /** Returns the progress of the snapshot that this node is fetching, if there is one. */
     public Optional<SnapshotProgress> snapshotProgress() {
         SnapshotStatus report = status.snapshots();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.apply.ReadTask;
 import io.paxos.callback.WatchDelivery;
 import io.paxos.driver.DriverStatus;
@@ -56,7 +58,7 @@ final class NodeWatch implements Watch, StatusObserver {
     /** @param capacity the node's free places for watches */
     Watch start(Semaphore capacity) {
         if (!capacity.tryAcquire()) {
-            delivery.end(new OverloadedException("this node has its maximum of " + WATCHES_MAX + " watches"));
+            delivery.end(api().overloaded("this node has its maximum of " + WATCHES_MAX + " watches"));
             return this;
         }
         knowsLeader = !runtime.status().replica().leader().isNone();
@@ -87,7 +89,7 @@ final class NodeWatch implements Watch, StatusObserver {
     public void onStatus(DriverStatus status) {
         knowsLeader = !status.replica().leader().isNone();
         if (status.replica().role() == ReplicaStatus.Role.REMOVED) {
-            end(new NodeClosedException("this node was removed from the cluster", true));
+            end(api().closed("this node was removed from the cluster", true));
             return;
         }
         synchronized (this) {

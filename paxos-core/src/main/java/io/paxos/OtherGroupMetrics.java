@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.driver.LogStatus;
 import java.util.Arrays;
 import java.util.Collections;
@@ -28,9 +30,9 @@ final class OtherGroupMetrics {
 
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private record Reading(PaxosNode node, NodeStatus status, NodeCounts counts) {
+    private record Reading(LocalNode node, NodeStatus status, NodeCounts counts) {
         LogStatus log() {
-            return status.driverStatus().log();
+            return api().driverStatusOf(status).log();
         }
 
         double ofOldestHold(LongToDoubleFunction ofSlot) {
@@ -75,7 +77,7 @@ final class OtherGroupMetrics {
             new Rule("paxos.snapshot.bytes", Math::max, each -> each.status.snapshotBytes()),
             new Rule("paxos.unknown.slots", Double::sum, each -> NodeMetrics.unknownSlotCount(each.status)),
             new Rule("paxos.commands.pending", Double::sum, each -> each.counts.commandsWaiting()),
-            new Rule("paxos.sessions", Double::sum, each -> each.node.clients().sessionCount()),
+            new Rule("paxos.sessions", Double::sum, each -> each.node.gateway.sessionCount()),
             new Rule(
                     "paxos.log.hold.lag.other",
                     Math::max,
@@ -89,13 +91,13 @@ final class OtherGroupMetrics {
     private static final List<Rule> RULES =
             Stream.concat(COUNTERS.stream(), GAUGES.stream()).toList();
 
-    private final Supplier<List<PaxosNode>> replicas;
+    private final Supplier<List<LocalNode>> replicas;
     private final LongSupplier clockNanos;
-    private final Map<PaxosNode, double[]> lastCounters = new WeakHashMap<>();
+    private final Map<LocalNode, double[]> lastCounters = new WeakHashMap<>();
     private double[] values = new double[RULES.size()];
     private long dueNanos;
 
-    OtherGroupMetrics(Supplier<List<PaxosNode>> replicas, LongSupplier clockNanos) {
+    OtherGroupMetrics(Supplier<List<LocalNode>> replicas, LongSupplier clockNanos) {
         this.replicas = replicas;
         this.clockNanos = clockNanos;
     }
@@ -125,7 +127,7 @@ final class OtherGroupMetrics {
         return values[index];
     }
 
-    private void add(PaxosNode node, double[] merged) {
+    private void add(LocalNode node, double[] merged) {
         Reading reading = new Reading(node, node.status(), node.counts());
         double[] last = lastCounters.computeIfAbsent(node, key -> new double[COUNTERS.size()]);
         for (int i = 0; i < merged.length; i++) {

@@ -29,7 +29,7 @@ public sealed interface Outcome {
                     .map(token -> new UnknownOutcomeException(
                             unknown.detail(), token.session(), token.boot(), token.sequence()))
                     .orElseGet(() -> new UnknownOutcomeException(
-                            unknown.detail(), SessionId.NONE, 0, UnknownOutcomeException.SEQUENCE_UNKNOWN));
+                            unknown.detail(), SessionId.NONE, 0, OutcomeMapper.SEQUENCE_UNKNOWN));
         }
         throw new ResultGoneException();
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.Outcome.Reason;
 import io.paxos.apply.ReadFailure;
 import io.paxos.model.SessionId;
@@ -15,6 +17,8 @@ import java.util.function.Supplier;
  * {@link NodeHealth} reports, because they are the likely cause.
  */
 final class OutcomeMapper {
+    /** See {@link UnknownOutcomeException#sequence}. */
+    static final long SEQUENCE_UNKNOWN = 0;
 
     private final Supplier<NodeHealth> health;
 
@@ -43,25 +47,25 @@ final class OutcomeMapper {
                 return new KeyMovedException(refused.detail(), move.range().isChanging());
             }
             return switch (refused.reason()) {
-                case NO_LEADER -> new NoLeaderException(detailOf(refused));
-                case OVERLOADED -> new OverloadedException(detailOf(refused));
-                case CLOSED -> new NodeClosedException(detailOf(refused));
-                case INVALID -> new InvalidCommandException(detailOf(refused));
+                case NO_LEADER -> api().noLeader(detailOf(refused));
+                case OVERLOADED -> api().overloaded(detailOf(refused));
+                case CLOSED -> api().closed(detailOf(refused));
+                case INVALID -> api().invalid(detailOf(refused));
                 case TOO_LARGE, SESSION_EXPIRED, LOST ->
                     throw new IllegalStateException("a node's session cannot refuse a submission with " + refused);
             };
         }
         if (outcome instanceof CommandOutcome.ResultGone gone) {
-            return gone.earlyEnd() == null ? new ResultGoneException() : exceptionOf(gone.earlyEnd());
+            return gone.earlyEnd() == null ? api().resultGone() : exceptionOf(gone.earlyEnd());
         }
         if (outcome instanceof CommandOutcome.Unknown unknown) {
             String message = "the command was sent as " + unknown.session() + ", boot " + unknown.boot() + ", sequence "
                     + unknown.sequence() + ", and " + unknown.detail();
-            return new UnknownOutcomeException(
-                    unknown.isNodeTimeout() ? withHealth(message) : message,
-                    unknown.session(),
-                    unknown.boot(),
-                    unknown.sequence());
+            return api().unknownOutcome(
+                            unknown.isNodeTimeout() ? withHealth(message) : message,
+                            unknown.session(),
+                            unknown.boot(),
+                            unknown.sequence());
         }
         if (outcome instanceof CommandOutcome.Failed failed) {
             return failureOf(failed, accepted);
@@ -106,9 +110,8 @@ final class OutcomeMapper {
 
     private static PaxosException exceptionOf(CommandOutcome.EarlyEnd end) {
         return end.isUndone()
-                ? new CommandTooLargeException(end.detail())
-                : new UnknownOutcomeException(
-                        end.detail(), SessionId.NONE, 0, UnknownOutcomeException.SEQUENCE_UNKNOWN);
+                ? api().tooLarge(end.detail())
+                : api().unknownOutcome(end.detail(), SessionId.NONE, 0, SEQUENCE_UNKNOWN);
     }
 
     private String detailOf(CommandOutcome.Refused refused) {
@@ -133,21 +136,21 @@ final class OutcomeMapper {
     static PaxosException stopExceptionOf(CommandOutcome stopOutcome) {
         return stopOutcome instanceof CommandOutcome.Failed failed
                 ? failureOf(failed, false)
-                : new NodeClosedException("the node was closed");
+                : api().closed("the node was closed");
     }
 
     private static NodeFailedException failureOf(CommandOutcome.Failed failed, boolean accepted) {
-        return new NodeFailedException("the node stopped permanently: " + failed.reason(), failed.cause(), accepted);
+        return api().failed("the node stopped permanently: " + failed.reason(), failed.cause(), accepted);
     }
 
     PaxosException exceptionOf(ReadFailure failure) {
         String detail = detailOf(failure);
         return switch (failure.kind()) {
-            case NO_LEADER -> new NoLeaderException(detail);
-            case TIMED_OUT -> new ReadTimedOutException(detail);
-            case OVERLOADED -> new OverloadedException(detail);
-            case CLOSED -> new NodeClosedException(detail);
-            case FAILED -> new NodeFailedException(detail, failure.cause(), false);
+            case NO_LEADER -> api().noLeader(detail);
+            case TIMED_OUT -> api().readTimedOut(detail);
+            case OVERLOADED -> api().overloaded(detail);
+            case CLOSED -> api().closed(detail);
+            case FAILED -> api().failed(detail, failure.cause(), false);
             case TIME_PASSED, LOCKED_AT_TIME, NO_COMMIT_TIME ->
                 new ReadAtTimeException(LocalRead.refusalOf(failure), detail);
         };

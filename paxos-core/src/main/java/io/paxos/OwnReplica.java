@@ -79,12 +79,12 @@ record OwnReplica(HostRuntime<?> host, int group, Path path) {
 
     /** Throws if the replica is still catching up, or if it is damaged while another voter could be the source. */
     void requireComplete(GroupRecord.Log log, Duration timeout) throws IOException, InterruptedException {
-        PaxosNode node = host.group(group).map(HostedGroup::node).orElse(null);
+        LocalNode node = host.group(group).map(NodeHandle::node).orElse(null);
         if (node == null ? !log.settled().isVoter(member()) : !catchesUp(node, timeout)) {
             throw new IOException(path + " has not caught up with group " + group + "; use a voter or a backup");
         }
         boolean hasOtherVoter = log.settled().fullVoters().stream()
-                .anyMatch(voter -> !voter.node().equals(host.configuration.node) && host.isReachable(voter.node()));
+                .anyMatch(voter -> !voter.node().equals(host.configuration.node()) && host.isReachable(voter.node()));
         String damage = hasOtherVoter ? damage() : null;
         if (damage != null) {
             throw new IOException(path + " is damaged; restore on another voter. To use it anyway, copy it and name"
@@ -93,13 +93,13 @@ record OwnReplica(HostRuntime<?> host, int group, Path path) {
     }
 
     /** Without a leader, the replica cannot get any further, so it only has to load its own log. */
-    private boolean catchesUp(PaxosNode node, Duration timeout) throws InterruptedException {
+    private boolean catchesUp(LocalNode node, Duration timeout) throws InterruptedException {
         CompletableFuture<?> read = node.catchUp();
         var unused = host.thread.await(() -> read.isDone() || isLoadedWithoutLeader(node), timeout.toMillis());
         return (read.isDone() && !read.isCompletedExceptionally()) || isLoadedWithoutLeader(node);
     }
 
-    private static boolean isLoadedWithoutLeader(PaxosNode node) {
+    private static boolean isLoadedWithoutLeader(LocalNode node) {
         return node.leader().isEmpty() && !node.status().isLoading();
     }
 

@@ -24,7 +24,7 @@ final class PageReads {
     /** Waits for the page. An interrupt ends the read. */
     static LogPage await(CompletableFuture<LogPage> page) throws InterruptedException {
         try {
-            return PaxosNode.await(page);
+            return LocalNode.await(page);
         } finally {
             page.cancel(false);
         }

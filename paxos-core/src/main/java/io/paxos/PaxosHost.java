@@ -2,16 +2,9 @@
 package io.paxos;
 
 import io.paxos.commit.TransactionBuilder;
-import io.paxos.driver.MembersView;
 import io.paxos.model.ClusterId;
-import io.paxos.model.CommitTimes;
 import io.paxos.model.HashSlots;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
-import io.paxos.placement.FailedReplicas;
-import io.paxos.placement.HostRecord;
-import io.paxos.placement.HostUsage;
-import io.paxos.placement.Placement;
 import io.paxos.runtime.HostFiles;
 import io.paxos.transaction.Transaction;
 import io.paxos.transaction.TransactionListing;
@@ -29,13 +22,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One host of a cluster with many logs, called <em>groups</em>. Each group lives on a few of the hosts, and each
@@ -54,32 +43,16 @@ import org.slf4j.LoggerFactory;
  * @param <M> the type of the state machines
  */
 public final class PaxosHost<M extends StateMachine> implements PaxosServer, ReplicatedGroups, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
-    private static final int READY_ELECTIONS_MAX = 10;
-
-    private record CachedLayout(@Nullable MembershipHistory members, ClusterLayout layout) {}
-
+    private final RunningHost<M> running;
     private final HostRuntime<M> runtime;
-    private final PlanSubmitter plans;
-    private final HostHealth health;
-    private final HostRestores restores;
-    private final GroupSplits splits;
-    private volatile @Nullable CachedLayout cachedLayout;
+    private final PaxosNode placementNode;
     private final Object metricsLock = new Object();
     private @Nullable HostMetrics metrics;
 
-    /** Guarded by itself. */
-    private final SortedMap<String, String> services = new TreeMap<>();
-
-    /** Guarded by {@link #services}. */
-    private final Set<String> fixedServices = new TreeSet<>();
-
-    PaxosHost(HostRuntime<M> runtime) {
-        this.runtime = runtime;
-        this.plans = new PlanSubmitter(runtime.placementNode, runtime.machine, runtime::isReachable);
-        this.health = new HostHealth(runtime, plans, this::layout);
-        this.restores = new HostRestores(runtime, plans, this::layout);
-        this.splits = new GroupSplits(runtime, plans);
+    PaxosHost(RunningHost<M> running) {
+        this.running = running;
+        this.runtime = running.runtime;
+        this.placementNode = new PaxosNode(runtime.placementNode);
     }
 
     /**
@@ -96,12 +69,12 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     @Override
     public ClusterId cluster() {
-        return runtime.configuration.cluster;
+        return runtime.configuration.cluster();
     }
 
     @Override
     public NodeId node() {
-        return runtime.configuration.node;
+        return running.node();
     }
 
     // ---- groups ----
@@ -111,11 +84,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * replica waits for its start, this call lets it start before the others.
      */
     public Optional<HostedGroup<M>> group(int number) {
-        Optional<HostedGroup<M>> running = runtime.group(number);
-        if (running.isEmpty()) {
-            runtime.core.requestStart(number);
-        }
-        return running;
+        return running.group(number).map(NodeHandle::exported);
     }
 
     /**
@@ -142,7 +111,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     @Override
     public ReplicatedLog forKey(byte[] key) {
-        return forHashSlot(HashSlots.of(key));
+        return running.forHashSlot(HashSlots.of(key));
     }
 
     /**
@@ -151,16 +120,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @throws IllegalArgumentException if it has no keys, or they have different hash slots
      */
     public ReplicatedLog forCommand(byte[] command) {
-        return forKeys(runtime.relayMachineOf(1).keysOf(command));
-    }
-
-    private ReplicatedLog forKeys(List<byte[]> keys) {
-        int hashSlot = MachineKeys.hashSlotOf(keys);
-        if (hashSlot < 0) {
-            throw new IllegalArgumentException(
-                    "the command has no keys; implement KeyedStateMachine, or name its group with forKey or log");
-        }
-        return forHashSlot(hashSlot);
+        return running.forKeys(runtime.relayMachineOf(1).keysOf(command));
     }
 
     /** Submits a command of a {@link KeyedStateMachine} to the group of its keys. See {@link #forCommand}. */
@@ -170,15 +130,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     /** Queries the group that owns the query's keys. See {@link #forCommand}. */
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
-        return forKeys(runtime.relayMachineOf(1).keysOfQuery(query)).query(level, query);
-    }
-
-    private ReplicatedLog forHashSlot(int hashSlot) {
-        ClusterLayout layout = layout();
-        if (layout.hosts().isEmpty()) {
-            throw new NoLeaderException("this host does not know the groups yet; call awaitReady, or try again");
-        }
-        return new HashSlotLog(runtime.relay, hashSlot, ownerOf(hashSlot, layout), this::layout);
+        return running.forKeys(runtime.relayMachineOf(1).keysOfQuery(query)).query(level, query);
     }
 
     @Override
@@ -198,7 +150,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     /** Returns the replicas with a state that run here, in ascending order. */
     public List<HostedGroup<M>> groups() {
-        return runtime.groups();
+        return runtime.groups().stream().map(NodeHandle::exported).toList();
     }
 
     /**
@@ -207,14 +159,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @throws IllegalStateException before the host is ready, or if the cluster was founded with 0 groups
      */
     public int groupOf(byte[] key) {
-        return ownerOf(HashSlots.of(key), layout());
-    }
-
-    private static int ownerOf(int hashSlot, ClusterLayout layout) {
-        return layout.groupOfHashSlot(hashSlot)
-                .orElseThrow(
-                        () -> new IllegalStateException("no group owns keys yet; call awaitReady, and check groups(n)"))
-                .number();
+        return running.groupOf(key);
     }
 
     /** Like {@link #groupOf(byte[])}, for the key's UTF-8 bytes. */
@@ -224,30 +169,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     /** Returns the hosts and groups as this host knows them. Cheap while they do not change. */
     public ClusterLayout layout() {
-        MembersView view = runtime.placementNode.runtime().status().cluster().members();
-        MembershipHistory members = view == null ? null : view.history();
-        Placement placement = placement();
-        CachedLayout cached = cachedLayout;
-        if (cached == null
-                || cached.layout.revision() != placement.revision()
-                || !Objects.equals(cached.members, members)) {
-            cached = new CachedLayout(
-                    members, new ClusterLayout(placement, members, cached == null ? null : cached.layout));
-            cachedLayout = cached;
-        }
-        return cached.layout;
-    }
-
-    HostRelay relay() {
-        return runtime.relay;
-    }
-
-    Placement placement() {
-        return runtime.placement();
-    }
-
-    HostRuntime<M> runtime() {
-        return runtime;
+        return running.layout();
     }
 
     /** Returns whether this host is, or currently reaches, the other one. */
@@ -257,7 +179,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     /** Returns what an endpoint for remote clients needs. */
     public HostGateway clients() {
-        return new HostClientGateway(this);
+        return new HostClientGateway(running);
     }
 
     /**
@@ -267,27 +189,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      *     {@code paxos.failed}, or if a text is long or has spaces
      */
     public void advertise(String service, String address) {
-        if (service.equals(HostUsage.SERVICE) || service.equals(FailedReplicas.SERVICE)) {
-            throw new IllegalArgumentException("service: the name " + service + " is reserved");
-        }
-        advertise(service, address, true);
-    }
-
-    /** @param isFixed whether later calls without this flag leave the address unchanged */
-    void advertise(String service, String address, boolean isFixed) {
-        synchronized (services) {
-            if (!isFixed && fixedServices.contains(service)) {
-                return;
-            }
-            SortedMap<String, String> next = new TreeMap<>(services);
-            next.put(service, address);
-            SortedMap<String, String> checked = HostRecord.checkedCopy(next);
-            services.putAll(checked);
-            if (isFixed) {
-                fixedServices.add(service);
-            }
-            runtime.thread.execute(agent -> agent.advertise(checked));
-        }
+        running.advertise(service, address);
     }
 
     // ---- changing the layout ----
@@ -300,13 +202,13 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @param zone its failure domain, or the empty string
      */
     public CompletableFuture<Void> addHost(NodeId host, String address, String zone, Duration timeout) {
-        return plans.submit(
+        return running.plans.submit(
                 planner -> planner.addHost(host, zone, new HostAddressCheck(runtime).checked(host, address)), timeout);
     }
 
     /** Like {@link #addHost}, for a host that runs as a {@linkplain HostBuilder#witness witness}. */
     public CompletableFuture<Void> addWitnessHost(NodeId host, String address, String zone, Duration timeout) {
-        return plans.submit(
+        return running.plans.submit(
                 planner -> planner.addWitness(host, zone, new HostAddressCheck(runtime).checked(host, address)),
                 timeout);
     }
@@ -315,7 +217,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * Moves all replicas off a host, which may be dead, and then removes it. It may stop once it has left the layout.
      */
     public CompletableFuture<Void> drainHost(NodeId host, Duration timeout) {
-        return plans.submit(planner -> planner.drainHost(host, false), timeout);
+        return running.plans.submit(planner -> planner.drainHost(host, false), timeout);
     }
 
     /**
@@ -323,7 +225,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * capacity. <b>It must never start again</b>, because its old replicas could still accept commands.
      */
     public CompletableFuture<Void> abandonHost(NodeId host, Duration timeout) {
-        return plans.submit(planner -> planner.drainHost(host, true), timeout);
+        return running.plans.submit(planner -> planner.drainHost(host, true), timeout);
     }
 
     /**
@@ -332,13 +234,13 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * The replacement stays {@linkplain ClusterLayout#pendingWork pending} while any replica of the host has failed.
      */
     public CompletableFuture<Void> replaceHost(NodeId host, Duration timeout) {
-        return plans.submit(planner -> planner.replaceHost(host), timeout);
+        return running.plans.submit(planner -> planner.replaceHost(host), timeout);
     }
 
     /** Gives all replicas of a host to a new one, and drains the old host. An empty zone keeps the old host's. */
     public CompletableFuture<Void> replaceHost(
             NodeId host, NodeId successor, String address, String zone, Duration timeout) {
-        return plans.submit(
+        return running.plans.submit(
                 planner -> planner.replaceHost(
                         host, successor, zone, new HostAddressCheck(runtime).checked(successor, address)),
                 timeout);
@@ -347,12 +249,12 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     /** Moves a group to these hosts, and pins it there. The first one leads it. */
     public CompletableFuture<Void> moveGroup(int group, List<NodeId> hosts, Duration timeout) {
         List<NodeId> copy = List.copyOf(hosts);
-        return plans.submit(planner -> planner.pinGroup(group, copy), timeout);
+        return running.plans.submit(planner -> planner.pinGroup(group, copy), timeout);
     }
 
     /** Lets the cluster place a pinned group again. */
     public CompletableFuture<Void> unpinGroup(int group, Duration timeout) {
-        return plans.submit(planner -> planner.unpinGroup(group), timeout);
+        return running.plans.submit(planner -> planner.unpinGroup(group), timeout);
     }
 
     /**
@@ -361,7 +263,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @param group above {@link ClusterLayout#hashSlotGroups}, and at most 1,000,000
      */
     public CompletableFuture<Void> createGroup(int group, Duration timeout) {
-        return plans.submit(planner -> planner.createGroup(group), timeout);
+        return running.plans.submit(planner -> planner.createGroup(group), timeout);
     }
 
     /**
@@ -369,7 +271,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * most one gets true. So two tenants that choose the same number do not share a group by mistake.
      */
     public CompletableFuture<Boolean> createGroupIfAbsent(int group, Duration timeout) {
-        return plans.change(planner -> planner.createGroup(group), timeout);
+        return running.plans.change(planner -> planner.createGroup(group), timeout);
     }
 
     /**
@@ -380,15 +282,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * does not name the group.
      */
     public CompletableFuture<Void> deleteGroup(int group, Duration timeout) {
-        return plans.change(planner -> planner.deleteGroup(group), timeout).thenAccept(isDeleted -> {
-            if (isDeleted && placement().hasExchange()) {
-                LOG.warn(
-                        "{}: group {} is deleted with its outbox and its open transactions, which other"
-                                + " groups now abort",
-                        node(),
-                        group);
-            }
-        });
+        return running.deleteGroup(group, timeout);
     }
 
     /**
@@ -406,12 +300,12 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @throws PaxosException after a timeout
      */
     public int splitGroup(int group, Duration timeout) throws InterruptedException {
-        return splits.split(group, splits.boundaryOf(group, timeout), timeout);
+        return running.splits.split(group, running.splits.boundaryOf(group, timeout), timeout);
     }
 
     /** Like {@link #splitGroup(int, Duration)}, for the hash slots from this one on. Repeating the call is harmless. */
     public int splitGroup(int group, int firstHashSlotOfChild, Duration timeout) throws InterruptedException {
-        return splits.split(group, firstHashSlotOfChild, timeout);
+        return running.splits.split(group, firstHashSlotOfChild, timeout);
     }
 
     /**
@@ -421,17 +315,17 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @return the numbers of the new groups
      */
     public List<Integer> splitUntil(int groups, Duration timeout) throws InterruptedException {
-        return splits.splitUntil(groups, timeout);
+        return running.splits.splitUntil(groups, timeout);
     }
 
     /** Like {@link #splitGroup(int, int, Duration)}, but only stores the goal. See {@link ClusterLayout#splits}. */
     public CompletableFuture<Void> beginSplit(int group, int firstHashSlotOfChild, Duration timeout) {
-        return splits.order(group, firstHashSlotOfChild, timeout);
+        return running.splits.order(group, firstHashSlotOfChild, timeout);
     }
 
     /** Like {@link #splitUntil}, but only stores the goal. See {@link ClusterLayout#splitsInProgress}. */
     public CompletableFuture<Void> beginSplits(int groups, Duration timeout) {
-        return splits.orderUntil(groups, timeout);
+        return running.splits.orderUntil(groups, timeout);
     }
 
     /**
@@ -439,7 +333,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * result is false if neither is in progress.
      */
     public CompletableFuture<Boolean> cancelSplit(int group, Duration timeout) {
-        return plans.change(planner -> planner.cancelSplit(group), timeout);
+        return running.plans.change(planner -> planner.cancelSplit(group), timeout);
     }
 
     /**
@@ -469,7 +363,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     public RestoreReport restoreGroup(
             int group, Path source, BackupListener listener, Duration timeout, boolean isForced)
             throws IOException, InterruptedException {
-        return restores.restoreOne(group, source, listener, timeout, isForced);
+        return running.restores.restoreOne(group, source, listener, timeout, isForced);
     }
 
     /**
@@ -477,7 +371,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * no message. A source that has used them carries the same risk.
      */
     public Optional<String> restoreRisk() {
-        return restores.isExchangeInUse() ? Optional.of(HostRestores.RISK) : Optional.empty();
+        return running.restores.isExchangeInUse() ? Optional.of(HostRestores.RISK) : Optional.empty();
     }
 
     /**
@@ -503,18 +397,12 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     public SortedMap<Integer, RestoreReport> restoreStoppedGroups(
             Path source, BackupListener listener, Duration timeout, boolean isForced)
             throws IOException, InterruptedException {
-        return restores.restoreStopped(source, listener, timeout, isForced);
+        return running.restores.restoreStopped(source, listener, timeout, isForced);
     }
 
     /** Waits until the layout has no {@linkplain ClusterLayout#pendingWork pending work}. Returns false on timeout. */
     public boolean awaitSettled(Duration timeout) throws InterruptedException {
-        return await(() -> layout().pendingWork().isEmpty(), timeout);
-    }
-
-    private boolean await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
-        runtime.placementNode.prepareToBlock();
-        return runtime.thread.await(
-                condition, NodeConfiguration.requireTimeout("timeout", timeout).toMillis());
+        return running.awaitSettled(timeout);
     }
 
     // ---- transactions and messages ----
@@ -555,7 +443,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     @Override
     public BackupReport backup(Path directory) throws IOException, InterruptedException {
-        return new GroupBackups().write(this, directory);
+        return new GroupBackups().write(running, directory);
     }
 
     /**
@@ -568,12 +456,12 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     public BackupReport backupConsistently(Path directory, BackupListener listener)
             throws IOException, InterruptedException {
-        return new ConsistentBackup(this, listener).write(directory);
+        return new ConsistentBackup(runtime, listener).write(directory);
     }
 
     @Override
     public Instant presentTime() {
-        return CommitTimes.toInstant(runtime.core.commitClock().presentMicros());
+        return runtime.presentTime();
     }
 
     /**
@@ -620,24 +508,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     @Override
     public void awaitReady(Duration timeout) {
-        try {
-            if (await(() -> runtime.end() == null && runtime.readiness.servesSomeCommands(), timeout)) {
-                long electionsMillis =
-                        READY_ELECTIONS_MAX * runtime.configuration.agentSettings.electionTimeoutMillis();
-                var unused = runtime.thread.await(
-                        runtime.readiness::servesAllCommands, Math.min(electionsMillis, timeout.toMillis()));
-                return;
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
-        NodeEnd end = runtime.end();
-        if (end != null) {
-            throw end.failed()
-                    ? new NodeFailedException(end.reason(), end.cause().orElse(null), false)
-                    : new NodeClosedException(end.reason());
-        }
-        throw new NoLeaderException("not ready within " + timeout + ": " + health());
+        running.awaitReady(timeout);
     }
 
     /**
@@ -646,13 +517,13 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     @Override
     public NodeHealth health() {
-        return health.judge();
+        return running.health.judge();
     }
 
     /** Returns the readiness of {@link #health}, without the cost of finding the reasons of all groups. */
     @Override
     public boolean isReady() {
-        return health.isReady();
+        return running.health.isReady();
     }
 
     /** Returns the gauges and counters. The first call starts their measurement. */
@@ -660,7 +531,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     public HostMetrics metrics() {
         synchronized (metricsLock) {
             if (metrics == null) {
-                metrics = HostMetrics.start(this, runtime);
+                metrics = HostMetrics.start(running);
             }
             return metrics;
         }
@@ -678,7 +549,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     /** Returns the node of group 0, for its status and the transport's counters. It accepts no commands of yours. */
     public PaxosNode placementNode() {
-        return runtime.placementNode;
+        return placementNode;
     }
 
     /** Waits until the host was closed or has failed, and returns the reason. */
@@ -700,16 +571,10 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     @Override
     public void close() {
-        if (!runtime.thread.isThreadOfHost()) {
-            runtime.leaderTasks.stopAndAwait(runtime::groups); // Their stop actions can still use the whole host.
-        }
-        runtime.thread.requestStop();
-        try {
-            if (!runtime.thread.isThreadOfHost()) {
-                runtime.thread.awaitEnd();
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        running.close();
+    }
+
+    HostRuntime<M> runtime() {
+        return runtime;
     }
 }

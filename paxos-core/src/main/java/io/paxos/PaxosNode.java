@@ -1,33 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.callback.CallbackDispatcher;
-import io.paxos.health.MonitoredTask;
 import io.paxos.model.ClusterId;
-import io.paxos.model.CommitTimes;
-import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.SessionId;
-import io.paxos.runtime.CommandMeter;
-import io.paxos.runtime.NodeRuntime;
-import io.paxos.runtime.ProtocolMeter;
 import io.paxos.transport.RestartHazard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,48 +40,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseable {
 
+    static {
+        ApiAccess.install(new PackageAccess());
+    }
+
+    private final LocalNode local;
     private final NodeConfiguration configuration;
-    private final NodeRuntime runtime;
-    private final boolean isHosted;
-    private final OutcomeMapper outcomeMapper;
-    private final CommandSubmitter submitter;
-    final MachineKeys keys;
-    final CommandValidator validator;
-    final NodeLogReader logReader;
-    final NodeClientGateway gateway;
-    final ServedBackup servedBackup = new ServedBackup(this);
-    private final StatusSource statusSource;
-    private final Semaphore watchCapacity = new Semaphore(NodeWatch.WATCHES_MAX);
     private final Object metricsLock = new Object();
     private @Nullable NodeMetrics metrics;
 
-    PaxosNode(NodeConfiguration configuration, NodeRuntime runtime, boolean isHosted) {
-        this.isHosted = isHosted;
-        this.configuration = configuration;
-        this.runtime = runtime;
-        this.statusSource = new StatusSource(runtime, configuration.transport());
-        this.outcomeMapper = new OutcomeMapper(this::health);
-        this.keys = new MachineKeys(
-                configuration.stateMachine(),
-                configuration.cluster(),
-                runtime.ranges(),
-                runtime.exchange().reads(),
-                runtime.inFlight());
-        this.validator = new CommandValidator(configuration.stateMachine(), keys, runtime);
-        this.submitter = new CommandSubmitter(configuration, runtime, outcomeMapper, validator);
-        this.logReader = new NodeLogReader(this, runtime, outcomeMapper);
-        this.gateway = new NodeClientGateway(
-                configuration,
-                () -> runtime.status().replica().founding(),
-                runtime.clients(),
-                validator,
-                logReader,
-                runtime.exchange(),
-                runtime.commitClock(),
-                (level, queries, timeoutMillis, receiver) -> runtime.read(
-                        LocalRead.taskOf(level, timeoutMillis, new QueryBatch(keys, queries, receiver, outcomeMapper)),
-                        false));
-        runtime.tasks().include(MonitoredTask.ENDPOINT, gateway::endpointProblems);
+    PaxosNode(LocalNode local) {
+        this.local = local;
+        this.configuration = new NodeConfiguration(local.configuration());
     }
 
     /** Returns a builder for a node. */
@@ -156,7 +112,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        return submitter.submit(command, timeout);
+        return local.submitter.submit(command, timeout);
     }
 
     /** Calls {@link #submitAll(List, Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
@@ -175,7 +131,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
-        return submitter.submitAll(commands, timeout);
+        return local.submitter.submitAll(commands, timeout);
     }
 
     /** Calls {@link #execute(byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
@@ -203,7 +159,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
-        return submitter.execute(command, timeout);
+        return local.submitter.execute(command, timeout);
     }
 
     /**
@@ -216,12 +172,12 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
-        return submitter.ask(token, timeout);
+        return local.submitter.ask(token, timeout);
     }
 
     /** Returns the interface for a server of remote clients. */
     public ClientGateway clients() {
-        return gateway;
+        return local.gateway;
     }
 
     /**
@@ -232,21 +188,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public byte[] submitAndWait(byte[] command, Duration timeout) {
-        prepareToBlock();
-        try {
-            return submit(command, timeout).get();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            NodeStatus status = status();
-            MemberId self = new MemberId(status.node(), status.incarnation());
-            throw new UnknownOutcomeException(
-                    "the caller was interrupted while it waited for the result",
-                    SessionId.ofNode(self),
-                    status.boot(),
-                    UnknownOutcomeException.SEQUENCE_UNKNOWN);
-        } catch (ExecutionException failed) {
-            throw (PaxosException) failed.getCause();
-        }
+        return local.submitAndWait(command, timeout);
     }
 
     /**
@@ -256,33 +198,15 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
-        prepareToBlock();
-        return await(execute(command, timeout));
-    }
-
-    void prepareToBlock() {
-        if (runtime.isCoreHeldByCurrentThread()) {
-            throw new IllegalStateException("this thread runs the node and cannot wait for it; chain the next step to"
-                    + " the future, or do not use completeInline()");
-        }
-        CallbackDispatcher.beforeBlocking();
-    }
-
-    static <T> T await(CompletableFuture<T> future) throws InterruptedException {
-        try {
-            return future.get();
-        } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof RuntimeException cause
-                    ? cause
-                    : new CompletionException(failed.getCause());
-        }
+        local.prepareToBlock();
+        return LocalNode.await(execute(command, timeout));
     }
 
     // ---- reads ----------------------------------------------------------------------------------------------
 
     /** Calls {@link #read(ReadLevel, Supplier, Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
     public <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(ReadLevel level, Supplier<R> reader) {
-        return read(level, reader, configuration.submitTimeout());
+        return local.read(level, reader);
     }
 
     /**
@@ -299,11 +223,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     public <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(
             ReadLevel level, Supplier<R> reader, Duration timeout) {
-        long timeoutMillis =
-                NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
-        LocalRead<R> read = new LocalRead<>(reader, outcomeMapper);
-        runtime.read(LocalRead.taskOf(level, timeoutMillis, read), true);
-        return read.future();
+        return local.read(level, reader, timeout);
     }
 
     /**
@@ -313,14 +233,12 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @param keys called only if a local reader has commands in flight. No keys mean that any command can matter
      */
     public void dependOnlyOn(Supplier<List<byte[]>> keys) {
-        if (runtime.inFlight().isGuarding()) {
-            runtime.inFlight().dependOn(keys.get());
-        }
+        local.dependOnlyOn(keys);
     }
 
     /** Calls {@link #catchUp(Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
     public CompletableFuture<ReadResult<@Nullable Void>> catchUp() {
-        return catchUp(configuration.submitTimeout());
+        return local.catchUp();
     }
 
     /**
@@ -328,13 +246,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * linearizable {@link #read}, but it reads no state, and so waits for no lock of a transaction.
      */
     public CompletableFuture<ReadResult<@Nullable Void>> catchUp(Duration timeout) {
-        return this.<@Nullable Void>read(
-                ReadLevel.LINEARIZABLE,
-                () -> {
-                    runtime.exchange().reads().useNoKeys();
-                    return null;
-                },
-                timeout);
+        return local.catchUp(timeout);
     }
 
     /** Calls {@link #query(ReadLevel, byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
@@ -350,8 +262,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
-        byte[] copy = query.clone();
-        return read(level, () -> keys.query(copy.clone()), timeout);
+        return local.query(level, query, timeout);
     }
 
     /**
@@ -363,23 +274,19 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     @Override
     public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
             throws InterruptedException {
-        prepareToBlock();
-        return await(query(level, query, timeout));
+        local.prepareToBlock();
+        return LocalNode.await(query(level, query, timeout));
     }
 
     @Override
     public Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        byte[] copy = query.clone();
-        Supplier<byte[]> reader = () -> keys.query(copy.clone());
-        return new NodeWatch(runtime, outcomeMapper, reader, Objects.requireNonNull(listener, "listener"))
-                .start(watchCapacity);
+        return local.watch(query, listener);
     }
 
     /** Returns the reader of this node's log. It allows 256 open reads. */
     @Override
     public LogReader reader() {
-        configuration.requireState();
-        return logReader;
+        return local.reader();
     }
 
     // ---- leadership -------------------------------------------------------------------------------------------------
@@ -405,9 +312,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @return an action that stops and removes the task, without waiting for it
      */
     public Runnable whileLeading(LeaderTask task) {
-        Objects.requireNonNull(task, "task");
-        return runtime.leaderTasks()
-                .add((token, isActive, ended) -> task.start(new TaskLeadership(token, isActive, ended)));
+        return local.whileLeading(task);
     }
 
     // ---- lifecycle and administration -------------------------------------------------------------------------------
@@ -423,22 +328,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public void awaitReady(Duration timeout) {
-        boolean interrupted = false;
-        try {
-            if (runtime.awaitReady(
-                    NodeConfiguration.requireTimeout("timeout", timeout).toMillis())) {
-                return;
-            }
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            interrupted = true;
-        }
-        var stopOutcome = runtime.stopOutcome();
-        if (stopOutcome != null) {
-            throw OutcomeMapper.stopExceptionOf(stopOutcome);
-        }
-        throw new NoLeaderException(outcomeMapper.withHealth(
-                interrupted ? "interrupted before the node was ready" : "not ready within " + timeout));
+        local.awaitReady(timeout);
     }
 
     /**
@@ -451,11 +341,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public NodeEnd awaitEnd() throws InterruptedException {
-        PaxosException stopReason = OutcomeMapper.stopExceptionOf(runtime.awaitEnd());
-        return new NodeEnd(
-                stopReason instanceof NodeFailedException,
-                String.valueOf(stopReason.getMessage()),
-                Optional.ofNullable(stopReason.getCause()));
+        return local.awaitEnd();
     }
 
     /**
@@ -468,7 +354,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public boolean needsOperator() {
-        return runtime.needsOperator(configuration.stateMachine() instanceof DiskStateMachine);
+        return local.needsOperator();
     }
 
     /**
@@ -481,7 +367,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      *     stopped
      */
     public CompletableFuture<Long> snapshot() {
-        return runtime.snapshot();
+        return local.snapshot();
     }
 
     /**
@@ -494,12 +380,12 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public BackupReport backup(Path file) throws IOException, InterruptedException {
-        return NodeBackup.write(this, file);
+        return NodeBackup.write(local, file);
     }
 
     /** Transfers leadership to the most suitable voter. See {@link #transferLeadership(NodeId)}. */
     public CompletableFuture<NodeId> transferLeadership() {
-        return runtime.transferLeadership(null);
+        return local.runtime().transferLeadership(null);
     }
 
     /**
@@ -513,12 +399,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @throws IllegalArgumentException if the target is this node or not a voter
      */
     public CompletableFuture<NodeId> transferLeadership(NodeId target) {
-        MembershipStatus membership = status().membership();
-        List<NodeId> voters = membership.version() == 0 ? configuration.voters() : membership.voters();
-        if (target.equals(configuration.node()) || !voters.contains(target)) {
-            throw new IllegalArgumentException("target: " + target + " is not one of the other voters of " + voters);
-        }
-        return runtime.transferLeadership(target);
+        return local.transferLeadership(target);
     }
 
     /**
@@ -530,19 +411,18 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @throws UnsupportedOperationException if the node belongs to a {@link PaxosHost}
      */
     public CompletableFuture<MembershipOutcome> changeMembership(MembershipChange change, Duration timeout) {
-        requireNotHosted("use addHost, drainHost or moveGroup");
-        return new ChangeSubmitter(runtime, configuration.transport()).submit(change, timeout);
+        return local.changeMembership(change, timeout);
     }
 
     /** Returns the current leader, or empty if this node knows none or has stopped. Never blocks. */
     @Override
     public Optional<NodeId> leader() {
-        return status().leader();
+        return local.leader();
     }
 
     /** Returns the latest status. Never blocks, and also works after the node has stopped. */
     public NodeStatus status() {
-        return statusSource.get();
+        return local.status();
     }
 
     /** Returns the cluster's name. */
@@ -553,7 +433,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
 
     @Override
     public NodeId node() {
-        return configuration.node();
+        return local.node();
     }
 
     @Override
@@ -563,24 +443,12 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
 
     /** Returns the totals since this node started. Never blocks. */
     public NodeCounts counts() {
-        CommandMeter commands = runtime.instruments().commands();
-        ProtocolMeter protocol = runtime.instruments().protocol();
-        return new NodeCounts(
-                runtime.instruments().uptimeNanos(),
-                protocol.elections(),
-                commands.done(),
-                commands.refused(),
-                commands.unknown(),
-                runtime.waitingCommands(),
-                protocol.proposals(),
-                protocol.rejections(),
-                runtime.instruments().appliedCommands());
+        return local.counts();
     }
 
     /** Registers an observer of this node's timings, and returns an action that removes it. */
     public Runnable observe(NodeTimings timings) {
-        Objects.requireNonNull(timings, "timings");
-        return runtime.instruments().observers().add(new TimingsAdapter(timings, this::counts));
+        return local.observe(timings);
     }
 
     /** Returns the node's metrics. The first call starts the measurements for {@link NodeMetrics#figures}. */
@@ -588,7 +456,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     public NodeMetrics metrics() {
         synchronized (metricsLock) {
             if (metrics == null) {
-                metrics = new NodeMetrics(this);
+                metrics = new NodeMetrics(local);
             }
             return metrics;
         }
@@ -602,7 +470,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     public Runnable registerMBean() {
         Runnable unregister = NodeMBean.register(cluster(), status().node(), metrics()::all, this::observe);
-        runtime.runAtEnd(unregister);
+        local.runtime().runAtEnd(unregister);
         return unregister;
     }
 
@@ -619,13 +487,12 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      *     clocks, and the result is this machine's time
      */
     public Optional<Instant> timeOfDay() {
-        long micros = runtime.commitClock().timeOfDayMicros();
-        return micros <= 0 ? Optional.empty() : Optional.of(CommitTimes.toInstant(micros));
+        return local.timeOfDay();
     }
 
     /** Returns the usable space of the data directory at the last periodic check, or empty if that failed. */
     public OptionalLong diskFreeBytes() {
-        return runtime.diskFreeBytes();
+        return local.diskFreeBytes();
     }
 
     /**
@@ -634,19 +501,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public NodeHealth health() {
-        return health("member")
-                .withReasons(runtime.commitClock().problems())
-                .withReasons(runtime.witnessProblems())
-                .withReasons(UnknownNodes.ofNode(configuration, status().membership()));
-    }
-
-    /** Returns the health, with advice that names the given operator command. */
-    NodeHealth health(String command) {
-        var stopOutcome = runtime.stopOutcome();
-        return stopOutcome == null
-                ? NodeHealth.of(status(), configuration, command)
-                        .withReasons(runtime.tasks().reasons())
-                : NodeHealth.ended(OutcomeMapper.stopExceptionOf(stopOutcome));
+        return local.health();
     }
 
     /**
@@ -655,10 +510,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public Set<RestartHazard> restartHazards() {
-        Set<RestartHazard> hazards = EnumSet.noneOf(RestartHazard.class);
-        hazards.addAll(configuration.transport().restartHazards());
-        gateway.endpointHazards().forEach(hazards::add);
-        return Collections.unmodifiableSet(hazards);
+        return local.restartHazards();
     }
 
     /**
@@ -672,14 +524,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public void close() {
-        requireNotHosted("close the host");
-        runtime.close();
-    }
-
-    private void requireNotHosted(String remedy) {
-        if (isHosted) {
-            throw new UnsupportedOperationException("this node belongs to a PaxosHost; " + remedy);
-        }
+        local.close();
     }
 
     /** Returns the settings with which this node was started. */
@@ -687,17 +532,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
         return configuration;
     }
 
-    /** Returns when the first certificate of the member port or of a client endpoint expires. */
-    Optional<Instant> firstCertificateExpiry() {
-        return gateway.firstCertificateExpiry();
-    }
-
-    NodeRuntime runtime() {
-        return runtime;
-    }
-
-    /** Implements {@link NodeBuilder#start()}. */
-    static PaxosNode start(NodeConfiguration configuration) {
-        return new PaxosNode(configuration, NodeStarter.start(configuration), false);
+    LocalNode local() {
+        return local;
     }
 }

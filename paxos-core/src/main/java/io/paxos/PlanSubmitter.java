@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Stores an operator's command in the placement. Plans again if another plan came first. */
-record PlanSubmitter(PaxosNode node, PlacementMachine machine, Predicate<NodeId> isReachable) {
+record PlanSubmitter(LocalNode node, PlacementMachine machine, Predicate<NodeId> isReachable) {
     private static final int ATTEMPTS_MAX = 20;
 
     /** @param timeout bounds each read and each command */
@@ -26,7 +26,7 @@ record PlanSubmitter(PaxosNode node, PlacementMachine machine, Predicate<NodeId>
 
     /** Like {@link #submit}. The result is false if the goal was already stored. */
     CompletableFuture<Boolean> change(Function<PlacementPlanner, Plan> command, Duration timeout) {
-        NodeConfiguration.requireTimeout("timeout", timeout);
+        Timeouts.require("timeout", timeout);
         return attempt(command, timeout, ATTEMPTS_MAX);
     }
 
@@ -40,7 +40,7 @@ record PlanSubmitter(PaxosNode node, PlacementMachine machine, Predicate<NodeId>
             if (plan.needsLevel2() && !read.value().needsLevel2()) {
                 requireThisRelease(read.value(), plan);
             }
-            return node.submit(PlacementCodec.encode(plan), timeout).thenCompose(result -> {
+            return node.submitter.submit(PlacementCodec.encode(plan), timeout).thenCompose(result -> {
                 if (PlacementMachine.isAccepted(result)) {
                     return CompletableFuture.completedFuture(true);
                 }

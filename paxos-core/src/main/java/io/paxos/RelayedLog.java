@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.SubmissionLimiter;
 import io.paxos.model.Command;
@@ -49,11 +51,7 @@ final class RelayedLog extends RoutedLog {
         this.mapper = new OutcomeMapper(relay.host.placementNode::health);
         this.bytesMax = settings.bytesMax();
         this.commands = new SubmissionLimiter(settings.commandsMax(), bytesMax);
-        this.calls = new SubmissionLimiter(CALLS_MAX, relay.host.configuration.backlogBytesMax);
-    }
-
-    private static long millisOf(Duration timeout) {
-        return NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+        this.calls = new SubmissionLimiter(CALLS_MAX, relay.host.configuration.backlogBytesMax());
     }
 
     /** Returns the group's record in this host's placement, or null. */
@@ -97,7 +95,7 @@ final class RelayedLog extends RoutedLog {
 
     private void send(
             @Nullable HashSlotLog keys, byte[] command, Duration timeout, Consumer<CommandOutcome> completion) {
-        long timeoutMillis = millisOf(timeout);
+        long timeoutMillis = Timeouts.millisOf(timeout);
         if (command.length > bytesMax - Command.OVERHEAD_BYTES) {
             completion.accept(ClientRefusals.tooLarge(command.length, bytesMax - Command.OVERHEAD_BYTES));
             return;
@@ -156,7 +154,7 @@ final class RelayedLog extends RoutedLog {
     @Override
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
         CompletableFuture<Outcome> result = new CompletableFuture<>();
-        relay.ask(group, token, millisOf(timeout), outcome -> result.complete(outcomeOf(outcome)));
+        relay.ask(group, token, Timeouts.millisOf(timeout), outcome -> result.complete(outcomeOf(outcome)));
         return result;
     }
 
@@ -164,7 +162,7 @@ final class RelayedLog extends RoutedLog {
 
     /** Calls a replica, and decodes its answer. Cancelling the future ends the call. */
     <T> CompletableFuture<T> call(FoundingId founding, NodeId host, ReplicaCall<T> call, Duration timeout) {
-        return relay.call(new HostRelay.Destination(group, founding, host, calls), call, millisOf(timeout));
+        return relay.call(new HostRelay.Destination(group, founding, host, calls), call, Timeouts.millisOf(timeout));
     }
 
     /**
@@ -179,7 +177,7 @@ final class RelayedLog extends RoutedLog {
             return queryAny(level, query, timeout);
         }
         byte[] copy = query.clone();
-        long deadlineMillis = RelayThread.nowMillis() + millisOf(timeout);
+        long deadlineMillis = RelayThread.nowMillis() + Timeouts.millisOf(timeout);
         CompletableFuture<ReadResult<byte[]>> answer = new CompletableFuture<>();
         onAnswer(queryAny(level, copy, timeout), answer, result -> {
             if (result.slot() >= slotMin) {
@@ -242,12 +240,12 @@ final class RelayedLog extends RoutedLog {
     public void awaitReady(Duration timeout) {
         CallbackDispatcher.beforeBlocking();
         try {
-            var unused = PaxosNode.await(call(FoundingId.NONE, NodeId.NONE, ReplicaCall.end(), timeout));
+            var unused = LocalNode.await(call(FoundingId.NONE, NodeId.NONE, ReplicaCall.end(), timeout));
         } catch (ReadTimedOutException | OverloadedException unanswered) {
-            throw new NoLeaderException("not ready within " + timeout + ": " + unanswered.getMessage());
+            throw api().noLeader("not ready within " + timeout + ": " + unanswered.getMessage());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new NoLeaderException("interrupted before group " + group + " was ready");
+            throw api().noLeader("interrupted before group " + group + " was ready");
         }
     }
 
@@ -274,6 +272,6 @@ final class RelayedLog extends RoutedLog {
 
     @Override
     public String toString() {
-        return "group " + group + " through " + relay.host.configuration.node;
+        return "group " + group + " through " + relay.host.configuration.node();
     }
 }

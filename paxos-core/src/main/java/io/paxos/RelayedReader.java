@@ -107,7 +107,7 @@ final class RelayedReader implements LogReader {
     @Override
     public CompletableFuture<Optional<LogOrigin>> origin() {
         CompletableFuture<Optional<LogOrigin>> origin = new CompletableFuture<>();
-        then(logId(), origin, id -> origin.complete(LogOrigin.of(log.record())));
+        then(logId(), origin, id -> origin.complete(GroupSplits.originOf(log.record())));
         return origin;
     }
 

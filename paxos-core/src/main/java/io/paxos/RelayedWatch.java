@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.callback.WatchDelivery;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -49,7 +51,7 @@ final class RelayedWatch implements Watch {
             hasCapacity.set(true);
             call(null);
         } else {
-            delivery.end(new OverloadedException("this host has its maximum of " + NodeWatch.WATCHES_MAX + " watches"));
+            delivery.end(api().overloaded("this host has its maximum of " + NodeWatch.WATCHES_MAX + " watches"));
         }
         return this;
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.Entry;
@@ -161,7 +163,7 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuffer, T> 
                         case BAD_POSITION -> new IllegalArgumentException(in.getText());
                         case PAUSED, MOVED -> new KeyMovedException(in.getText(), status == Status.PAUSED);
                         case AT_TIME -> new ReadAtTimeException(in.getConstant(ReadRefusal.values()), in.getText());
-                        case REFUSED, DONE -> new ReadRefusedException(in.getText());
+                        case REFUSED, DONE -> api().readRefused(in.getText());
                     };
             return () -> {
                 throw refusal;

@@ -53,7 +53,7 @@ abstract class RoutedLog implements ReplicatedLog {
     @Override
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
         CallbackDispatcher.beforeBlocking();
-        return PaxosNode.await(execute(command, timeout));
+        return LocalNode.await(execute(command, timeout));
     }
 
     @Override
@@ -65,6 +65,6 @@ abstract class RoutedLog implements ReplicatedLog {
     public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
             throws InterruptedException {
         CallbackDispatcher.beforeBlocking();
-        return PaxosNode.await(query(level, query, timeout));
+        return LocalNode.await(query(level, query, timeout));
     }
 }

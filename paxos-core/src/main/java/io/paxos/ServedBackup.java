@@ -39,13 +39,13 @@ final class ServedBackup {
         }
     }
 
-    private final PaxosNode node;
+    private final LocalNode node;
 
     // Guarded by this object.
     private final Map<Long, Lease> leases = new HashMap<>();
     private @Nullable CompletableFuture<?> snapshot;
 
-    ServedBackup(PaxosNode node) {
+    ServedBackup(LocalNode node) {
         this.node = node;
     }
 
@@ -128,8 +128,8 @@ final class ServedBackup {
     private void write(long slot, ChunkPipe out) {
         var writer = new BackupWriter(
                 new FileStorage(node.configuration().directory()),
-                new Backup.ListenerObserver(new BackupListener() {}),
-                Backup.epochMicrosOf(node) / 1_000,
+                new ListenerObserver(new BackupListener() {}),
+                node.epochMicros() / 1_000,
                 false);
         try {
             var unused = writer.endingAt(slot).writeToStream(out);

@@ -24,7 +24,7 @@ final class SplitObstacles {
     }
 
     /** Returns why this replica cannot fork, or null. Reads the disk. */
-    static @Nullable String ofReplica(HostedGroup<?> replica, HostRuntime<?> host, List<NodeId> olderHosts) {
+    static @Nullable String ofReplica(NodeHandle<?> replica, HostRuntime<?> host, List<NodeId> olderHosts) {
         if (!olderHosts.isEmpty()
                 && replica.stateMachine() instanceof RevisedSplit store
                 && store.differsFromEarlierSplit()) {
@@ -45,12 +45,12 @@ final class SplitObstacles {
         if (obstacle != null) {
             return obstacle;
         }
-        PaxosNode node = replica.node();
+        LocalNode node = replica.node();
         if (node.keys.admitsMisplacedKeys()
                 && node.read(ReadLevel.LOCAL, node.keys::holdsMisplacedKey)
                         .join()
                         .value()) {
-            return "it holds keys outside its hash slots " + replica.servedHashSlots()
+            return "it holds keys outside its hash slots " + node.keys.served()
                     + ", which a split would delete; move them to the groups that own them";
         }
         long neededBytes = RESERVE_BYTES + copyBytesOf(replica);
@@ -72,7 +72,7 @@ final class SplitObstacles {
     }
 
     /** Hard links take no space at first. But both groups then compact the whole store, and keep its old files. */
-    private static long copyBytesOf(HostedGroup<?> replica) {
+    private static long copyBytesOf(NodeHandle<?> replica) {
         if (!(replica.stateMachine() instanceof DiskStateMachine)) {
             return replica.node().runtime().status().snapshots().bytes();
         }

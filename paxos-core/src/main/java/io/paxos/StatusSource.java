@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
+
 import io.paxos.driver.DriverStatus;
 import io.paxos.runtime.NodeInstruments;
 import io.paxos.runtime.NodeRuntime;
@@ -18,7 +20,7 @@ final class StatusSource {
 
     private static final long REUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private record Assembled(NodeStatus status, long uptimeNanos) {}
+    private record Assembled(NodeStatus status, DriverStatus report, long uptimeNanos) {}
 
     private final NodeRuntime runtime;
     private final Transport transport;
@@ -38,25 +40,23 @@ final class StatusSource {
         }
         long nowNanos = runtime.instruments().uptimeNanos();
         Assembled previous = latest;
-        if (previous != null
-                && previous.status.driverStatus() == report
-                && nowNanos - previous.uptimeNanos < REUSE_NANOS_MAX) {
+        if (previous != null && previous.report == report && nowNanos - previous.uptimeNanos < REUSE_NANOS_MAX) {
             return previous.status;
         }
         NodeStatus status = assemble(report, true);
-        latest = new Assembled(status, nowNanos);
+        latest = new Assembled(status, report, nowNanos);
         return status;
     }
 
     private NodeStatus assemble(DriverStatus report, boolean live) {
         NodeInstruments instruments = runtime.instruments();
-        return new NodeStatus(
-                report,
-                live,
-                runtime.damage(),
-                runtime.unknownSlots(),
-                live ? instruments.stallReport() : StallReport.NONE,
-                instruments.snapshotAgeMillis(),
-                live ? MembershipViews.reachable(report, transport) : Set.of());
+        return api().status(
+                        report,
+                        live,
+                        runtime.damage(),
+                        runtime.unknownSlots(),
+                        live ? instruments.stallReport() : StallReport.NONE,
+                        instruments.snapshotAgeMillis(),
+                        live ? MembershipViews.reachable(report, transport) : Set.of());
     }
 }

@@ -32,7 +32,7 @@ final class TransactionSurvey {
 
     TransactionSurvey(HostRelay relay, Duration timeout) {
         this.relay = relay;
-        this.timeout = NodeConfiguration.requireTimeout("timeout", timeout);
+        this.timeout = Timeouts.require("timeout", timeout);
     }
 
     CompletableFuture<TransactionListing> run() {

@@ -12,7 +12,7 @@ final class UnknownNodes {
     private UnknownNodes() {}
 
     /** Returns the reasons of a node. A host checks the settings of its replicas against all hosts instead. */
-    static List<String> ofNode(NodeConfiguration configuration, MembershipStatus membership) {
+    static List<String> ofNode(CheckedConfiguration configuration, MembershipStatus membership) {
         if (GroupName.parse(configuration.cluster()).isPresent()) {
             return List.of();
         }

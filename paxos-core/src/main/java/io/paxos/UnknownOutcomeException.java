@@ -14,8 +14,6 @@ public final class UnknownOutcomeException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
-    static final long SEQUENCE_UNKNOWN = 0;
-
     private final transient SessionId session;
     private final long boot;
     private final long sequence;

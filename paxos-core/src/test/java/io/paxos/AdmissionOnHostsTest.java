@@ -233,9 +233,8 @@ class AdmissionOnHostsTest {
                     transaction instanceof TransactionOutcome.Refused
                             || transaction instanceof TransactionOutcome.Unknown,
                     transaction::toString);
-            cluster.await("the end of the transaction", () -> cluster.leader(1)
-                    .node()
-                    .runtime()
+            cluster.await("the end of the transaction", () -> Internals.runtimeOf(
+                            cluster.leader(1).node())
                     .exchange()
                     .tables()
                     .coordinator()

@@ -176,7 +176,7 @@ class CommitTimeTest {
         try (var cluster = timed(Duration.ZERO).start()) {
             PaxosNode follower = cluster.followers().get(0);
             Instant seen = add(follower, 1).plus(Duration.ofHours(1));
-            follower.runtime().commitClock().observe(CommitTimes.toMicros(seen));
+            Internals.runtimeOf(follower).commitClock().observe(CommitTimes.toMicros(seen));
 
             assertTrue(add(follower, 1).isAfter(seen));
         }

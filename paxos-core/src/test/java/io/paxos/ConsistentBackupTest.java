@@ -192,14 +192,16 @@ class ConsistentBackupTest {
         try (var hosts = twoGroups(group -> new Accounts()).hosts(3).start()) {
             PaxosHost<Accounts> host = hosts.host(1);
             host.submit(Accounts.add(BOB, 5)).join();
-            Plan split = new PlacementPlanner(host.placement()).splitGroup(2, 11_000);
+            Plan split = new PlacementPlanner(Internals.runtimeOf(host).placement()).splitGroup(2, 11_000);
             hosts.kill(hosts.host(3));
             order(host, split);
-            order(host, new PlacementPlanner(host.placement()).createGroup(7));
+            order(host, new PlacementPlanner(Internals.runtimeOf(host).placement()).createGroup(7));
 
             assertEquals(
                     List.of(1, 2), host.backupConsistently(backup, LISTENER).coveredGroups());
-            assertEquals(Set.of(1, 2, 3, 7), host.placement().groups().keySet());
+            assertEquals(
+                    Set.of(1, 2, 3, 7),
+                    Internals.runtimeOf(host).placement().groups().keySet());
             hosts.await("the health names the way out", () -> host.health().reasons().stream()
                     .anyMatch(reason -> reason.endsWith(
                             "on [n3]; start the hosts that are down, or run group split with --cancel")));
@@ -237,11 +239,14 @@ class ConsistentBackupTest {
             PaxosHost<Accounts> host = hosts.host(1);
             host.submit(Accounts.add(BOB, 5)).join();
             isFork.set(true);
-            order(host, new PlacementPlanner(host.placement()).splitGroup(2, 11_000));
+            order(host, new PlacementPlanner(Internals.runtimeOf(host).placement()).splitGroup(2, 11_000));
             try {
                 isForking.join();
                 isFork.set(false);
-                assertTrue(hosts.leader(2).node().runtime().ranges().range().isSplitting());
+                assertTrue(Internals.runtimeOf(hosts.leader(2).node())
+                        .ranges()
+                        .range()
+                        .isSplitting());
                 assertEquals(
                         List.of(1, 2), host.backupConsistently(backup, LISTENER).coveredGroups());
             } finally {
@@ -343,7 +348,10 @@ class ConsistentBackupTest {
                 assertEquals(kept, replica.status().snapshotSlot());
             });
 
-            replica.servedBackup.prepare(7, Duration.ofMillis(200), TIMEOUT).join(); // Its host never calls again.
+            Internals.localOf(replica)
+                    .servedBackup
+                    .prepare(7, Duration.ofMillis(200), TIMEOUT)
+                    .join(); // Its host never calls again.
             long abandoned = replica.status().applied();
             hosts.await("snapshots resume", () -> {
                 host.submit(Accounts.add(BOB, 1)).join();
@@ -366,7 +374,8 @@ class ConsistentBackupTest {
                 throw new AssertionError(text);
             }
         };
-        BackupReport report = new ConsistentBackup(host, listener, lease).write(home.resolve("backup"));
+        BackupReport report =
+                new ConsistentBackup(Internals.runtimeOf(host), listener, lease).write(home.resolve("backup"));
         assertEquals(report.files(), Backup.verifyGroups(home.resolve("backup")).files());
     }
 

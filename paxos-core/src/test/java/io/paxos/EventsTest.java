@@ -188,7 +188,12 @@ class EventsTest {
             assertTrue(reportsDamage(host), host.health()::toString);
             cluster.await(
                     "the placement knows that the replica serves only later slots",
-                    () -> host.placement().replicaOf(1, host.node()).holds().firstSlot() == slot + 1);
+                    () -> Internals.runtimeOf(host)
+                                    .placement()
+                                    .replicaOf(1, host.node())
+                                    .holds()
+                                    .firstSlot()
+                            == slot + 1);
         }
     }
 

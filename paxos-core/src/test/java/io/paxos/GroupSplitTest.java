@@ -139,7 +139,7 @@ class GroupSplitTest {
             assertEquals(4, host.splitGroup(1, TIMEOUT));
             IntStream.range(0, 8).forEach(number -> hosts.host(3).advertise("service" + number, "address"));
             hosts.await("n3 looks older", () -> hosts.hosts().stream()
-                    .noneMatch(each -> each.placement().allowsExchange2()));
+                    .noneMatch(each -> Internals.runtimeOf(each).placement().allowsExchange2()));
 
             String refusal = assertThrows(Exception.class, () -> host.splitGroup(1, TIMEOUT))
                     .getMessage();
@@ -361,7 +361,7 @@ class GroupSplitTest {
                     "cannot split group 1: its state machine does not implement KeyedStateMachine",
                     assertThrows(IllegalArgumentException.class, () -> host.splitGroup(1, TIMEOUT))
                             .getMessage());
-            assertFalse(host.placement().needsLevel2());
+            assertFalse(Internals.runtimeOf(host).placement().needsLevel2());
         }
     }
 }

@@ -115,7 +115,7 @@ class HostIsolationTest {
                 PaxosNode node = host.group(1).orElseThrow().node();
                 var unused = node.execute(HANG);
                 eventually("apply is busy", () -> node.status().applyStalledMillis() > 100);
-                host.runtime().core.onFailure(new OutOfMemoryError("planted"));
+                Internals.runtimeOf(host).core.onFailure(new OutOfMemoryError("planted"));
                 counters.release.complete(null);
                 assertEquals(
                         "the host stopped permanently: java.lang.OutOfMemoryError: planted. Groups [1] were changing"
@@ -204,7 +204,7 @@ class HostIsolationTest {
             try (PaxosHost<?> host = hosts.start(1, hanging, builder -> {})) {
                 eventually("the founding", () -> host.layout().groups().stream()
                         .anyMatch(group -> !group.voters().isEmpty()));
-                HostReadiness readiness = new HostReadiness(host.runtime());
+                HostReadiness readiness = new HostReadiness(Internals.runtimeOf(host));
                 readiness.observe(true, 0);
                 readiness.observe(true, 60_000);
                 boolean hasLoadedWhilePending = readiness.hasLoaded();

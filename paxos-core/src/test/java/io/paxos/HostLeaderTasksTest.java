@@ -93,7 +93,7 @@ class HostLeaderTasksTest {
                 .start()) {
             eventually("the factory has run", () -> threads.size() == 2 && started.isDone());
             eventually("the declined thread ends", () -> !threads.get(1).isAlive());
-            eventually("the sleep", hosts.replica(2).node().runtime()::isIdle);
+            eventually("the sleep", Internals.runtimeOf(hosts.replica(2).node())::isIdle);
 
             assertEquals(Set.of(1, 2), threads.keySet());
             assertTrue(started.join().isActive());

@@ -43,8 +43,9 @@ class HostPlansTest {
             PaxosHost<?> first = hosts.host(1);
             hosts.hosts().forEach(host -> host.awaitReady(TIMEOUT));
             assertEquals(1, increment(hosts, 2));
-            eventually("both hosts have reported", () -> first.placement().hosts().values().stream()
-                    .allMatch(host -> host.usage().bytesOf(host.node().number()) == 900));
+            eventually(
+                    "both hosts have reported", () -> Internals.runtimeOf(first).placement().hosts().values().stream()
+                            .allMatch(host -> host.usage().bytesOf(host.node().number()) == 900));
             assertEquals(
                     Map.of(), first.layout().host(new NodeId(2)).orElseThrow().addresses());
 

@@ -37,7 +37,7 @@ class IdleGroupTest {
         PaxosNode[] leader = new PaxosNode[1];
         eventually("three idle replicas", () -> {
             List<PaxosNode> idle = replicas(hosts).stream()
-                    .filter(node -> node.runtime().isIdle())
+                    .filter(node -> Internals.runtimeOf(node).isIdle())
                     .toList();
             leader[0] = idle.stream().filter(PaxosNode::isLeader).findAny().orElse(null);
             return idle.size() == 3 && leader[0] != null;
@@ -78,7 +78,7 @@ class IdleGroupTest {
                     List.of(),
                     node.reader().readAndWait(end, Duration.ofMillis(300)).entries());
             CompletableFuture<LogPage> next = node.reader().read(end, Duration.ofSeconds(60));
-            eventually("the sleep", node.runtime()::isIdle);
+            eventually("the sleep", Internals.runtimeOf(node)::isIdle);
             assertTrue(leadership.join().isActive());
             assertEquals(List.of(), node.health().reasons());
 

@@ -99,9 +99,8 @@ class JointReadTest {
                         .add(Accounts.add(ANN, 1))
                         .add(Accounts.add(BOB, 1))
                         .commit(TIMEOUT);
-                hosts.await("the lock is taken", () -> hosts.leader(1)
-                        .node()
-                        .runtime()
+                hosts.await("the lock is taken", () -> Internals.runtimeOf(
+                                hosts.leader(1).node())
                         .exchange()
                         .reads()
                         .hasLocks());
@@ -177,7 +176,7 @@ class JointReadTest {
                     .query(new ReadLevel(ReadLevel.Kind.LINEARIZABLE, 0, 0, soon, true), Codec.STRING.encode(ANN))
                     .join();
 
-            assertNull(hosts.leader(1).node().runtime().exchange().tables());
+            assertNull(Internals.runtimeOf(hosts.leader(1).node()).exchange().tables());
         }
     }
 
@@ -215,7 +214,7 @@ class JointReadTest {
                 .start()) {
             hosts.move(1, 1, 2, 3);
             Instant seen = Instant.now().plus(Duration.ofHours(1));
-            hosts.host(4).runtime().core.commitClock().observe(CommitTimes.toMicros(seen));
+            Internals.runtimeOf(hosts.host(4)).core.commitClock().observe(CommitTimes.toMicros(seen));
 
             String time = VISITS.on(hosts.host(4), key -> key).submit(ANN).join();
 

@@ -89,7 +89,7 @@ class LocalReadsTest {
         reader = cluster.followers().get(0);
         cluster.nodes().forEach(node -> node.submitAndWait(bytes("opens the session"), TIMEOUT));
         cluster.awaitEqualState(machine -> Map.copyOf(machine.counts));
-        cluster.await("the reader has a lease", reader.runtime()::hasReaderLease);
+        cluster.await("the reader has a lease", Internals.runtimeOf(reader)::hasReaderLease);
     }
 
     private Transport filter(Transport real) {

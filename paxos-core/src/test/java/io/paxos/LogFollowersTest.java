@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
 import static io.paxos.LogReaders.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -48,7 +49,7 @@ class LogFollowersTest {
         assertEquals(0, scripted.newReads());
 
         first.subscription().cancel();
-        shared.completeExceptionally(new NoLeaderException("no leader"));
+        shared.completeExceptionally(api().noLeader("no leader"));
         assertFalse(scripted.awaitRead(at(3)).isDone());
     }
 

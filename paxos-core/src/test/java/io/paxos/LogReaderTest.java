@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
 import static io.paxos.LogReaders.TIMEOUT;
 import static io.paxos.LogReaders.failureOf;
 import static io.paxos.LogReaders.numbers;
@@ -239,7 +240,7 @@ class LogReaderTest {
             assertFalse(LogReader.canRetry(assertThrows(CompletionException.class, reader.first()::join)));
             assertFalse(LogReader.canRetry(
                     assertThrows(NodeClosedException.class, () -> reader.readAndWait(Position.FIRST, TIMEOUT))));
-            assertTrue(LogReader.canRetry(new CompletionException(new NoLeaderException("no leader"))));
+            assertTrue(LogReader.canRetry(new CompletionException(api().noLeader("no leader"))));
         }
     }
 }

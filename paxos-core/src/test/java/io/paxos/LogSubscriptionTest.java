@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.ApiAccess.api;
 import static io.paxos.Eventually.eventually;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -181,8 +182,8 @@ class LogSubscriptionTest {
     void aTransientFailureIsRetriedAtTheSamePosition() throws Exception {
         subscribe().request(3);
         reader.awaitRead(at(1)).complete(page(1, 3));
-        reader.awaitRead(at(3)).completeExceptionally(new NoLeaderException("no leader"));
-        reader.awaitRead(at(3)).completeExceptionally(new CompletionException(new NoLeaderException("no leader")));
+        reader.awaitRead(at(3)).completeExceptionally(api().noLeader("no leader"));
+        reader.awaitRead(at(3)).completeExceptionally(new CompletionException(api().noLeader("no leader")));
         reader.awaitRead(at(3)).complete(page(3, 4));
         eventually("the third entry", () -> subscriber.signals().size() >= 3);
         assertEquals(List.of(1L, 2L, 3L), subscriber.signals());
@@ -191,8 +192,8 @@ class LogSubscriptionTest {
     static Stream<RuntimeException> permanentFailures() {
         return Stream.of(
                 new LogTrimmedException(at(2), 9, List.of(new NodeId(1)), List.of()),
-                new NodeClosedException("closed"),
-                new NodeFailedException("failed", null, false),
+                api().closed("closed"),
+                api().failed("failed", null, false),
                 new IllegalArgumentException("beyond the end"));
     }
 

@@ -78,6 +78,10 @@ class NodeHealthTest {
         return new NodeStatus(driver, true, List.of(), List.of(), StallReport.NONE, 0, Set.of());
     }
 
+    private static NodeHealth healthOf(NodeStatus status) {
+        return new NodeHealth(true, status.isReady(), HealthReasons.of(status, "member"));
+    }
+
     @Test
     void missingStateIsReportedWithTheSnapshotProgress() {
         SnapshotStatus fetching =
@@ -86,22 +90,19 @@ class NodeHealthTest {
         assertEquals(
                 List.of("the local log begins after slot 40, and the state machine is at slot 9: 300 of 900 bytes of a"
                         + " snapshot came from n2"),
-                NodeHealth.of(status, "member").reasons());
+                healthOf(status).reasons());
     }
 
     @Test
     void healthyNodeReportsNoReason() {
-        assertEquals(
-                "live, ready",
-                NodeHealth.of(follower(true, DiskStatus.HEALTHY), "member").toString());
+        assertEquals("live, ready", healthOf(follower(true, DiskStatus.HEALTHY)).toString());
     }
 
     @Test
     void aSlowDiskIsAReasonAlthoughTheNodeIsReady() {
         NodeStatus slow = follower(true, new DiskStatus(false, true, List.of("disk slow: oldest write 812 ms")));
         assertEquals(
-                "live, ready: disk slow: oldest write 812 ms",
-                NodeHealth.of(slow, "member").toString());
+                "live, ready: disk slow: oldest write 812 ms", healthOf(slow).toString());
         assertFalse(slow.isFitToLead());
         assertTrue(slow.mayVote());
         assertTrue(slow.toString().contains("disk slow: oldest write 812 ms"), slow::toString);
@@ -112,7 +113,7 @@ class NodeHealthTest {
         DiskStatus full = new DiskStatus(false, false, List.of("disk full: data/n1 has 12 of 67108864 bytes"));
         assertEquals(
                 "live, not ready: disk full: data/n1 has 12 of 67108864 bytes",
-                NodeHealth.of(follower(false, full), "member").toString());
+                healthOf(follower(false, full)).toString());
         assertFalse(follower(false, full).mayVote());
     }
 }

@@ -194,7 +194,7 @@ class RelayedLogTest {
             PaxosNode added = cluster.host(4).group(1).orElseThrow().node();
             cluster.await(
                     "the new replica has the hold",
-                    () -> !added.runtime().status().log().holds().isEmpty());
+                    () -> !Internals.runtimeOf(added).status().log().holds().isEmpty());
         }
     }
 

@@ -55,7 +55,7 @@ final class ReplicaCallFuzzTest {
     @FuzzTest(maxDuration = "3m")
     void neitherEndThrowsAnUnknownException(byte[] bytes) {
         CompletableFuture<Boolean> replied = new CompletableFuture<>();
-        Runnable cancel = new NodeRelayTarget(cluster.node(1), (size, check) -> false)
+        Runnable cancel = new NodeRelayTarget(Internals.localOf(cluster.node(1)), (size, check) -> false)
                 .call(bytes, 100, new RelayTarget.Reply() {
                     @Override
                     public void answer(byte[] answer) {

@@ -100,9 +100,8 @@ class RestoreDuringTransferTest {
             cluster.start(3);
             awaitState(cluster);
             assertEquals(List.of("prepare", "replace"), calls);
-            cluster.await(
-                    "the second state no longer counts",
-                    () -> !cluster.node(3).runtime().isRestoring());
+            cluster.await("the second state no longer counts", () -> !Internals.runtimeOf(cluster.node(3))
+                    .isRestoring());
         }
     }
 
@@ -144,7 +143,7 @@ class RestoreDuringTransferTest {
                     () -> cluster.node(3).status().snapshotProgress().isPresent());
             assertFalse(
                     cluster.node(3).status().snapshotProgress().orElseThrow().isInstalling());
-            assertTrue(cluster.node(3).runtime().isRestoring());
+            assertTrue(Internals.runtimeOf(cluster.node(3)).isRestoring());
             assertEquals(0, cluster.machine(cluster.node(3)).count);
 
             cluster.stop(cluster.node(3));

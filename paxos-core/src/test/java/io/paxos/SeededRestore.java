@@ -17,7 +17,7 @@ public final class SeededRestore {
     public static RestoreReport run(
             Storage from, Storage to, ClusterId cluster, long epochMicros, Consumer<String> warnings)
             throws IOException {
-        return Backup.reportOf(
+        return DirectoryBackups.reportOf(
                 new RestoreWriter(to, cluster, new NodeId(1), new Random(epochMicros), epochMicros, warnings::accept)
                         .restoreDirectory(from, null));
     }

@@ -15,11 +15,11 @@ public final class SkewedClock implements TimeSource {
     }
 
     public void installIn(NodeBuilder node) {
-        node.time.source = this;
+        node.time.setSource(this);
     }
 
     public void installIn(HostBuilder<?> host) {
-        host.time.source = this;
+        host.time.setSource(this);
     }
 
     @Override

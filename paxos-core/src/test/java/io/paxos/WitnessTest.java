@@ -383,7 +383,7 @@ class WitnessTest implements AutoCloseable {
     @Test
     void aWitnessGrantsLeasesWithoutASetting() {
         start(WITNESS);
-        DriverOptions options = w.configuration().settings().options();
+        DriverOptions options = Internals.localOf(w).configuration().settings().options();
         assertEquals(
                 options.timing().electionTimeoutMinMillis(), options.leases().leaseMillis());
     }

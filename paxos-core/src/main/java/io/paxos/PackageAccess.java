@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.driver.DriverStatus;
+import io.paxos.driver.MembershipEdits;
+import io.paxos.journal.JournalDamage;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
+import io.paxos.model.SlotRange;
+import io.paxos.placement.Placement;
+import io.paxos.runtime.StallReport;
+import io.paxos.transport.Transport;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link ApiAccess} inside the package of the API types. */
+final class PackageAccess extends ApiAccess {
+    @Override
+    public PaxosNode export(LocalNode node) {
+        return new PaxosNode(node);
+    }
+
+    @Override
+    public CheckedConfiguration check(NodeBuilder builder) {
+        return NodeConfiguration.check(builder);
+    }
+
+    @Override
+    public MembershipEdits editsOf(MembershipChange change, Transport transport) {
+        return change.toRequest(transport);
+    }
+
+    @Override
+    public ClusterLayout layout(
+            Placement placement, @Nullable MembershipHistory members, @Nullable ClusterLayout earlier) {
+        return new ClusterLayout(placement, members, earlier);
+    }
+
+    @Override
+    public NodeHealth health(boolean live, boolean ready, List<String> reasons) {
+        return new NodeHealth(live, ready, reasons);
+    }
+
+    @Override
+    public NodeStatus status(
+            DriverStatus report,
+            boolean live,
+            List<JournalDamage> damage,
+            List<SlotRange> unknownSlots,
+            StallReport stalls,
+            long snapshotAgeMillis,
+            Set<NodeId> reachable) {
+        return new NodeStatus(report, live, damage, unknownSlots, stalls, snapshotAgeMillis, reachable);
+    }
+
+    @Override
+    public DriverStatus driverStatusOf(NodeStatus status) {
+        return status.driverStatus();
+    }
+
+    @Override
+    public List<String> stallReasonsOf(NodeStatus status) {
+        return status.stallReasons();
+    }
+
+    @Override
+    public NoLeaderException noLeader(String message) {
+        return new NoLeaderException(message);
+    }
+
+    @Override
+    public OverloadedException overloaded(String message) {
+        return new OverloadedException(message);
+    }
+
+    @Override
+    public ReadTimedOutException readTimedOut(String message) {
+        return new ReadTimedOutException(message);
+    }
+
+    @Override
+    public ReadRefusedException readRefused(String message) {
+        return new ReadRefusedException(message);
+    }
+
+    @Override
+    public CommandTooLargeException tooLarge(String message) {
+        return new CommandTooLargeException(message);
+    }
+
+    @Override
+    public InvalidCommandException invalid(String message) {
+        return new InvalidCommandException(message);
+    }
+
+    @Override
+    public InvalidCommandException invalid(String message, Throwable cause) {
+        return new InvalidCommandException(message, cause);
+    }
+
+    @Override
+    public NodeClosedException closed(String detail) {
+        return new NodeClosedException(detail);
+    }
+
+    @Override
+    public NodeClosedException closed(String message, boolean isRemoved) {
+        return new NodeClosedException(message, isRemoved);
+    }
+
+    @Override
+    public NodeFailedException failed(String message, @Nullable Throwable cause, boolean mayHaveBeenApplied) {
+        return new NodeFailedException(message, cause, mayHaveBeenApplied);
+    }
+
+    @Override
+    public ResultGoneException resultGone() {
+        return new ResultGoneException();
+    }
+
+    @Override
+    public UnknownOutcomeException unknownOutcome(String message, SessionId session, long boot, long sequence) {
+        return new UnknownOutcomeException(message, session, boot, sequence);
+    }
+}
