@@ -13,8 +13,10 @@ import io.paxos.runtime.StallReport;
 import io.paxos.transport.Transport;
 import java.lang.invoke.MethodHandles;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +67,14 @@ abstract class ApiAccess {
     public abstract DriverStatus driverStatusOf(NodeStatus status);
 
     public abstract List<String> stallReasonsOf(NodeStatus status);
+
+    public abstract Metric metric(
+            String name,
+            boolean isCounter,
+            String unit,
+            Map<String, String> tags,
+            String description,
+            DoubleSupplier value);
 
     public abstract NoLeaderException noLeader(String message);
 

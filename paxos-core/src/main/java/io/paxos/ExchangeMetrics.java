@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import static io.paxos.Metric.counter;
-import static io.paxos.Metric.gauge;
-import static io.paxos.Metric.seconds;
+import static io.paxos.ScopedMetric.counter;
+import static io.paxos.ScopedMetric.gauge;
+import static io.paxos.ScopedMetric.seconds;
 
 import io.paxos.ExchangeFigures.Totals;
 import io.paxos.runtime.RelayThread;
@@ -29,9 +29,9 @@ final class ExchangeMetrics {
 
     private final HostRuntime<?> host;
     private final IntSupplier firstOtherGroup;
-    private final List<Metric> ofHost = metrics("paxos.groups.", HOST);
-    private final List<Metric> ofOtherGroups = tagged(OTHER, OtherGroupMetrics.OTHER);
-    private final Map<LocalNode, List<Metric>> ofReplicas = new WeakHashMap<>();
+    private final List<ScopedMetric> ofHost = metrics("paxos.groups.", HOST);
+    private final List<ScopedMetric> ofOtherGroups = tagged(OTHER, OtherGroupMetrics.OTHER);
+    private final Map<LocalNode, List<ScopedMetric>> ofReplicas = new WeakHashMap<>();
     private final Map<LocalNode, Totals> lastTotals = new WeakHashMap<>();
 
     private Map<Integer, ExchangeFigures> figures = Map.of();
@@ -42,27 +42,27 @@ final class ExchangeMetrics {
         this.firstOtherGroup = firstOtherGroup;
     }
 
-    List<Metric> ofHost() {
+    List<ScopedMetric> ofHost() {
         return current().containsKey(HOST) ? ofHost : List.of();
     }
 
-    List<Metric> ofOtherGroups() {
+    List<ScopedMetric> ofOtherGroups() {
         return current().containsKey(OTHER) ? ofOtherGroups : List.of();
     }
 
-    synchronized List<Metric> of(int group, LocalNode replica) {
+    synchronized List<ScopedMetric> of(int group, LocalNode replica) {
         return current().containsKey(group)
                 ? ofReplicas.computeIfAbsent(replica, absent -> tagged(group, group))
                 : List.of();
     }
 
-    private List<Metric> tagged(int key, Object tag) {
+    private List<ScopedMetric> tagged(int key, Object tag) {
         return metrics("paxos.group.", key).stream()
                 .map(metric -> metric.withTag("group", tag))
                 .toList();
     }
 
-    private List<Metric> metrics(String prefix, int key) {
+    private List<ScopedMetric> metrics(String prefix, int key) {
         Supplier<ExchangeFigures> now = () -> current().getOrDefault(key, ExchangeFigures.NONE);
         Supplier<Totals> totals = () -> now.get().totals();
         return List.of(

@@ -1,29 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import static io.paxos.Metric.flag;
-import static io.paxos.Metric.gauge;
-
-import io.paxos.health.MonitoredTask;
-import io.paxos.model.HoldName;
-import io.paxos.placement.PlacementSettings;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The gauges and counters of a {@link PaxosHost}. They have the names of {@link NodeMetrics}, and those of a replica
@@ -31,212 +10,33 @@ import org.slf4j.LoggerFactory;
  * Groups beyond {@link HostBuilder#meteredGroupsMax} share one summary, whose tag is {@code other}. Thread-safe.
  */
 public final class HostMetrics implements ServerMetrics {
-    private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
-    private static final int METERED_GROUPS_OF_LARGE_CLUSTER = 256;
-    private static final long FIGURES_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long SAMPLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private final HostMetricSet metrics;
 
-    private final HostRuntime<?> runtime;
-    private final List<Metric> ofHost;
-    private final List<Metric> ofTasks = NodeMetrics.taskMetrics(this::countFailing);
-    private final List<Metric> ofOtherGroups;
-    private final HostCounts counts;
-    private final MeasuredCapacity<?> sizes;
-    private final RecentFigures recent;
-    private final SplitPauses pauses = new SplitPauses();
-    private final ExchangeMetrics exchange;
-    private final ReplicaMetrics placement;
-    private final Map<LocalNode, ReplicaMetrics> replicas = new ConcurrentHashMap<>();
-    private final CopyOnWriteArrayList<NodeTimings> observers = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean isSampling = new AtomicBoolean();
-
-    // Only the core of group 0 uses these fields.
-    private long figuresNanos;
-    private long sampleNanos;
-
-    private HostMetrics(RunningHost<?> host) {
-        HostRuntime<?> runtime = host.runtime;
-        this.runtime = runtime;
-        this.counts = new HostCounts(runtime.placementNode);
-        this.sizes = new MeasuredCapacity<>(runtime);
-        this.exchange = new ExchangeMetrics(runtime, this::firstOtherGroup);
-        this.recent = new RecentFigures(counts::total);
-        this.placement = new ReplicaMetrics(0, runtime.placementNode);
-        List<Metric> models = new ArrayList<>(placement.source.all());
-        models.addAll(placement.source.readerMetrics(Set.of(new HoldName(OtherGroupMetrics.OTHER))));
-        models.add(placement.readiness());
-        this.ofOtherGroups = new OtherGroupMetrics(this::otherReplicas, counts::uptimeNanos).metricsLike(models);
-        this.ofHost = List.of(
-                flag("paxos.live", "1 if the node runs", () -> runtime.end() == null),
-                flag("paxos.ready", "1 if a command is likely to succeed", host.health::isReady),
-                gauge(
-                        "paxos.health.reasons",
-                        NodeMetrics.HEALTH_REASONS,
-                        () -> host.health.judge().reasons().size()),
-                flag(
-                        "paxos.clock.problem",
-                        NodeMetrics.CLOCK_PROBLEM,
-                        () -> !runtime.core.commitClock().problems().isEmpty()),
-                flag("paxos.witness.problem", NodeMetrics.WITNESS_PROBLEM, () -> runtime.replicas().stream()
-                        .anyMatch(replica ->
-                                !replica.node().runtime().witnessProblems().isEmpty())),
-                gauge("paxos.groups.hosted", "Replicas that run on this host", () -> runtime.replicas()
-                        .size()),
-                gauge("paxos.groups.led", "Groups that this host leads", () -> (double) runtime.groups().stream()
-                        .filter(group -> group.node().leader().equals(Optional.of(host.node())))
-                        .count()),
-                gauge("paxos.groups.awake", "Replicas that do not sleep", () -> runtime.core
-                        .ticks()
-                        .awakeReplicas()),
-                flag(
-                        "paxos.hostlog.paused",
-                        "1 if the host log cannot be written, so that each group forces alone",
-                        runtime.core.journals().log()::isPaused),
-                gauge(
-                        "paxos.relay.commands",
-                        "Commands in flight through this host's logs of groups",
-                        runtime.relay::openCommands),
-                gauge("paxos.relay.reads", "Open reads through this host's logs of groups", runtime.relay::openCalls),
-                gauge("paxos.groups.failed", "Replicas that have failed on this host", () -> runtime.problems()
-                        .size()),
-                gauge(
-                        "paxos.groups.moving",
-                        "Groups of the whole cluster that are moving",
-                        () -> countGroups(host, GroupLayout.State.MOVING)),
-                gauge(
-                        "paxos.groups.splitting",
-                        "Splits in progress in the whole cluster",
-                        () -> (double) host.layout().splits().stream()
-                                .filter(GroupSplit::isInProgress)
-                                .count()),
-                gauge(
-                        "paxos.groups.paused.seconds",
-                        "The longest current pause of keys by a split, in the whole cluster",
-                        () -> pauses.longestSeconds(runtime.placement(), counts.uptimeNanos())),
-                gauge(
-                        "paxos.groups.stopped",
-                        "Groups of the whole cluster that wait for a restore",
-                        () -> countGroups(host, GroupLayout.State.STOPPED)));
-    }
-
-    private double countFailing(MonitoredTask task) {
-        return (double) Stream.concat(
-                        Stream.of(runtime.tasks, runtime.placementNode.runtime().tasks()),
-                        replicas.keySet().stream().map(node -> node.runtime().tasks()))
-                .filter(tasks -> tasks.isFailing(task))
-                .count();
-    }
-
-    private static double countGroups(RunningHost<?> host, GroupLayout.State state) {
-        return (double) host.layout().groups().stream()
-                .filter(group -> group.state() == state)
-                .count();
-    }
-
-    static HostMetrics start(RunningHost<?> host) {
-        HostRuntime<?> runtime = host.runtime;
-        HostMetrics metrics = new HostMetrics(host);
-        runtime.setStartListener(metrics::add);
-        runtime.replicas().forEach(metrics::add);
-        var unused = runtime.placementNode.observe(new NodeTimings() {
-            @Override
-            public void sampled(NodeCounts ofPlacement) {
-                metrics.onTick(ofPlacement.uptimeNanos());
-            }
-        });
-        return metrics;
-    }
-
-    private void add(NodeHandle<?> group) {
-        LocalNode node = group.node();
-        if (replicas.putIfAbsent(node, new ReplicaMetrics(group.number(), node)) == null) {
-            HostCounts.Share share = counts.add(node);
-            var unused = node.observe(new ReplicaTimings(share));
-            node.runtime().runAtEnd(() -> {
-                replicas.remove(node);
-                share.retire();
-            });
-        }
+    HostMetrics(HostMetricSet metrics) {
+        this.metrics = metrics;
     }
 
     /** Returns all gauges and counters. The list changes with the replicas, their members and their holds. */
     @Override
     public List<Metric> all() {
-        List<Metric> all = new ArrayList<>(ofHost);
-        all.addAll(ofTasks);
-        all.addAll(exchange.ofHost());
-        Listing ofPlacement = placement.listing();
-        all.addAll(ofPlacement.shared);
-        all.addAll(ofPlacement.tagged);
-        int firstOther = firstOtherGroup();
-        // While the placement is replayed, more replicas can run than it lists.
-        groupsBelow(firstOther).stream()
-                .limit(meteredGroupsMax())
-                .map(group -> replicas.get(group.node()))
-                .filter(Objects::nonNull)
-                .forEach(replica -> {
-                    all.addAll(replica.listing().tagged);
-                    all.addAll(exchange.of(replica.group, replica.node));
-                });
-        if (firstOther < Integer.MAX_VALUE) {
-            all.addAll(ofOtherGroups);
-            all.addAll(exchange.ofOtherGroups());
-        }
-        return Collections.unmodifiableList(all);
-    }
-
-    /** A cluster of a size that older releases allow keeps all its series, because dashboards may use them. */
-    private int meteredGroupsMax() {
-
-        return runtime.configuration
-                .meteredGroupsMax()
-                .orElse(
-                        runtime.placement().isLarge()
-                                ? METERED_GROUPS_OF_LARGE_CLUSTER
-                                : PlacementSettings.LEVEL_1_GROUPS_MAX);
-    }
-
-    /** All hosts choose the same groups, because an alert counts the leaders of each one. */
-    private int firstOtherGroup() {
-        return runtime.placement().groups().keySet().stream()
-                .skip(meteredGroupsMax())
-                .findFirst()
-                .orElse(Integer.MAX_VALUE);
-    }
-
-    private List<? extends NodeHandle<?>> groupsBelow(int end) {
-        if (end == Integer.MAX_VALUE) {
-            return runtime.replicas();
-        }
-        List<NodeHandle<?>> running = new ArrayList<>();
-        runtime.placement().groups().headMap(end).keySet().forEach(number -> runtime.replica(number)
-                .ifPresent(running::add));
-        return running;
-    }
-
-    private List<LocalNode> otherReplicas() {
-        int firstOther = firstOtherGroup();
-        return replicas.values().stream()
-                .filter(replica -> replica.group >= firstOther)
-                .map(replica -> replica.node)
-                .toList();
+        return ScopedMetric.export(metrics.all());
     }
 
     /** Returns {@link NodeMetrics#figures} for the commands that were submitted through any replica of this host. */
     @Override
     public List<Metric> figures() {
-        return placement.source.figures();
+        return ScopedMetric.export(metrics.figures());
     }
 
     /** Returns the part of {@link #all} that sums up transactions and messages. It is empty until a replica has any. */
     public List<Metric> acrossGroups() {
-        return exchange.ofHost();
+        return ScopedMetric.export(metrics.acrossGroups());
     }
 
     /** Returns the sums over all replicas, including those that have ended. Group 0 does not count. */
     @Override
     public NodeCounts counts() {
-        return counts.total();
+        return metrics.counts();
     }
 
     /**
@@ -245,8 +45,7 @@ public final class HostMetrics implements ServerMetrics {
      * @return empty if no loaded replica runs here, or if the size is that of a snapshot and there is none
      */
     public OptionalLong stateBytes(int group) {
-        OptionalLong bytes = sizes.stateBytes(group);
-        return runtime.configuration.stateBytes() == null && bytes.orElse(0) == 0 ? OptionalLong.empty() : bytes;
+        return metrics.stateBytes(group);
     }
 
     /**
@@ -257,142 +56,6 @@ public final class HostMetrics implements ServerMetrics {
      */
     @Override
     public Runnable observe(NodeTimings timings) {
-        observers.add(Objects.requireNonNull(timings, "timings"));
-        runtime.tasks.onSuccess(MonitoredTask.OBSERVER);
-        return () -> observers.remove(timings);
-    }
-
-    private void onTick(long nowNanos) {
-        if (nowNanos - figuresNanos >= FIGURES_INTERVAL_NANOS) {
-            figuresNanos = nowNanos;
-            recent.onStatus();
-        }
-        if (nowNanos - sampleNanos >= SAMPLE_INTERVAL_NANOS && !observers.isEmpty() && !isSampling.getAndSet(true)) {
-            sampleNanos = nowNanos;
-            try {
-                var unused = runtime.runInBackground(this::sample);
-            } catch (RejectedExecutionException ignored) {
-                // The host is stopping.
-            }
-        }
-    }
-
-    private NodeCounts sample() {
-        NodeCounts total = counts.total();
-        report(observer -> observer.sampled(total));
-        isSampling.set(false);
-        return total;
-    }
-
-    private void report(Consumer<NodeTimings> measurement) {
-        for (NodeTimings observer : observers) {
-            try {
-                measurement.accept(observer);
-            } catch (RuntimeException | AssertionError | LinkageError thrown) {
-                if (observers.remove(observer)) {
-                    runtime.tasks.onFailure(MonitoredTask.OBSERVER, thrown);
-                    LOG.warn(
-                            "{}: a timing observer failed and was removed: {}",
-                            runtime.configuration.node(),
-                            thrown.toString(),
-                            thrown);
-                }
-            }
-        }
-    }
-
-    /** The metrics of a node, split into those of the host and those with the tag {@code group}. */
-    private record Listing(List<Metric> source, List<Metric> shared, List<Metric> tagged) {}
-
-    /** Selects and tags the metrics of one replica. It repeats that only after they have changed. */
-    private final class ReplicaMetrics {
-        private final int group;
-        private final LocalNode node;
-        private final NodeMetrics source;
-        private volatile Listing listing = new Listing(List.of(), List.of(), List.of());
-
-        ReplicaMetrics(int group, LocalNode node) {
-            this.group = group;
-            this.node = node;
-            this.source = new NodeMetrics(node, recent, counts::total);
-        }
-
-        Metric readiness() {
-            return flag("paxos.group.ready", "1 if the replica serves commands", () -> node.status()
-                    .isReady());
-        }
-
-        Listing listing() {
-            List<Metric> current = source.all();
-            Listing known = listing;
-            if (known.source.equals(current)) {
-                return known;
-            }
-            List<Metric> shared = new ArrayList<>();
-            List<Metric> tagged = new ArrayList<>();
-            tagged.add(readiness().withTag("group", group));
-            if (group != 0) {
-                tagged.add(gauge(
-                                "paxos.group.first.hashslot",
-                                "The first hash slot that the replica serves",
-                                () -> node.keys.served().first())
-                        .withTag("group", group));
-                tagged.add(gauge("paxos.group.hashslots", "Hash slots that the replica serves", () -> node.keys
-                                .served()
-                                .count())
-                        .withTag("group", group));
-            }
-            for (Metric metric : current) {
-                if (metric.scope() == Metric.Scope.HOST) {
-                    shared.add(metric);
-                } else if (metric.scope() == Metric.Scope.REPLICA) {
-                    tagged.add(metric.withTag("group", group));
-                }
-            }
-            Listing next = new Listing(current, shared, tagged);
-            listing = next;
-            return next;
-        }
-    }
-
-    /** Forwards the measurements of one replica. */
-    private final class ReplicaTimings implements NodeTimings {
-        private final HostCounts.Share share;
-
-        ReplicaTimings(HostCounts.Share share) {
-            this.share = share;
-        }
-
-        @Override
-        public void sampled(NodeCounts ofReplica) {
-            share.onActivity();
-        }
-
-        @Override
-        public void forced(long nanos, long bytes) {
-            report(observer -> observer.forced(nanos, bytes));
-        }
-
-        @Override
-        public void chosen(long nanos, int commands) {
-            report(observer -> observer.chosen(nanos, commands));
-        }
-
-        @Override
-        public void applied(long nanos, int commands) {
-            report(observer -> observer.applied(nanos, commands));
-        }
-
-        @Override
-        public void snapshotWritten(long nanos, long bytes) {
-            report(observer -> observer.snapshotWritten(nanos, bytes));
-        }
-
-        @Override
-        public void answered(long nanos, int commands) {
-            share.onActivity();
-            recent.answered(counts.uptimeNanos(), nanos, commands);
-            report(observer -> observer.answered(nanos, commands));
-        }
+        return metrics.observe(timings);
     }
 }

@@ -85,11 +85,13 @@ final class NodeMBean implements DynamicMBean {
     private Map<String, Metric> attributes() {
         List<Metric> all = new ArrayList<>(metrics.get());
         timers.forEach((timer, totals) -> {
-            all.add(Metric.counter(timer.metricName() + ".count", timer.description(), totals.count()::sum));
-            all.add(Metric.seconds(
-                    timer.metricName() + ".sum",
-                    timer.description(),
-                    () -> totals.nanos().sum() / 1e6));
+            all.add(ScopedMetric.counter(timer.metricName() + ".count", timer.description(), totals.count()::sum)
+                    .metric());
+            all.add(ScopedMetric.seconds(
+                            timer.metricName() + ".sum",
+                            timer.description(),
+                            () -> totals.nanos().sum() / 1e6)
+                    .metric());
         });
         Map<String, Metric> byKey = new TreeMap<>();
         all.forEach(metric -> byKey.put(metric.key(), metric));

@@ -75,7 +75,7 @@ final class OtherGroupMetrics {
             new Rule("paxos.apply.stalled", Math::max, each -> each.status.applyStalledMillis() / 1e3),
             new Rule("paxos.slots.lag", Math::max, each -> each.status.lagSlots()),
             new Rule("paxos.snapshot.bytes", Math::max, each -> each.status.snapshotBytes()),
-            new Rule("paxos.unknown.slots", Double::sum, each -> NodeMetrics.unknownSlotCount(each.status)),
+            new Rule("paxos.unknown.slots", Double::sum, each -> NodeMetricSet.unknownSlotCount(each.status)),
             new Rule("paxos.commands.pending", Double::sum, each -> each.counts.commandsWaiting()),
             new Rule("paxos.sessions", Double::sum, each -> each.node.gateway.sessionCount()),
             new Rule(
@@ -103,9 +103,9 @@ final class OtherGroupMetrics {
     }
 
     /** @param models the metrics of one node, without the tag {@code group}. They supply names and descriptions */
-    List<Metric> metricsLike(List<Metric> models) {
-        Map<String, Metric> byKey = new HashMap<>();
-        models.forEach(model -> byKey.put(model.key(), model));
+    List<ScopedMetric> metricsLike(List<ScopedMetric> models) {
+        Map<String, ScopedMetric> byKey = new HashMap<>();
+        models.forEach(model -> byKey.put(model.metric().key(), model));
         return IntStream.range(0, RULES.size())
                 .mapToObj(index -> Objects.requireNonNull(byKey.get(RULES.get(index).key))
                         .withValue(() -> valueAt(index))

@@ -12,7 +12,9 @@ import io.paxos.placement.Placement;
 import io.paxos.runtime.StallReport;
 import io.paxos.transport.Transport;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ApiAccess} inside the package of the API types. */
@@ -63,6 +65,17 @@ final class PackageAccess extends ApiAccess {
     @Override
     public List<String> stallReasonsOf(NodeStatus status) {
         return status.stallReasons();
+    }
+
+    @Override
+    public Metric metric(
+            String name,
+            boolean isCounter,
+            String unit,
+            Map<String, String> tags,
+            String description,
+            DoubleSupplier value) {
+        return new Metric(name, isCounter, unit, tags, description, value);
     }
 
     @Override

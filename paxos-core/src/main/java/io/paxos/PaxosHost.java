@@ -531,7 +531,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     public HostMetrics metrics() {
         synchronized (metricsLock) {
             if (metrics == null) {
-                metrics = HostMetrics.start(running);
+                metrics = new HostMetrics(HostMetricSet.start(running));
             }
             return metrics;
         }
