@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.figures.Markup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.figures.Markup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -91,10 +92,15 @@ final class ResultPage {
 
     String html() {
         Markup out = new Markup();
-        out.open("html", "xmlns", "http://www.w3.org/1999/xhtml", "lang", "en");
+        out.raw("<!DOCTYPE html>\n").open("html", "xmlns", "http://www.w3.org/1999/xhtml", "lang", "en");
         out.open("head").leaf("meta", "charset", "utf-8");
         out.leaf("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
-        out.element("title", "paxos-kv bench").element("style", style()).close().newLine();
+        out.element("title", "paxos-kv bench")
+                .open("style")
+                .raw(style())
+                .close()
+                .close()
+                .newLine();
         out.open("body").element("h1", "paxos-kv bench").newLine();
         writeList(out, facts);
         content.accept(out);
@@ -105,7 +111,7 @@ final class ResultPage {
                 "paxos-kv bench --help explains the figures, and docs/benchmarks.md their limits.",
                 "class",
                 "hint");
-        return out.close().close().finish();
+        return out.close().close().newLine().toString();
     }
 
     private static void writeList(Markup out, List<String> lines) {

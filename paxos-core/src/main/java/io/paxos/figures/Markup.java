@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.simulation.report;
+package io.paxos.figures;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -8,26 +8,26 @@ import java.util.Deque;
  * Writes HTML that is also well-formed XML. It escapes text and attributes, and replaces characters that parsers
  * refuse.
  */
-final class Markup {
+public final class Markup {
 
     private final StringBuilder out = new StringBuilder(1 << 16);
     private final Deque<String> open = new ArrayDeque<>();
 
     /** Opens an element. {@code attributes} alternates names and values. */
-    Markup open(String tag, String... attributes) {
+    public Markup open(String tag, String... attributes) {
         begin(tag, attributes).append('>');
         open.push(tag);
         return this;
     }
 
     /** Writes an element without content. */
-    Markup leaf(String tag, String... attributes) {
+    public Markup leaf(String tag, String... attributes) {
         begin(tag, attributes).append("/>");
         return this;
     }
 
     /** Writes an element that contains only text. */
-    Markup element(String tag, String text, String... attributes) {
+    public Markup element(String tag, String text, String... attributes) {
         return open(tag, attributes).text(text).close();
     }
 
@@ -42,24 +42,24 @@ final class Markup {
     }
 
     /** Closes the element that was opened last. */
-    Markup close() {
+    public Markup close() {
         out.append("</").append(open.pop()).append('>');
         return this;
     }
 
     /** Writes escaped text. */
-    Markup text(String text) {
+    public Markup text(String text) {
         escape(text);
         return this;
     }
 
-    Markup newLine() {
+    public Markup newLine() {
         out.append('\n');
         return this;
     }
 
-    /** Writes markup without escaping. Never pass unescaped text from a run. */
-    Markup raw(String markup) {
+    /** Writes markup without escaping. Never pass unescaped text from a run or a user. */
+    public Markup raw(String markup) {
         out.append(markup);
         return this;
     }
@@ -93,7 +93,7 @@ final class Markup {
     }
 
     /** Formats a number with at most one decimal, independently of the locale. */
-    static String number(double value) {
+    public static String number(double value) {
         long tenths = Math.round(value * 10);
         String sign = tenths < 0 ? "-" : "";
         long absoluteTenths = Math.abs(tenths);
@@ -101,7 +101,7 @@ final class Markup {
     }
 
     /** Formats microseconds as milliseconds, such as {@code 1234.567}. */
-    static String millis(long micros) {
+    public static String millis(long micros) {
         String fraction = Long.toString(1_000 + Math.floorMod(micros, 1_000L));
         return Math.floorDiv(micros, 1_000L) + "." + fraction.substring(1);
     }
