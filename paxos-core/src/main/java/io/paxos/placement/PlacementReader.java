@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
+import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
@@ -8,12 +9,8 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
-import io.paxos.model.MembershipCodec;
 import io.paxos.model.NodeId;
-import io.paxos.model.range.AllowedRange;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -27,20 +24,18 @@ import org.jspecify.annotations.Nullable;
  * {@link java.nio.BufferUnderflowException} at the end of the bytes.
  */
 final class PlacementReader {
-    private final ByteBuffer in;
+    private final FieldBuffer in;
 
     PlacementReader(byte[] bytes) {
-        this.in = ByteBuffer.wrap(bytes);
+        this.in = FieldBuffer.wrap(bytes);
     }
 
     void requireEnd() {
-        if (in.hasRemaining()) {
-            throw new IllegalArgumentException(in.remaining() + " bytes are left over");
-        }
+        in.requireEnd();
     }
 
     int u8() {
-        return Byte.toUnsignedInt(in.get());
+        return in.getByte();
     }
 
     int u32() {
@@ -52,34 +47,23 @@ final class PlacementReader {
     }
 
     boolean flag() {
-        return AllowedRange.require("flag", u8(), 0, 1) == 1;
+        return in.getBoolean();
     }
 
     <T extends Enum<T>> T constant(T[] constants) {
-        return constants[(int) AllowedRange.require("constant", u8(), 0, constants.length - 1)];
-    }
-
-    /** Reads a count of items. Each item needs at least one byte. */
-    private int count() {
-        return (int) AllowedRange.require("count", u32(), 0, in.remaining());
+        return in.getConstant(constants);
     }
 
     String text() {
-        byte[] bytes = new byte[count()];
-        in.get(bytes);
-        return new String(bytes, StandardCharsets.US_ASCII);
+        return new String(in.getBytes(), StandardCharsets.US_ASCII);
     }
 
     <T> @Nullable T optional(Supplier<T> reader) {
-        return flag() ? reader.get() : null;
+        return in.getOptional(reader);
     }
 
     <T> List<T> list(Supplier<T> reader) {
-        List<T> values = new ArrayList<>();
-        for (int left = count(); left > 0; left--) {
-            values.add(reader.get());
-        }
-        return values;
+        return in.getList(reader);
     }
 
     <K extends Comparable<K>, V> SortedMap<K, V> map(Supplier<Map.Entry<K, V>> reader) {
@@ -114,7 +98,7 @@ final class PlacementReader {
     }
 
     SortedMap<NodeId, List<String>> holdNames() {
-        return map(() -> Map.entry(node(), List.copyOf(list(this::text))));
+        return map(() -> Map.entry(node(), list(this::text)));
     }
 
     Report.Assignment assignment() {
@@ -122,7 +106,7 @@ final class PlacementReader {
     }
 
     FoundingId foundingId() {
-        return new FoundingId(u64(), u64());
+        return in.getFounding();
     }
 
     Founding founding() {
@@ -130,7 +114,7 @@ final class PlacementReader {
     }
 
     Membership membership() {
-        return MembershipCodec.decode(in);
+        return in.getMembership();
     }
 
     Ballot ballot() {

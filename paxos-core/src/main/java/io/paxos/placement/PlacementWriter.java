@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.placement;
 
+import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Membership;
-import io.paxos.model.MembershipCodec;
 import io.paxos.model.NodeId;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -17,60 +15,50 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the fields of {@link PlacementCodec}, in big-endian order. */
-@SuppressWarnings("EnumOrdinal") // the enums state that their order is part of the format
 final class PlacementWriter {
-    private ByteBuffer out = ByteBuffer.allocate(256);
-
-    private ByteBuffer withCapacityFor(int bytes) {
-        if (out.remaining() < bytes) {
-            out = ByteBuffer.allocate(2 * out.capacity() + bytes).put(out.flip());
-        }
-        return out;
-    }
+    private final FieldBuffer out = FieldBuffer.empty();
 
     byte[] toBytes() {
-        return Arrays.copyOf(out.array(), out.position());
+        return out.toArray();
     }
 
     PlacementWriter u8(int value) {
-        withCapacityFor(Byte.BYTES).put((byte) value);
+        out.putByte(value);
         return this;
     }
 
     PlacementWriter u32(int value) {
-        withCapacityFor(Integer.BYTES).putInt(value);
+        out.putInt(value);
         return this;
     }
 
     PlacementWriter u64(long value) {
-        withCapacityFor(Long.BYTES).putLong(value);
+        out.putLong(value);
         return this;
     }
 
     PlacementWriter flag(boolean value) {
-        return u8(value ? 1 : 0);
+        out.putBoolean(value);
+        return this;
     }
 
     PlacementWriter constant(Enum<?> value) {
-        return u8(value.ordinal());
+        out.putConstant(value);
+        return this;
     }
 
     PlacementWriter text(String ascii) {
-        u32(ascii.length()).withCapacityFor(ascii.length()).put(ascii.getBytes(StandardCharsets.US_ASCII));
+        out.putBytes(ascii.getBytes(StandardCharsets.US_ASCII));
         return this;
     }
 
     <T> PlacementWriter optional(@Nullable T value, Consumer<T> writer) {
-        flag(value != null);
-        if (value != null) {
-            writer.accept(value);
-        }
+        out.putOptional(value, writer);
         return this;
     }
 
     <T> PlacementWriter list(Collection<T> values, Consumer<T> writer) {
-        u32(values.size());
-        values.forEach(writer);
+        out.putList(values, writer);
         return this;
     }
 
@@ -113,7 +101,7 @@ final class PlacementWriter {
     }
 
     PlacementWriter membership(Membership membership) {
-        MembershipCodec.encode(membership, withCapacityFor(MembershipCodec.encodedLength(membership)));
+        out.putMembership(membership);
         return this;
     }
 

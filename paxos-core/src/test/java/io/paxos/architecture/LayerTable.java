@@ -95,7 +95,7 @@ final class LayerTable {
                         "driver"));
         // The simulator and the runtime both run the node, and do not know each other.
         MAY_USE.put("beat", Set.of("model", "message", "protocol", "transport", "driver", "node"));
-        MAY_USE.put("placement", Set.of("model", "split"));
+        MAY_USE.put("placement", Set.of("model", "message", "split"));
         MAY_USE.put("courier", Set.of("model", "session", "placement", "exchange"));
         MAY_USE.put("relay", Set.of("model", "message", "session", "placement", "exchange", "courier", "commit"));
         MAY_USE.put(

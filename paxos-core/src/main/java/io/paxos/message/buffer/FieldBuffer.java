@@ -6,6 +6,8 @@ import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipCodec;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.model.range.AllowedRange;
@@ -14,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
@@ -44,10 +47,9 @@ public final class FieldBuffer {
      */
     public static <T> T read(ByteBuffer bytes, Function<FieldBuffer, T> reader) {
         try {
-            T value = reader.apply(new FieldBuffer(bytes));
-            if (bytes.hasRemaining()) {
-                throw new IllegalArgumentException(bytes.remaining() + " bytes are left over");
-            }
+            var fields = new FieldBuffer(bytes);
+            T value = reader.apply(fields);
+            fields.requireEnd();
             return value;
         } catch (BufferUnderflowException | IllegalArgumentException | CorruptValueException malformed) {
             throw new MalformedFrameException("fields: " + malformed);
@@ -57,6 +59,13 @@ public final class FieldBuffer {
     /** Returns an instance that reads the bytes one field after another. Its methods throw unchecked exceptions. */
     public static FieldBuffer wrap(byte[] bytes) {
         return new FieldBuffer(ByteBuffer.wrap(bytes));
+    }
+
+    /** Throws an {@link IllegalArgumentException} unless all bytes have been read. */
+    public void requireEnd() {
+        if (buffer.hasRemaining()) {
+            throw new IllegalArgumentException(buffer.remaining() + " bytes are left over");
+        }
     }
 
     public byte[] toArray() {
@@ -130,7 +139,7 @@ public final class FieldBuffer {
         return new String(getBytes(), StandardCharsets.UTF_8);
     }
 
-    public <T> FieldBuffer putList(List<T> elements, Consumer<T> writer) {
+    public <T> FieldBuffer putList(Collection<T> elements, Consumer<T> writer) {
         putInt(elements.size());
         elements.forEach(writer);
         return this;
@@ -188,6 +197,14 @@ public final class FieldBuffer {
 
     public FoundingId getFounding() {
         return new FoundingId(getLong(), getLong());
+    }
+
+    public void putMembership(Membership membership) {
+        MembershipCodec.encode(membership, withSpace(MembershipCodec.encodedLength(membership)));
+    }
+
+    public Membership getMembership() {
+        return MembershipCodec.decode(buffer);
     }
 
     public void putCommand(Command command) {
