@@ -36,11 +36,13 @@ final class DeploymentOptions {
         return !noFormat;
     }
 
-    /** Enforces {@code --no-format}. Call this before anything creates the directory. */
-    void checkDirectory(Path data, boolean isUnformatted) throws LastingFailure {
+    /** Enforces {@code --no-format} before anything creates the directory. Returns whether this is the first start. */
+    boolean checkDirectory(Path data, boolean isHost) throws Main.OperatorException {
+        boolean isUnformatted = isHost ? DataDirectory.isUnformattedHost(data) : DataDirectory.isUnformatted(data);
         if (noFormat && isUnformatted) {
             throw new LastingFailure("--data: " + data + " holds no log, and --no-format is set. Mount the disk. If"
                     + " it is lost, start once with --rejoin and without --no-format");
         }
+        return isUnformatted;
     }
 }

@@ -90,8 +90,12 @@ final class FoundingOptions {
         }
     }
 
-    /** Returns whether these hosts could found the cluster. */
-    boolean fits(ClusterOption hosts) {
+    /** After the first start, the list of hosts may be too short to found a cluster. */
+    boolean mustJoin(ClusterOption hosts, boolean isFirstStart) {
+        return isEnabled() && !isFirstStart && !fits(hosts);
+    }
+
+    private boolean fits(ClusterOption hosts) {
         return hosts.voters().size() >= replicas();
     }
 

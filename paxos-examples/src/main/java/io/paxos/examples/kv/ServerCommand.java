@@ -348,11 +348,8 @@ final class ServerCommand implements Callable<Integer> {
 
     /** Returns this node's member address. */
     private ClusterOption.Address checkMembers(ClusterOption members) throws OperatorException {
-        boolean isFirstStart =
-                groups.isEnabled() ? DataDirectory.isUnformattedHost(data) : DataDirectory.isUnformatted(data);
-        // After the first start, the list may be too short to found a cluster.
-        join |= groups.isEnabled() && !isFirstStart && !groups.founding().fits(members);
-        deployment.checkDirectory(data, isFirstStart);
+        boolean isFirstStart = deployment.checkDirectory(data, groups.isEnabled());
+        join |= groups.founding().mustJoin(members, isFirstStart);
         boolean mustBeListed = !join && isFirstStart;
         checkProtocol(members, mustBeListed && !rejoin);
         ClusterOption.Address ownAddress = members.addresses().getOrDefault(id, mustBeListed ? null : advertise);

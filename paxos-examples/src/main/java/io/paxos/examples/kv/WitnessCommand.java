@@ -187,11 +187,8 @@ final class WitnessCommand implements Callable<Integer> {
                 List.of(deployment
                         .listenAddressOr(Objects.requireNonNullElse(listed, advertise))
                         .port()));
-        boolean isFirstStart =
-                founding.isEnabled() ? DataDirectory.isUnformattedHost(data) : DataDirectory.isUnformatted(data);
-        deployment.checkDirectory(data, isFirstStart);
-        // After the first start, the list may be too short to found a cluster.
-        join |= rejoin || (founding.isEnabled() && !isFirstStart && !founding.fits(members));
+        boolean isFirstStart = deployment.checkDirectory(data, founding.isEnabled());
+        join |= rejoin || founding.mustJoin(members, isFirstStart);
         return members;
     }
 
