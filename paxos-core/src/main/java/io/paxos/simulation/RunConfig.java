@@ -67,8 +67,10 @@ final class RunConfig {
     private final int readers;
     private final LeaseTerms leases;
     private final NodeId witness;
-    private final boolean hasTinyWitness;
+
+    /** The limit of a tiny witness, or 0. */
     private final long tinyWitnessBytes;
+
     private final PreferredLeaders preferredLeaders;
     private final LogRetention retention;
     private final ExchangeLimits exchangeLimits;
@@ -159,8 +161,8 @@ final class RunConfig {
             faults.add(FaultClass.WITNESS);
         }
         this.witness = has(FaultClass.WITNESS) && !overrides.hosts() ? new NodeId(voterCount) : NodeId.NONE;
-        this.hasTinyWitness = has(FaultClass.WITNESS) && separateRandom.nextBoolean();
-        this.tinyWitnessBytes = overrides.hosts() ? TINY_WITNESS_HOST_BYTES : TINY_WITNESS_BYTES;
+        long tinyBytes = overrides.hosts() ? TINY_WITNESS_HOST_BYTES : TINY_WITNESS_BYTES;
+        this.tinyWitnessBytes = has(FaultClass.WITNESS) && separateRandom.nextBoolean() ? tinyBytes : 0;
         this.exchangeLimits = overrides.exchange() ? DrawnLimits.draw(separateRandom) : ExchangeLimits.STANDARD;
     }
 
@@ -191,11 +193,11 @@ final class RunConfig {
 
     /** Returns whether a short absence of a full voter can fill a witness. */
     boolean hasTinyWitness() {
-        return hasTinyWitness;
+        return tinyWitnessBytes > 0;
     }
 
     LogRetention witnessRetention() {
-        return LogRetention.ofWitness(hasTinyWitness ? tinyWitnessBytes : 1L << 30, false);
+        return LogRetention.ofWitness(hasTinyWitness() ? tinyWitnessBytes : 1L << 30, false);
     }
 
     boolean hasStores() {
@@ -438,7 +440,7 @@ final class RunConfig {
         return voterCount + " nodes, " + (learners == 0 ? "" : learners + " learners, ") + quorums + ", alpha " + alpha
                 + ", " + clients + " clients"
                 + (openLoop ? " in an open loop" : "") + (hasRemoteClients ? ", half of them remote" : "")
-                + (hasTinyWitness ? ", a tiny witness" : "")
+                + (hasTinyWitness() ? ", a tiny witness" : "")
                 + (readers > 0 ? ", " + readers + " readers" : "")
                 + (has(FaultClass.LOG_READERS) ? ", " + retention : "")
                 + (leases.equals(LeaseTerms.OFF) ? "" : ", " + leases)
