@@ -4,8 +4,8 @@ package io.paxos.commit;
 import io.paxos.commit.run.TransactionItem;
 import io.paxos.commit.run.TransactionPort;
 import io.paxos.commit.run.TransactionRun;
-import io.paxos.exchange.ExchangeValidator;
 import io.paxos.model.HashSlots;
+import io.paxos.model.admission.Objection;
 import io.paxos.model.range.AllowedRange;
 import io.paxos.transaction.Transaction;
 import io.paxos.transaction.TransactionOutcome;
@@ -114,7 +114,7 @@ public final class TransactionBuilder implements Transaction {
         }
         if (size > BYTES_MAX) {
             next.complete(new TransactionOutcome.Refused(
-                    TransactionOutcome.Reason.TOO_LARGE, ExchangeValidator.TOO_LARGE + "it has " + size + " bytes"));
+                    TransactionOutcome.Reason.TOO_LARGE, Objection.TOO_LARGE + "it has " + size + " bytes"));
         } else if (!runner.start(started, size, timeout.toMillis(), next::complete)) {
             next.complete(
                     previous instanceof TransactionOutcome.Unknown

@@ -3,6 +3,7 @@ package io.paxos.driver;
 
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.SessionId;
+import io.paxos.model.admission.WitnessGate;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.CommandOutcome.Reason;
@@ -25,8 +26,7 @@ public final class NodeOutcomes {
             new Refused(Reason.LOST, "the command was not applied before its node restarted, and never will be");
 
     static final Refused WITNESS_FULL = new Refused(
-            Reason.OVERLOADED,
-            "a witness is full, because a full voter is down; the command never left this node. See the node's health");
+            Reason.OVERLOADED, WitnessGate.IS_FULL + "; the command never left this node. See the node's health");
 
     public static final Refused WITNESS =
             new Refused(Reason.CLOSED, "this node is a witness, and serves no client: use a full member");

@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 public record ExchangeValidator(
         Function<byte[], @Nullable Objection> validator, boolean isTransactional, int commandBytesMax) {
 
-    /** Begins the refusal of a transaction for its size. */
-    public static final String TOO_LARGE = "the transaction is too large: ";
-
     /**
      * Returns the commands of the application that begin new work. Is empty if the payload only continues work that its
      * group has accepted before.
@@ -55,7 +52,8 @@ public record ExchangeValidator(
     public @Nullable Objection objectionTo(Command command) {
         int bytesMax = commandBytesMax - (command.kind() == Command.Kind.TRANSACTION ? ExchangeCodec.SLACK_BYTES : 0);
         if (command.payload().length > bytesMax) {
-            return Objection.invalid(TOO_LARGE + command.payload().length + " bytes exceed the limit of " + bytesMax);
+            return Objection.invalid(
+                    Objection.TOO_LARGE + command.payload().length + " bytes exceed the limit of " + bytesMax);
         }
         try {
             return ExchangeCodec.decode(command) instanceof Submission submission

@@ -5,12 +5,12 @@ import io.paxos.exchange.ExchangeCodec;
 import io.paxos.exchange.ExchangeCommand.Part;
 import io.paxos.exchange.ExchangeCommand.Seniority;
 import io.paxos.exchange.ExchangeCommand.Submission;
-import io.paxos.exchange.ExchangeValidator;
 import io.paxos.exchange.TransactionReply;
 import io.paxos.exchange.TransactionReply.Status;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
+import io.paxos.model.admission.Objection;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.OutcomeQuery;
 import io.paxos.session.client.PendingCommand;
@@ -89,8 +89,7 @@ public final class TransactionRun {
         } else if (items.size() > Transaction.COMMANDS_MAX) {
             refuse(
                     Reason.TOO_LARGE,
-                    ExchangeValidator.TOO_LARGE + items.size() + " commands exceed the limit of "
-                            + Transaction.COMMANDS_MAX);
+                    Objection.TOO_LARGE + items.size() + " commands exceed the limit of " + Transaction.COMMANDS_MAX);
         } else {
             route(false);
         }
@@ -221,8 +220,7 @@ public final class TransactionRun {
     private void onRefused(CommandOutcome.Refused refused) {
         Reason reason =
                 switch (refused.reason()) {
-                    case INVALID ->
-                        refused.detail().contains(ExchangeValidator.TOO_LARGE) ? Reason.TOO_LARGE : Reason.INVALID;
+                    case INVALID -> Reason.INVALID;
                     case TOO_LARGE -> Reason.TOO_LARGE;
                     case OVERLOADED -> Reason.OVERLOADED;
                     case CLOSED -> Reason.CLOSED;

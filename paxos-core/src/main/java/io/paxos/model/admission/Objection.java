@@ -4,6 +4,9 @@ package io.paxos.model.admission;
 /** Why a command must not enter the log now. */
 public record Objection(Cause cause, String reason) {
 
+    /** Begins the reason if a transaction is refused for its size. Its sender recognizes this text. */
+    public static final String TOO_LARGE = "the transaction is too large: ";
+
     /** Decides what happens to the command. */
     public enum Cause {
         /** No later attempt can succeed. A message is returned to its sender. */

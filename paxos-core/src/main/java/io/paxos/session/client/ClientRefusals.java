@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session.client;
 
+import io.paxos.model.Command;
+import io.paxos.model.admission.Objection;
 import io.paxos.model.admission.WitnessGate;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
@@ -10,6 +12,9 @@ import io.paxos.session.client.CommandOutcome.Refused;
 
 /** The refusals that a remote client reports, with their texts. */
 public final class ClientRefusals {
+
+    /** Begins a rejection if a transaction is valid, and the cluster cannot run it yet. */
+    public static final String UNAVAILABLE = "transactions are unavailable: ";
 
     /** The client was closed before it sent the command. */
     public static final Refused CLOSED = new Refused(Reason.CLOSED, "the client was closed before it sent the command");
@@ -41,9 +46,20 @@ public final class ClientRefusals {
         };
     }
 
-    /** Returns the refusal of a command that the home has kept out of the log. */
-    static Refused byRejection(String detail) {
-        return new Refused(detail.equals(WitnessGate.FULL.reason()) ? Reason.OVERLOADED : Reason.INVALID, detail);
+    /**
+     * Returns the refusal of a command that the home has kept out of the log. The wire formats carry only a text, so
+     * this method derives the reason from it.
+     */
+    static Refused byRejection(Command.Kind kind, String detail) {
+        Reason reason = Reason.INVALID;
+        if (detail.equals(WitnessGate.FULL.reason())) {
+            reason = Reason.OVERLOADED;
+        } else if (kind == Command.Kind.TRANSACTION && detail.startsWith(UNAVAILABLE)) {
+            reason = Reason.NO_LEADER;
+        } else if (kind == Command.Kind.TRANSACTION && detail.contains(Objection.TOO_LARGE)) {
+            reason = Reason.TOO_LARGE;
+        }
+        return new Refused(reason, detail);
     }
 
     static Refused bySessionTable(SessionResult.Status status) {

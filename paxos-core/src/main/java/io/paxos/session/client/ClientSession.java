@@ -430,7 +430,7 @@ public final class ClientSession {
             // The sequence numbers from here on would be given to other commands. But a caller that timed out may still
             // query its outcome by one of these numbers. In that case, continue in a new session instead.
             retiring |= commands.hasReportedUnknownFrom(sequence);
-            commands.refuse(sequence, ClientRefusals.byRejection(detail));
+            commands.refuse(sequence, detail);
             windowSizeMax = 1;
             fenced = true;
         } else {

@@ -95,9 +95,10 @@ final class OpenCommands {
      * Refuses a command in flight, and queues all later ones again. Call this method only if no sent copy of these
      * commands can reach the log.
      */
-    void refuse(long sequence, CommandOutcome.Refused refusal) {
+    void refuse(long sequence, String detail) {
         requeueFrom(sequence + 1);
-        complete(Objects.requireNonNull(window.removeLast()), refusal);
+        PendingCommand rejected = Objects.requireNonNull(window.removeLast());
+        complete(rejected, ClientRefusals.byRejection(rejected.numberedCommand().kind(), detail));
     }
 
     /** Reports a command in flight as unknown, and gives its sequence to a command that closes the session. */

@@ -15,6 +15,7 @@ import io.paxos.UnknownOutcomeException;
 import io.paxos.examples.kv.Refusals.Limit;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.Decline;
+import io.paxos.model.admission.WitnessGate;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,7 +89,7 @@ final class LogErrors {
             if (String.valueOf(cause.getMessage()).contains(Decline.LOCKED.describe())) {
                 return RespReply.error("TRYAGAIN not applied: " + Decline.LOCKED.describe());
             }
-            if (String.valueOf(cause.getMessage()).contains("a witness is full")) {
+            if (String.valueOf(cause.getMessage()).contains(WitnessGate.IS_FULL)) {
                 return Limit.IN_FLIGHT.refusal("not applied: " + cause.getMessage());
             }
             return Limit.IN_FLIGHT.refusal("too many writes are in flight, not applied: " + cause.getMessage());

@@ -11,7 +11,6 @@ import io.paxos.session.client.ClientRefusals;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.OutcomeQuery;
 import io.paxos.session.client.PendingCommand;
-import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.GroupRoute;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -98,14 +97,7 @@ final class RemoteTransactionPort implements TransactionPort {
 
     @Override
     public void submit(int group, PendingCommand command) {
-        calls.submitToGroup(group, command.copyFor(outcome -> command.complete(withTransientReason(outcome))));
-    }
-
-    private static CommandOutcome withTransientReason(CommandOutcome outcome) {
-        return outcome instanceof CommandOutcome.Refused refused
-                        && refused.detail().startsWith(ClientMessage.Rejected.UNAVAILABLE)
-                ? new CommandOutcome.Refused(CommandOutcome.Reason.NO_LEADER, refused.detail())
-                : outcome;
+        calls.submitToGroup(group, command);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionUser;
+import io.paxos.session.client.ClientRefusals;
 import io.paxos.session.client.ClientSession;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.RetryBackoff;
@@ -98,8 +99,8 @@ final class SessionRouter implements ClientSession.Port {
         if (unsupportedSequence > 0) {
             long sequence = unsupportedSequence;
             unsupportedSequence = 0;
-            String text = ClientMessage.Rejected.UNAVAILABLE + links.get(home).node()
-                    + " runs an older release; upgrade all hosts";
+            String text =
+                    ClientRefusals.UNAVAILABLE + links.get(home).node() + " runs an older release; upgrade all hosts";
             session.onRejected(session.id(), sequence, true, text, nowMillis);
         }
     }

@@ -5,8 +5,8 @@ import io.paxos.exchange.ExchangeCodec;
 import io.paxos.exchange.ExchangeCommand;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
+import io.paxos.session.client.ClientRefusals;
 import io.paxos.transport.netty.ClientRight;
-import io.paxos.transport.netty.client.wire.ClientMessage;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +58,7 @@ final class TransactionGate {
             return false;
         }
         if (!host.hasTransactions()) {
-            prepare(session, sequence, ClientMessage.Rejected.UNAVAILABLE + "they are not enabled yet");
+            prepare(session, sequence, ClientRefusals.UNAVAILABLE + "they are not enabled yet");
             return false;
         }
         session.onAdmitted(sequence);
@@ -69,7 +69,7 @@ final class TransactionGate {
     private void prepare(EndpointSession session, long sequence, String problem) {
         CompletableFuture<Optional<String>> asked = session.preparationOf(sequence);
         if (asked != null && asked.isDone()) {
-            Optional<String> obstacle = asked.join().map(text -> ClientMessage.Rejected.UNAVAILABLE + text);
+            Optional<String> obstacle = asked.join().map(text -> ClientRefusals.UNAVAILABLE + text);
             session.reject(sequence, obstacle.orElse(problem));
             return;
         }

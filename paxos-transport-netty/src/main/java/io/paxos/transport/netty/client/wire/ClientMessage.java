@@ -118,10 +118,7 @@ public sealed interface ClientMessage {
      * @param neverForwarded true if, during this attachment, the endpoint has submitted neither this command nor a
      *     later one to the log
      */
-    record Rejected(SessionId session, long sequence, boolean neverForwarded, String text) implements ClientMessage {
-        /** Begins the text if a transaction is valid, and the cluster cannot run it yet. */
-        public static final String UNAVAILABLE = "transactions are unavailable: ";
-    }
+    record Rejected(SessionId session, long sequence, boolean neverForwarded, String text) implements ClientMessage {}
 
     /** Reads; each is answered once, in any order. */
     record Reads(List<ReadRequest> reads) implements ClientMessage {}
