@@ -3,7 +3,6 @@ package io.paxos;
 
 import io.paxos.apply.NodeAddress;
 import io.paxos.exchange.Exchange;
-import io.paxos.exchange.ExchangeCodec;
 import io.paxos.exchange.ExchangeCommand.Submission;
 import io.paxos.exchange.ExchangeValidator;
 import io.paxos.model.ClusterId;
@@ -186,10 +185,11 @@ final class NodeClientGateway implements ClientGateway {
         }
         var rules = new ExchangeValidator(
                 command -> validator.check(command).objection(), exchange.isTransactional(), commandBytesMax());
-        Objection objection = rules.objectionTo(transaction);
-        return objection == null && ExchangeCodec.decode(transaction) instanceof Submission submission
-                ? host.releases.objectionTo(submission.parts())
-                : objection;
+        return rules.objectionTo(
+                transaction,
+                decoded -> decoded instanceof Submission submission
+                        ? host.releases.objectionTo(submission.parts())
+                        : null);
     }
 
     @Override

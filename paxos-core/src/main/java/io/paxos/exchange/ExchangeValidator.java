@@ -48,20 +48,26 @@ public record ExchangeValidator(
                 : List.of();
     }
 
-    /** Returns why a {@code TRANSACTION} or {@code EXCHANGE} command must not enter the log, or null. */
-    public @Nullable Objection objectionTo(Command command) {
+    /**
+     * Returns why a {@code TRANSACTION} or {@code EXCHANGE} command must not enter the log, or null.
+     *
+     * @param furtherCheck gets the decoded payload if this class has no objection
+     */
+    public @Nullable Objection objectionTo(
+            Command command, Function<ExchangeCommand, @Nullable Objection> furtherCheck) {
         int bytesMax = commandBytesMax - (command.kind() == Command.Kind.TRANSACTION ? ExchangeCodec.SLACK_BYTES : 0);
         if (command.payload().length > bytesMax) {
             return Objection.invalid(
                     Objection.TOO_LARGE + command.payload().length + " bytes exceed the limit of " + bytesMax);
         }
+        ExchangeCommand decoded;
         try {
-            return ExchangeCodec.decode(command) instanceof Submission submission
-                    ? objectionTo(newCommandsOf(submission))
-                    : null;
+            decoded = ExchangeCodec.decode(command);
         } catch (MalformedFrameException malformed) {
             return Objection.invalid("the transaction is malformed: " + malformed.getMessage());
         }
+        Objection objection = decoded instanceof Submission ? objectionTo(newCommandsOf(decoded)) : null;
+        return objection == null ? furtherCheck.apply(decoded) : objection;
     }
 
     private @Nullable Objection objectionTo(List<byte[]> part) {
@@ -80,10 +86,10 @@ public record ExchangeValidator(
     /**
      * Returns an {@code EXCHANGE} command without an objection, in which the invalid parts and messages are marked.
      *
+     * @param decoded the payload of the command
      * @param temporary gets each objection that a later attempt can overcome. The result must then not enter the log
      */
-    public Command mark(Command command, Consumer<Objection> temporary) {
-        ExchangeCommand decoded = ExchangeCodec.decode(command);
+    public Command mark(Command command, ExchangeCommand decoded, Consumer<Objection> temporary) {
         if (decoded instanceof Requests all) {
             return mark(command, all, temporary);
         }

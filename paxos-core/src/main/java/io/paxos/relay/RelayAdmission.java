@@ -2,6 +2,7 @@
 package io.paxos.relay;
 
 import io.paxos.exchange.ExchangeCodec;
+import io.paxos.exchange.ExchangeCommand;
 import io.paxos.exchange.ExchangeCommand.Delivery;
 import io.paxos.exchange.ExchangeValidator;
 import io.paxos.model.Command;
@@ -46,45 +47,50 @@ final class RelayAdmission {
     static @Nullable Objection check(RelayTarget replica, Command command, int statedRelease, List<Command> accepted) {
         // This comes first, because the replica's older code may take the command for an invalid one.
         Objection objection = statedRelease > replica.release() ? replica.objectionToRelease(statedRelease) : null;
-        if (objection == null) {
-            objection = objectionToContent(replica, command);
-        }
-        if (objection == null
-                && replica.isWitnessFull()
-                && !newCommandsOf(command).isEmpty()) {
-            objection = WitnessGate.FULL;
-        }
         if (objection != null) {
             return objection;
         }
-        if (command.kind() != Command.Kind.EXCHANGE) {
-            accepted.add(command);
-            return null;
-        }
-        List<Objection> temporary = new ArrayList<>(0);
-        Command marked = validatorOf(replica).mark(command, temporary::add);
-        if (!marked.equals(command) && replica.isOutdated() && ExchangeCodec.decode(command) instanceof Delivery) {
-            return OUTDATED;
-        }
-        if (!temporary.isEmpty()) {
-            return temporary.get(0);
-        }
-        accepted.add(marked);
-        return null;
+        return switch (CommandRules.of(command.kind()).content()) {
+            case NOTHING -> accept(command, accepted);
+            case ONE_COMMAND -> checkOne(replica, command, accepted);
+            case CARRIED_COMMANDS ->
+                validatorOf(replica).objectionTo(command, payload -> checkCarried(replica, command, payload, accepted));
+        };
     }
 
-    private static @Nullable Objection objectionToContent(RelayTarget replica, Command command) {
+    private static @Nullable Objection checkOne(RelayTarget replica, Command command, List<Command> accepted) {
         int bytes = command.payload().length;
-        return switch (CommandRules.of(command.kind()).content()) {
-            case NOTHING -> null;
-            case CARRIED_COMMANDS -> validatorOf(replica).objectionTo(command);
-            // A command that another replica has accepted can exceed this one's limit.
-            case ONE_COMMAND ->
-                bytes > replica.commandBytesMax()
-                        ? Objection.invalid(ClientRefusals.tooLarge(bytes, replica.commandBytesMax())
-                                .detail())
-                        : replica.validate(command.payload());
-        };
+        // A command that another replica has accepted can exceed this one's limit.
+        if (bytes > replica.commandBytesMax()) {
+            return Objection.invalid(
+                    ClientRefusals.tooLarge(bytes, replica.commandBytesMax()).detail());
+        }
+        Objection objection = replica.validate(command.payload());
+        if (objection != null) {
+            return objection;
+        }
+        return replica.isWitnessFull() ? WitnessGate.FULL : accept(command, accepted);
+    }
+
+    private static @Nullable Objection checkCarried(
+            RelayTarget replica, Command command, ExchangeCommand payload, List<Command> accepted) {
+        if (replica.isWitnessFull() && !ExchangeValidator.newCommandsOf(payload).isEmpty()) {
+            return WitnessGate.FULL;
+        }
+        if (command.kind() != Command.Kind.EXCHANGE) {
+            return accept(command, accepted);
+        }
+        List<Objection> temporary = new ArrayList<>(0);
+        Command marked = validatorOf(replica).mark(command, payload, temporary::add);
+        if (!marked.equals(command) && replica.isOutdated() && payload instanceof Delivery) {
+            return OUTDATED;
+        }
+        return temporary.isEmpty() ? accept(marked, accepted) : temporary.get(0);
+    }
+
+    private static @Nullable Objection accept(Command command, List<Command> accepted) {
+        accepted.add(command);
+        return null;
     }
 
     private static ExchangeValidator validatorOf(RelayTarget replica) {

@@ -198,8 +198,9 @@ class MessageTablesTest {
         byte[] payload = ExchangeCodec.encode(new Delivery(new Sender(1, 0), TO_TWO, next(one, TO_TWO), 5));
         var command = new Command(Command.Kind.EXCHANGE, new SessionId(0, 1), 1, 2, 0, payload);
 
-        var marked = (Delivery) ExchangeCodec.decode(
-                new ExchangeValidator(each -> Objection.invalid("no"), true, 1 << 20).mark(command, temporary -> {}));
+        var marked =
+                (Delivery) ExchangeCodec.decode(new ExchangeValidator(each -> Objection.invalid("no"), true, 1 << 20)
+                        .mark(command, ExchangeCodec.decode(command), temporary -> {}));
 
         assertEquals(Envelope.Type.REJECTED, marked.messages().get(0).type());
         assertEquals(5, marked.pressure());
