@@ -47,7 +47,7 @@ record ExchangeFigures(
      * because its group may have ended them long ago.
      */
     static @Nullable ExchangeFigures of(LocalNode replica) {
-        Exchange exchange = replica.runtime().exchange();
+        Exchange exchange = replica.rules().exchange();
         ExchangeStatus status = exchange.status();
         if (status == null) {
             return null;

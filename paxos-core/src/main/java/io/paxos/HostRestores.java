@@ -144,7 +144,7 @@ final class HostRestores {
     boolean isExchangeInUse() {
         return host.placement().hasExchange()
                 || host.groups().stream()
-                        .anyMatch(group -> group.node().runtime().exchange().tables() != null);
+                        .anyMatch(group -> group.node().rules().exchange().tables() != null);
     }
 
     /** Returns whether the cluster, or the source of one of the groups, has used transactions or messages. */

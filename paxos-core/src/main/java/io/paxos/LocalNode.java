@@ -3,6 +3,7 @@ package io.paxos;
 
 import static io.paxos.ApiAccess.api;
 
+import io.paxos.apply.GroupRules;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.health.MonitoredTask;
 import io.paxos.model.CommitTimes;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalNode {
     private final CheckedConfiguration configuration;
     private final NodeRuntime runtime;
+    private final GroupRules rules;
     private final boolean isHosted;
     private final OutcomeMapper outcomeMapper;
     final CommandSubmitter submitter;
@@ -50,17 +52,18 @@ final class LocalNode {
     private final StatusSource statusSource;
     private final Semaphore watchCapacity = new Semaphore(NodeWatch.WATCHES_MAX);
 
-    LocalNode(CheckedConfiguration configuration, NodeRuntime runtime, boolean isHosted) {
+    LocalNode(CheckedConfiguration configuration, StartedNode started, boolean isHosted) {
         this.isHosted = isHosted;
         this.configuration = configuration;
-        this.runtime = runtime;
+        this.runtime = started.runtime();
+        this.rules = started.rules();
         this.statusSource = new StatusSource(runtime, configuration.transport());
         this.outcomeMapper = new OutcomeMapper(this::health);
         this.keys = new MachineKeys(
                 configuration.stateMachine(),
                 configuration.cluster(),
-                runtime.ranges(),
-                runtime.exchange().reads(),
+                rules.ranges(),
+                rules.exchange().reads(),
                 runtime.inFlight());
         this.validator = new CommandValidator(configuration.stateMachine(), keys, runtime);
         this.submitter = new CommandSubmitter(configuration, runtime, outcomeMapper, validator);
@@ -71,7 +74,7 @@ final class LocalNode {
                 runtime.clients(),
                 validator,
                 logReader,
-                runtime.exchange(),
+                rules.exchange(),
                 runtime.commitClock(),
                 (level, queries, timeoutMillis, receiver) -> runtime.read(
                         LocalRead.taskOf(level, timeoutMillis, new QueryBatch(keys, queries, receiver, outcomeMapper)),
@@ -90,6 +93,10 @@ final class LocalNode {
 
     NodeRuntime runtime() {
         return runtime;
+    }
+
+    GroupRules rules() {
+        return rules;
     }
 
     NodeId node() {
@@ -160,7 +167,7 @@ final class LocalNode {
         return this.<@Nullable Void>read(
                 ReadLevel.LINEARIZABLE,
                 () -> {
-                    runtime.exchange().reads().useNoKeys();
+                    rules.exchange().reads().useNoKeys();
                     return null;
                 },
                 timeout);

@@ -95,12 +95,12 @@ record NodeHandle<M extends StateMachine>(
 
     @Override
     public @Nullable GroupRange range() {
-        return runtime().ranges().range();
+        return node.rules().ranges().range();
     }
 
     @Override
     public @Nullable Fork takeFork() {
-        return runtime().ranges().takeFork();
+        return node.rules().ranges().takeFork();
     }
 
     @Override
@@ -110,7 +110,7 @@ record NodeHandle<M extends StateMachine>(
 
     @Override
     public void setCourier(Runnable wake) {
-        runtime().exchange().setCourier(wake);
+        node.rules().exchange().setCourier(wake);
     }
 
     @Override

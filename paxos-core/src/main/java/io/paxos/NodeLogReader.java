@@ -348,7 +348,7 @@ final class NodeLogReader implements LogReader {
         private void onSlots(Position from, LogAnswer.Slots slots) {
             LogSlice.Page read;
             try {
-                read = slots.slice().pageFrom(from, runtime.events());
+                read = slots.slice().pageFrom(from, runtime.events(), node.rules());
             } catch (IOException failure) {
                 if (!hasWarnedOfEvents.getAndSet(true)) {
                     LOG.warn(

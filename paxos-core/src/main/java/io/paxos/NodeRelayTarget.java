@@ -54,7 +54,7 @@ record NodeRelayTarget(LocalNode node, CheckExecutor checks) implements RelayTar
 
     @Override
     public Exchange exchange() {
-        return node.runtime().exchange();
+        return node.rules().exchange();
     }
 
     @Override

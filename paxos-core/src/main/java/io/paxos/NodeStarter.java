@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.apply.GroupRules;
 import io.paxos.apply.NodeAddress;
+import io.paxos.exchange.ExchangeLimits;
 import io.paxos.host.HostPlatform;
 import io.paxos.instance.UsedMachines;
 import io.paxos.journal.Journal;
@@ -20,6 +22,7 @@ import io.paxos.runtime.FreeSpace;
 import io.paxos.runtime.FreeSpaceGauge;
 import io.paxos.runtime.NodeComponents;
 import io.paxos.runtime.NodeRuntime;
+import io.paxos.runtime.RelayThread;
 import io.paxos.runtime.ThreadSource;
 import io.paxos.snapshot.DivergenceMarker;
 import io.paxos.storage.FileStorage;
@@ -42,8 +45,8 @@ final class NodeStarter {
     private NodeStarter() {}
 
     /** Starts a lone node. */
-    static NodeRuntime start(CheckedConfiguration configuration) {
-        NodeRuntime runtime = start(
+    static StartedNode start(CheckedConfiguration configuration) {
+        StartedNode started = start(
                 configuration,
                 NodeEnvironment.alone(configuration.node()).with(NodeTime.alone(configuration.newCommitClock())),
                 JournalOptions.DEFAULT,
@@ -51,9 +54,9 @@ final class NodeStarter {
         StateMachine machine = configuration.stateMachine();
         UsedMachines.reassign(machine, "the node in " + configuration.directory());
         if (machine instanceof DiskStateMachine) { // Its next open() replaces its state.
-            runtime.runAtEnd(() -> UsedMachines.forget(machine));
+            started.runtime().runAtEnd(() -> UsedMachines.forget(machine));
         }
-        return runtime;
+        return started;
     }
 
     /**
@@ -69,7 +72,7 @@ final class NodeStarter {
     }
 
     /** Starts a node with its own threads, whose configuration decides about its directory and its vote. */
-    static NodeRuntime start(
+    static StartedNode start(
             CheckedConfiguration configuration,
             NodeEnvironment environment,
             JournalOptions options,
@@ -84,7 +87,7 @@ final class NodeStarter {
             checkMembers(configuration, journal.recovered());
             claimMachine(configuration);
             var freeSpace = new FreeSpaceGauge(DirectoryProbes.freeBytes(measuredDirectory));
-            NodeRuntime runtime = assemble(
+            StartedNode started = assemble(
                     configuration,
                     new FileStorage(configuration.directory()),
                     journal,
@@ -92,12 +95,12 @@ final class NodeStarter {
                     environment,
                     ThreadSource.OWN);
             recordStoreVolume(configuration);
-            return runtime;
+            return started;
         });
     }
 
     /** Starts a node on a directory that its host has prepared. */
-    static NodeRuntime startReplica(
+    static StartedNode startReplica(
             CheckedConfiguration configuration,
             Storage storage,
             HostPlatform.ReplicaParts parts,
@@ -110,16 +113,17 @@ final class NodeStarter {
                 () -> assemble(configuration, storage, journal, freeSpace, parts.environment(), threads));
     }
 
-    private static NodeRuntime run(
-            CheckedConfiguration configuration, Journal journal, Supplier<NodeRuntime> assembly) {
+    private static StartedNode run(
+            CheckedConfiguration configuration, Journal journal, Supplier<StartedNode> assembly) {
         NodeRuntime runtime = null;
         try {
-            runtime = assembly.get();
+            StartedNode started = assembly.get();
+            runtime = started.runtime();
             DirectoryProbes.newestSnapshotMillis(configuration.directory())
                     .ifPresent(runtime.instruments()::onSnapshotFound);
             runtime.clients().advertise(new NodeAddress("", configuration.clientAddress()));
             runtime.start();
-            return runtime;
+            return started;
         } catch (IOException failed) {
             throw new NodeStartException("the transport cannot be opened: " + messageOf(failed), failed);
         } catch (UncheckedIOException failed) {
@@ -162,7 +166,7 @@ final class NodeStarter {
         }
     }
 
-    private static NodeRuntime assemble(
+    private static StartedNode assemble(
             CheckedConfiguration configuration,
             Storage storage,
             Journal journal,
@@ -171,19 +175,23 @@ final class NodeStarter {
             ThreadSource threads) {
         try {
             var machine = StateMachineAdapter.of(configuration.stateMachine(), configuration.directory());
+            var rules = new GroupRules(machine, configuration.cluster(), ExchangeLimits.STANDARD);
             var runtime = new NodeRuntime(new NodeComponents(
                     configuration.settings(),
                     journal,
                     storage,
                     configuration.transport(),
                     machine,
+                    rules,
                     configuration.completionExecutor(),
                     new ListenerAdapter(configuration.listener(), configuration.transport()),
                     freeSpace,
                     environment,
                     threads));
             machine.reportTo(runtime.tasks());
-            return runtime;
+            rules.exchange().setClock(RelayThread::nowMillis);
+            runtime.runAtEnd(rules.ranges()::releaseFork);
+            return new StartedNode(runtime, rules);
         } catch (DivergenceMarker.MarkedStoreException refused) {
             throw new NodeStartException("directory " + refused.getMessage());
         } catch (IOException failed) {

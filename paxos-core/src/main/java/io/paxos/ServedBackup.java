@@ -105,7 +105,7 @@ final class ServedBackup {
         return node.read(
                 level,
                 () -> {
-                    node.runtime().exchange().reads().useNoKeys();
+                    node.rules().exchange().reads().useNoKeys();
                     return NO_BYTES;
                 },
                 timeout);

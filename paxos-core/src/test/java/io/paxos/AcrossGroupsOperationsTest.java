@@ -290,10 +290,9 @@ class AcrossGroupsOperationsTest {
             host.log(1).submit(new byte[2]).join();
             hosts.leader(1).node().backup(home.resolve("before"));
             host.log(1).submit(new byte[1]).join();
-            hosts.await("the outbox is empty", () -> !Internals.runtimeOf(
-                            hosts.leader(1).node())
-                    .exchange()
-                    .hasWork());
+            hosts.await(
+                    "the outbox is empty",
+                    () -> !Internals.rulesOf(hosts.leader(1).node()).exchange().hasWork());
             hosts.leader(1).node().backup(home.resolve("after"));
 
             assertFalse(new RestoreSource(home.resolve("before")).usesExchange(1, warning -> {}));

@@ -90,7 +90,7 @@ class AcrossGroupsTest {
         try (var hosts = start(3)) {
             PaxosHost<Accounts> host = hosts.host(2);
             host.submit(add(ANN, 10)).join();
-            assertNull(Internals.runtimeOf(hosts.leader(1).node()).exchange().tables());
+            assertNull(Internals.rulesOf(hosts.leader(1).node()).exchange().tables());
 
             Transaction payment = transfer(host, ANN, BOB, 3).add(add(AMY, 1)).add(get(BOB));
             assertEquals(
@@ -178,8 +178,8 @@ class AcrossGroupsTest {
 
             hosts.await("all messages end", () -> balance(host, ANN) == 940 && balance(host, BOB) == 20);
             hosts.await("the outboxes are empty", () -> host.groups().stream()
-                    .noneMatch(group ->
-                            Internals.runtimeOf(group.node()).exchange().hasWork()));
+                    .noneMatch(
+                            group -> Internals.rulesOf(group.node()).exchange().hasWork()));
             assertEquals(
                     List.of(940L, 20L, 20L),
                     Stream.of(ANN, AMY, BOB).map(name -> balance(host, name)).toList());
@@ -217,7 +217,7 @@ class AcrossGroupsTest {
 
             cluster.await(
                     "the outbox is empty",
-                    () -> !Internals.runtimeOf(node).exchange().hasWork());
+                    () -> !Internals.rulesOf(node).exchange().hasWork());
             assertEquals(
                     List.of(7L, 2L, 1L),
                     Stream.of(ANN, BOB, "treasury")

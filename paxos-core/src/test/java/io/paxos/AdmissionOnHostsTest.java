@@ -233,7 +233,7 @@ class AdmissionOnHostsTest {
                     transaction instanceof TransactionOutcome.Refused
                             || transaction instanceof TransactionOutcome.Unknown,
                     transaction::toString);
-            cluster.await("the end of the transaction", () -> Internals.runtimeOf(
+            cluster.await("the end of the transaction", () -> Internals.rulesOf(
                             cluster.leader(1).node())
                     .exchange()
                     .tables()

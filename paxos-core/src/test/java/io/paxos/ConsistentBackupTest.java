@@ -243,7 +243,7 @@ class ConsistentBackupTest {
             try {
                 isForking.join();
                 isFork.set(false);
-                assertTrue(Internals.runtimeOf(hosts.leader(2).node())
+                assertTrue(Internals.rulesOf(hosts.leader(2).node())
                         .ranges()
                         .range()
                         .isSplitting());

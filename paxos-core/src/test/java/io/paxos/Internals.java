@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.apply.GroupRules;
 import io.paxos.runtime.NodeRuntime;
 
 /** Gives the tests of any package the objects behind the API types. */
@@ -13,6 +14,10 @@ final class Internals {
 
     static NodeRuntime runtimeOf(PaxosNode node) {
         return node.local().runtime();
+    }
+
+    static GroupRules rulesOf(PaxosNode node) {
+        return node.local().rules();
     }
 
     static HostRuntime<?> runtimeOf(PaxosHost<?> host) {

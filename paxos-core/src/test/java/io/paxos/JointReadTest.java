@@ -99,7 +99,7 @@ class JointReadTest {
                         .add(Accounts.add(ANN, 1))
                         .add(Accounts.add(BOB, 1))
                         .commit(TIMEOUT);
-                hosts.await("the lock is taken", () -> Internals.runtimeOf(
+                hosts.await("the lock is taken", () -> Internals.rulesOf(
                                 hosts.leader(1).node())
                         .exchange()
                         .reads()
@@ -176,7 +176,7 @@ class JointReadTest {
                     .query(new ReadLevel(ReadLevel.Kind.LINEARIZABLE, 0, 0, soon, true), Codec.STRING.encode(ANN))
                     .join();
 
-            assertNull(Internals.runtimeOf(hosts.leader(1).node()).exchange().tables());
+            assertNull(Internals.rulesOf(hosts.leader(1).node()).exchange().tables());
         }
     }
 

@@ -43,9 +43,8 @@ class StoresAcrossGroupsTest {
 
     private static void awaitBalances(TestHostCluster<?> hosts, long ann, long bob) {
         hosts.await("the outboxes are empty", () -> Stream.of(1, 2)
-                .noneMatch(group -> Internals.runtimeOf(hosts.leader(group).node())
-                        .exchange()
-                        .hasWork()));
+                .noneMatch(group ->
+                        Internals.rulesOf(hosts.leader(group).node()).exchange().hasWork()));
         hosts.await("the balances are " + ann + " and " + bob, () -> transfer(hosts.host(1), ANN, BOB, 0)
                 .commit(TIMEOUT)
                 .join()
@@ -57,7 +56,7 @@ class StoresAcrossGroupsTest {
     private static boolean shows(PaxosHost<?> host, int group, Predicate<ExchangeStatus> condition) {
         return host.groups().stream()
                 .filter(replica -> replica.number() == group)
-                .map(replica -> Internals.runtimeOf(replica.node()).exchange().status())
+                .map(replica -> Internals.rulesOf(replica.node()).exchange().status())
                 .anyMatch(status -> status != null && condition.test(status));
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.exchange.ReadGuard;
 import io.paxos.model.Founding;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
@@ -101,14 +100,14 @@ public sealed interface ApplyTask {
          * @param leaseEndMillis when the permission to read expires, by the driver's clock. It comes from a leader
          *     lease or a reused read index. 0 if the read relies on neither
          * @param freshAsOfMillis when the state was last known to be current, by the same clock; -1 if unknown
-         * @param lock what held the read back at its last run, or null
+         * @param delayed null unless the rules have delayed the read at its last run
          * @param inFlight the proposals that a local reader must check, because they may be chosen
          */
         public record Ready(
                 ReadTask read,
                 long leaseEndMillis,
                 long freshAsOfMillis,
-                ReadGuard.@Nullable Wait lock,
+                LogRules.@Nullable DelayedRead delayed,
                 List<Proposal> inFlight) {
 
             private long lastSlotInFlight() {
@@ -126,32 +125,32 @@ public sealed interface ApplyTask {
         public ReadBatchResult readAll(LogApplier state, LongSupplier clock) {
             long appliedSlot = state.applied();
             long stateSlot = state.stateSlot();
-            ReadGuard guard = state.exchange().reads();
+            LogRules rules = state.rules();
             List<ReadTask> readsToRepeat = new ArrayList<>();
             List<ReadBatchResult.HeldBack> heldBack = new ArrayList<>();
             for (Ready each : ready) {
                 if (each.read.time() != null) {
-                    state.readAtTime(each.read);
+                    rules.runReadAtTime(each.read, state);
                     continue;
                 }
                 ReadTask.Reader reader = each.read.reader();
-                ReadGuard.Wait lock = null;
+                LogRules.DelayedRead delayed = null;
                 boolean counts = true;
                 if (each.lastSlotInFlight() > appliedSlot) {
                     counts = stateSlot == appliedSlot
-                            && !guard.hasLocks()
+                            && !rules.hasLocks()
                             && state.inFlight().run(reader::read, each.inFlight, appliedSlot);
                 } else if (each.read.isCurrent()) {
-                    lock = guard.run(reader::read, each.lock, appliedSlot, stateSlot);
+                    delayed = each.delayed == null ? rules.runRead(each.read, state) : each.delayed.retry();
                 } else {
                     reader.read();
                 }
                 long nowMillis = clock.getAsLong();
                 if (each.leaseEndMillis != 0 && nowMillis >= each.leaseEndMillis) {
                     readsToRepeat.add(each.read); // another member may lead, or the state may be too old
-                } else if (lock != null || !counts) {
+                } else if (delayed != null || !counts) {
                     long slot = counts ? appliedSlot + 1 : each.lastSlotInFlight();
-                    heldBack.add(new ReadBatchResult.HeldBack(each.read, slot, lock));
+                    heldBack.add(new ReadBatchResult.HeldBack(each.read, slot, delayed));
                 } else {
                     reader.answered(stateSlot, ageOf(each, nowMillis));
                 }

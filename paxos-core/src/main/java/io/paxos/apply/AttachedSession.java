@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.exchange.TransactionId;
+import io.paxos.exchange.Admission;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
+import io.paxos.session.SessionTable;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +22,8 @@ final class AttachedSession {
     private List<SessionResult> results = new ArrayList<>();
     private long gap;
 
-    /** The transaction whose lock has postponed the session's next command, or null. */
-    @Nullable
-    TransactionId awaited;
+    /** Null unless the rules have postponed the session's next command. */
+    Admission.@Nullable Waits awaited;
 
     /** @param receiver null for the node's own session, whose results go to the driver */
     AttachedSession(SessionId id, long boot, @Nullable SessionReceiver receiver) {
@@ -43,6 +43,13 @@ final class AttachedSession {
     @Nullable
     SessionReceiver receiver() {
         return receiver;
+    }
+
+    /** Sends the receiver the session's state in the table. */
+    void reportState(SessionTable sessions) {
+        if (receiver != null) {
+            receiver.attached(sessions.nextSequence(id, boot), sessions.resultsOf(id, boot));
+        }
     }
 
     boolean hasUpdates() {

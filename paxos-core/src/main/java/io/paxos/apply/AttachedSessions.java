@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.exchange.TransactionId;
+import io.paxos.exchange.Admission;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
+import io.paxos.session.SessionTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,8 +92,8 @@ final class AttachedSessions {
         }
     }
 
-    void onPostponed(AttachedSession session, TransactionId owner) {
-        session.awaited = owner;
+    void onPostponed(AttachedSession session, Admission.Waits wait) {
+        session.awaited = wait;
         postponed.add(session);
     }
 
@@ -104,12 +104,14 @@ final class AttachedSessions {
     }
 
     /** Reports a gap to each postponed session whose lock has ended, so that it sends its commands again. */
-    void resumePostponed(ReplicatedTables tables) {
+    void resumePostponed(SessionTable sessions) {
+        if (postponed.isEmpty()) {
+            return;
+        }
         postponed.removeIf(session -> {
-            TransactionId owner = session.awaited;
-            if (owner != null && (tables.exchange == null || !tables.exchange.isLockedBy(owner))) {
+            if (session.awaited != null && session.awaited.isReleased()) {
                 session.awaited = null;
-                onGap(session, tables.sessions.nextSequence(session.id(), session.boot()));
+                onGap(session, sessions.nextSequence(session.id(), session.boot()));
             }
             return session.awaited == null;
         });
@@ -144,12 +146,8 @@ final class AttachedSessions {
         undeliveredBytes = 0;
     }
 
-    void forEachReceiver(BiConsumer<AttachedSession, SessionReceiver> action) {
-        for (AttachedSession session : clients.values()) {
-            SessionReceiver receiver = session.receiver();
-            if (receiver != null) {
-                action.accept(session, receiver);
-            }
-        }
+    /** Sends each receiver the state of its session. */
+    void reportAll(SessionTable sessions) {
+        clients.values().forEach(session -> session.reportState(sessions));
     }
 }

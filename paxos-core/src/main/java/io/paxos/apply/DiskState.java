@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.exchange.ExchangeTables;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
@@ -14,7 +13,7 @@ import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotWriter;
 import io.paxos.snapshot.StoreArchive;
 import io.paxos.snapshot.WriteThrottle;
-import io.paxos.split.GroupRange;
+import io.paxos.split.GroupSections;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
@@ -297,16 +296,10 @@ public final class DiskState {
      * It marks the use of the exchange with empty tables.
      */
     private static byte[] sectionsOf(StoreBase base) throws IOException {
-        GroupRange range = GroupRange.ofTables(base.tables());
-        byte[] first = range == null ? new byte[0] : range.encodeSection();
-        byte[] second = ExchangeTables.hasSection(base.tables()) ? new ExchangeTables(0).encodeSection() : new byte[0];
         var sections = new ByteArrayOutputStream();
-        sections.write(first);
-        sections.write(second);
-        if (base.tables().length > 0) {
-            CommitTimeSection.write(
-                    ReplicatedTables.decode(base.tables()).commitMicros, new DataOutputStream(sections));
-        }
+        sections.write(GroupSections.summarize(base.tables()));
+        long commitMicros = CommitTimeSection.read(GroupSections.skip(base.tables()));
+        CommitTimeSection.write(commitMicros, new DataOutputStream(sections));
         return sections.toByteArray();
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.exchange.Exchange;
 import io.paxos.exchange.ExchangeCommand;
 import io.paxos.exchange.ExchangeLimits;
 import io.paxos.exchange.ExchangeMachine;
@@ -16,75 +15,65 @@ import io.paxos.model.SessionId;
 import io.paxos.model.emitted.EventOverflow;
 import io.paxos.split.GroupRange;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the messages and transactions of a slot, and connects their tables to the state machine. */
 final class ExchangeApplier implements ExchangeMachine {
-    /** What happens to the commands that an {@link ExchangeCommand} carries. */
-    interface Entries {
-        /** Calls the state machine. It may throw {@link EventOverflowException}. */
-        byte[] apply(Position position, SessionId session, byte[] command);
-
-        /** Returns whether the command of the last {@link #apply} has refused itself. */
-        boolean wasRefused();
-
-        void onChecked(boolean isAccepted);
-
-        /** Records that the entry took effect, now or before a replay. */
-        void onExecuted();
-
-        void onSkipped(Position position);
-    }
-
     private final Application application;
-    private final Entries entries;
-    private final Exchange exchange;
-    final MachineTape tape = new MachineTape();
+    private final GroupTables tables;
+    private final MachineTape tape = new MachineTape();
+    private final ExchangeLimits limits;
 
     /** Null in a cluster with one log. */
-    @Nullable
-    GroupName group;
+    private final @Nullable GroupName group;
 
-    ExchangeLimits limits = ExchangeLimits.STANDARD;
-
-    // The current slot.
-    private ReplicatedTables tables = new ReplicatedTables();
-    private long slot;
-    private long agreedTimeMillis;
+    /** Null before the first slot. */
+    private @Nullable OpenSlot current;
 
     // The current command.
     private SessionId session = SessionId.NONE;
-    private int firstEntryIndex;
+    private Position carrier = Position.FIRST;
     private int nextEntry;
 
-    ExchangeApplier(Application application, Entries entries) {
+    ExchangeApplier(Application application, GroupTables tables, @Nullable GroupName group, ExchangeLimits limits) {
         this.application = application;
-        this.entries = entries;
-        this.exchange = new Exchange(application.isTransactional());
+        this.tables = tables;
+        this.group = group;
+        this.limits = limits;
     }
 
-    Exchange exchange() {
-        return exchange;
+    void beginSlot(OpenSlot slot) {
+        current = slot;
+        byte[] replayed = slot.tape();
+        if (replayed == null) {
+            tape.beginLive(slot.hasStore());
+        } else {
+            tape.beginReplay(replayed);
+        }
     }
 
-    void beginSlot(ReplicatedTables current, long nextSlot, long timeMillis) {
-        tables = current;
-        slot = nextSlot;
-        agreedTimeMillis = timeMillis;
+    OpenSlot openSlot() {
+        return Objects.requireNonNull(current);
+    }
+
+    /** Ends a slot that was not replayed, and returns its {@link MachineTape}. */
+    byte[] takeTape() {
+        return tape.take();
     }
 
     /** Sets the session of the next command. */
-    void setSession(SessionId current) {
-        session = current;
+    void setSession(SessionId next) {
+        session = next;
     }
 
     /** Creates the tables at their first use. Their identity comes from the log, so every replay finds the same. */
     private ExchangeTables tablesInUse() {
         ExchangeTables inUse = tables.exchange;
         if (inUse == null) {
-            inUse = new ExchangeTables(31 * (session.tag() + session.owner()) + agreedTimeMillis, limits);
+            inUse = new ExchangeTables(31 * (session.tag() + session.owner()) + agreedTimeMillis(), limits);
             tables.exchange = inUse;
         }
         return inUse;
@@ -92,26 +81,16 @@ final class ExchangeApplier implements ExchangeMachine {
 
     /** Applies a command that is next in its session, and returns its result. */
     byte[] apply(Position position, ExchangeCommand command) {
-        beginCommand(position);
+        carrier = position;
+        nextEntry = 0;
         byte[] result = tablesInUse().apply(position, command, this);
         skipUpTo(command.entries().size());
         return result;
     }
 
-    /** Skips all entries of a command that its session does not accept. */
-    void skip(Position position, ExchangeCommand command) {
-        beginCommand(position);
-        skipUpTo(command.entries().size());
-    }
-
-    private void beginCommand(Position position) {
-        firstEntryIndex = position.index() + 1;
-        nextEntry = 0;
-    }
-
     private void skipUpTo(int entry) {
         for (; nextEntry < entry; nextEntry++) {
-            entries.onSkipped(new Position(slot, firstEntryIndex + nextEntry));
+            openSlot().onSkipped(openSlot().nextPosition());
         }
     }
 
@@ -120,33 +99,32 @@ final class ExchangeApplier implements ExchangeMachine {
         for (GroupMessage message : messages) {
             SentMessage sent = SentMessage.of(position.index(), message, keyOwners(), application::keys);
             tape.record(sent);
-            tablesInUse().send(slot, sent);
+            tablesInUse().send(slot(), sent);
         }
     }
 
     private SentMessage.KeyOwners keyOwners() {
-        GroupName name = group;
-        if (name == null || name.group() <= name.hashSlotGroups() || tables.range != null) {
+        if (group == null || group.group() <= group.hashSlotGroups() || tables.range != null) {
             return SentMessage.KeyOwners.INCLUDE_SENDER;
         }
-        return name.hashSlotGroups() == 0 ? SentMessage.KeyOwners.NONE : SentMessage.KeyOwners.OTHER_GROUPS;
+        return group.hashSlotGroups() == 0 ? SentMessage.KeyOwners.NONE : SentMessage.KeyOwners.OTHER_GROUPS;
     }
 
     /** During a replay, adds the messages that the command at this position once sent. */
     void sendRecorded(Position position) {
         for (SentMessage sent = tape.takeSent(position.index()); sent != null; sent = tape.takeSent(position.index())) {
-            tablesInUse().send(slot, sent);
+            tablesInUse().send(slot(), sent);
         }
     }
 
     @Override
     public long slot() {
-        return slot;
+        return openSlot().number();
     }
 
     @Override
     public long agreedTimeMillis() {
-        return agreedTimeMillis;
+        return openSlot().agreedTimeMillis();
     }
 
     @Override
@@ -186,10 +164,11 @@ final class ExchangeApplier implements ExchangeMachine {
     private Optional<String> callCheck(List<byte[]> commands) {
         try {
             Optional<String> refusal = application.check(commands);
-            entries.onChecked(refusal.isEmpty());
+            // The hash leaves out the replies, because a repeated one can hold the results of an earlier release.
+            openSlot().addToHash(new byte[] {(byte) (refusal.isEmpty() ? 1 : 0)});
             return refusal.map(TransactionReply::shorten);
         } catch (Throwable thrown) {
-            throw new ApplyFailedException(new Position(slot, firstEntryIndex - 1), thrown);
+            throw new ApplyFailedException(carrier, thrown);
         }
     }
 
@@ -197,8 +176,8 @@ final class ExchangeApplier implements ExchangeMachine {
     public Execution apply(int entry, byte[] command, int resultBytesMax) {
         skipUpTo(entry);
         nextEntry++;
-        Position position = new Position(slot, firstEntryIndex + entry);
-        entries.onExecuted();
+        Position position = openSlot().nextPosition();
+        openSlot().onExecuted();
         Execution execution = tape.answer(
                 () -> call(position, command, resultBytesMax),
                 (out, done) -> out.putOptional(done.result(), out::putBytes)
@@ -214,8 +193,11 @@ final class ExchangeApplier implements ExchangeMachine {
 
     private Execution call(Position position, byte[] command, int resultBytesMax) {
         try {
-            byte[] result = entries.apply(position, session, command);
-            return new Execution(result.length <= resultBytesMax ? result : null, null, entries.wasRefused());
+            byte[] result = openSlot().apply(position, session, command);
+            return new Execution(
+                    result.length <= resultBytesMax ? result : null,
+                    null,
+                    openSlot().wasRefused());
         } catch (EventOverflowException ended) {
             return new Execution(null, ended.overflow(), false);
         }

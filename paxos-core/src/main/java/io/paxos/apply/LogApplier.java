@@ -2,18 +2,12 @@
 package io.paxos.apply;
 
 import io.paxos.event.EventLog;
-import io.paxos.exchange.Exchange;
-import io.paxos.exchange.ExchangeLimits;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
-import io.paxos.model.ClusterId;
-import io.paxos.model.Command;
 import io.paxos.model.CommitTimes;
-import io.paxos.model.GroupName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
-import io.paxos.model.MembershipCommands;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
@@ -22,27 +16,19 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
-import io.paxos.session.SessionResult.Status;
-import io.paxos.session.SessionTable;
-import io.paxos.snapshot.OldLogFilter;
-import io.paxos.snapshot.RestoreMark;
 import io.paxos.snapshot.SnapshotMeta;
-import io.paxos.snapshot.SnapshotReader;
 import io.paxos.split.GroupRange;
 import io.paxos.time.CommitClock;
 import java.io.DataInput;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies chosen slots in order, with a {@link CommandApplier}. Captures and replaces the state between them.
+ * Applies chosen slots in order, with a {@link CommandApplier}. Captures and replaces the state between them. All that
+ * a higher layer adds to the log enters through the {@link LogRules}.
  *
  * <p>Every node applies the same log, so a session may attach to any node and results never travel between nodes. The
  * node's own session is always attached, and its results go to the driver. Client results go directly to their
@@ -56,22 +42,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogApplier {
 
-    private static final byte[] NO_RESULT = new byte[0];
-
     /** Stands in where a slot comes without its ballot, which applying ignores. */
     private static final Ballot ANY_BALLOT = new Ballot(1, new MemberId(new NodeId(1), new Incarnation(1)));
 
     private final Application application;
+    private final LogRules rules;
     private final SessionId ownSession;
     private final long ownBoot;
     private final int release;
-    private final long digestEverySlots;
     private final AttachedSession ownAttachment;
     private final AttachedSessions attached;
     private final EventRecording events = new EventRecording();
-    private final RangeKeeper ranges;
+    private final OpenSlot openSlot;
     private final CommandApplier commands;
-    private final TimedReads timedReads;
+    private final DigestRecorder digests;
     private final InFlightGuard inFlight;
 
     /** A witness follows only the members. It has no sessions, no state and no hashes. */
@@ -79,7 +63,6 @@ public final class LogApplier {
 
     private CommitClock clock = CommitClock.off();
     private volatile ReplicatedTables tables = new ReplicatedTables();
-    private StateHashChain chain = new StateHashChain(0, true);
 
     /** Null unless the state lives in a store. */
     private @Nullable ResultBatches stored;
@@ -93,45 +76,26 @@ public final class LogApplier {
     /** Set while an old cluster's log is applied. The clock learns only its last time, which may be a reset. */
     private boolean isInOldLog;
 
-    private List<StateDigest> digests = new ArrayList<>();
-
     private LogIndexBuilder logIndex = new LogIndexBuilder(LogIndex.startingAfter(0, 0));
-
-    /** Reports a digest every {@link StateDigest#EVERY_SLOTS} slots. */
-    public LogApplier(Application application, SessionId ownSession, long ownBoot) {
-        this(application, ownSession, ownBoot, StateDigest.EVERY_SLOTS);
-    }
 
     /**
      * @param ownSession the session of this node
      * @param ownBoot this node's boot number, which counts its starts
-     * @param digestEverySlots the number of slots between regular digests
+     * @param digestSlots the number of slots between regular digests; {@link StateDigest#EVERY_SLOTS} in production
      */
-    public LogApplier(Application application, SessionId ownSession, long ownBoot, long digestEverySlots) {
+    public LogApplier(Application application, LogRules rules, SessionId ownSession, long ownBoot, long digestSlots) {
         this.application = application;
-        this.ranges = new RangeKeeper(application);
+        this.rules = rules;
         this.inFlight = new InFlightGuard(application);
         this.isWitness = ownSession.isOfWitness();
         this.ownSession = ownSession;
         this.ownBoot = ownBoot;
         this.release = application.release();
-        this.digestEverySlots = digestEverySlots;
         this.ownAttachment = new AttachedSession(ownSession, ownBoot, null);
         this.attached = new AttachedSessions(ownAttachment);
-        this.commands = new CommandApplier(application, ownAttachment, attached, events, ranges);
-        this.timedReads = new TimedReads(application, exchange().reads());
-    }
-
-    /** Sets the name, from which a group derives whether it owns keys. Call it before the start. */
-    public LogApplier withClusterName(ClusterId cluster) {
-        commands.exchange.group = GroupName.parse(cluster).orElse(null);
-        return this;
-    }
-
-    /** Replaces the standard limits, in a simulation. Call it before the start, with equal limits in all groups. */
-    public LogApplier withExchangeLimits(ExchangeLimits limits) {
-        commands.exchange.limits = limits;
-        return this;
+        this.openSlot = new OpenSlot(application, rules, events);
+        this.commands = new CommandApplier(rules, openSlot, ownAttachment, attached);
+        this.digests = new DigestRecorder(application, events, release, digestSlots, isWitness);
     }
 
     /** Sets the clock that learns each commit time. Call it before the first slot. */
@@ -167,15 +131,11 @@ public final class LogApplier {
                 break;
             }
         }
-        if (stored != null) {
-            stored.commit(chain);
-        }
+        commitStore();
         events.endBatch();
         broken = false;
-        if (tables.exchange != null) {
-            attached.resumePostponed(tables);
-            exchange().publish(tables.exchange, applied, agreedTimeMillis);
-        }
+        attached.resumePostponed(tables.sessions);
+        rules.endBatch(this);
         AppliedReport report = new AppliedReport(
                 applied,
                 bytes,
@@ -185,7 +145,7 @@ public final class LogApplier {
                 tables.processes.processOf(ownSession, ownBoot),
                 agreedTimeMillis,
                 tables.sessions.nothingExpiresBeforeMillis(),
-                takeDigests(),
+                digests.take(),
                 tables.members,
                 hasOwnSession(),
                 logIndex.build());
@@ -203,16 +163,6 @@ public final class LogApplier {
         return tables.sessions.bootOf(ownSession) > 0;
     }
 
-    /** Returns the digests since the last call. The list is never modified again, because another thread reads it. */
-    private List<StateDigest> takeDigests() {
-        if (digests.isEmpty()) {
-            return List.of();
-        }
-        List<StateDigest> taken = digests;
-        digests = new ArrayList<>();
-        return taken;
-    }
-
     private void applySlot(Proposal proposal) {
         long slot = proposal.slot();
         if (slot != applied + 1) {
@@ -220,48 +170,21 @@ public final class LogApplier {
         }
         if (stored != null && slot <= stored.storeSlot()) {
             applyBatch(proposal, stored.readResultsOf(proposal, events::add), stored.lastTape());
-            continueHashesOfStore();
+            digests.continueHashesOf(stored, applied);
             return;
         }
         Batch batch = Batch.decode(proposal.value());
         applyBatch(proposal, batch, null);
-        timedReads.onApplied(tables, slot);
-        GroupRange range = tables.range;
-        GroupRange newRange = range == null || range.equals(ranges.range()) ? null : range;
+        byte[] tape = rules.endSlot(this);
         if (stored != null) {
-            if (newRange != null) {
-                stored.addRange(slot, newRange);
-            }
-            stored.endSlot(proposal, batch, commands.exchange.tape.take(), chain);
+            stored.endSlot(proposal, batch, tape, digests.chain());
         }
-        if (newRange != null) {
-            endSlotWith(newRange);
-        }
-    }
-
-    /** Later commands of the slot cannot change the paused hash slots, so all replicas fork the same child. */
-    private void endSlotWith(GroupRange range) {
-        if (range.isSplitting()) {
-            if (stored != null) {
-                stored.commit(chain);
-            }
-            ranges.fork(range, tables, applied, agreedTimeMillis, chain.value());
-        }
-        ranges.publish(range);
-    }
-
-    /** At the store's slot, reports its latest hashes again, because their comparison may not have ended. */
-    private void continueHashesOfStore() {
-        if (stored != null && applied == stored.storeSlot()) {
-            chain.continueResults(stored.hashes().loadedInterval());
-            digests.addAll(stored.hashes().comparisons());
-        }
+        rules.afterSlot(this);
     }
 
     /** @param tape null unless the batch comes from a {@link StoredSlot}, so that the state includes it already */
     private void applyBatch(Proposal proposal, Batch batch, byte @Nullable [] tape) {
         long slot = proposal.slot();
-        boolean holdsResults = tape != null;
         if (batch.group() != 0 || batch.featureLevel() > MembershipHistory.FEATURE_LEVEL) {
             throw new IllegalStateException("slot " + slot + ": group " + batch.group() + " at feature level "
                     + batch.featureLevel() + " is unknown to this version");
@@ -274,52 +197,35 @@ public final class LogApplier {
         if (!isInOldLog) {
             clock.observe(tables.commitMicros); // No result may leave this process before it has seen the time.
         }
-        long executedBefore = commands.executedCommands;
-        commands.use(tables, chain, logIndex, stored);
+        commands.use(tables, digests.chain(), logIndex, stored);
+        openSlot.begin(slot, agreedTimeMillis, tables, tape);
         if (isWitness) {
-            commands.applyToMembers(slot, batch.commands());
+            commands.applyToMembers(batch.commands());
         } else {
-            commands.applyAll(slot, agreedTimeMillis, batch.commands(), tape);
+            commands.applyAll(batch.commands());
         }
         logIndex.addBytes(events.endSlot());
-        boolean hasEntries = commands.executedCommands > executedBefore;
+        boolean hasEntries = openSlot.hasEntries();
         if (hasEntries && batch.timestampMicros() < tables.commitMicros) {
             logIndex.noteCommitTime(slot, agreedTimeMillis, tables.commitMicros);
         }
         logIndex.endSlot(proposal, agreedTimeMillis, hasEntries && batch.agreedTimeMillis() < agreedTimeMillis);
-        if (holdsResults) {
-            chain.omitResults(); // another release may have computed them
-        }
-        chain.endSlot(slot, proposal.value().checksum());
         applied = slot;
-        boolean intervalEnds = slot % digestEverySlots == 0;
-        if (!isWitness && (intervalEnds || hasOpeningAfterRestart(batch.commands()))) {
-            StateDigest hashes =
-                    chain.digest(slot, release, holdsResults ? OptionalLong.empty() : application.digest());
-            StateDigest digest = events.hasSeenEvents() ? hashes.withEvents() : hashes;
-            digests.add(digest);
-            if (stored != null && !holdsResults) {
-                stored.hashes().add(digest);
-            }
-        }
-        if (intervalEnds) {
-            chain.beginInterval();
+        digests.endSlot(proposal, batch.commands(), tape != null, stored);
+    }
+
+    /** Adds a new range to the results of the last applied slot, if there is a store. See {@link LogRules#endSlot}. */
+    void storeRange(GroupRange range) {
+        if (stored != null) {
+            stored.addRange(applied, range);
         }
     }
 
-    /** Whether a restarted node opens its session. Clients never match, because their boot number is always 1. */
-    private static boolean hasOpeningAfterRestart(List<Command> batch) {
-        for (int i = 0; i < batch.size(); i++) {
-            if (batch.get(i).kind() == Command.Kind.SESSION_OPEN && batch.get(i).boot() > 1) {
-                return true;
-            }
+    /** Commits the applied slots, if there is a store. */
+    void commitStore() {
+        if (stored != null) {
+            stored.commit(digests.chain());
         }
-        return false;
-    }
-
-    /** Runs a read that has a {@link ReadTask#time}, and passes the outcome to its reader. */
-    void readAtTime(ReadTask read) {
-        timedReads.run(read, tables, applied, stateSlot());
     }
 
     // ---- sessions -------------------------------------------------------------------------------------------
@@ -328,7 +234,7 @@ public final class LogApplier {
     public void attach(SessionId session, long boot, SessionReceiver receiver) {
         AttachedSession attachedSession = new AttachedSession(session, boot, receiver);
         attached.put(attachedSession);
-        reportSessionState(attachedSession, receiver);
+        attachedSession.reportState(tables.sessions);
     }
 
     /** Detaches the receiver. Does nothing if another receiver has replaced it. */
@@ -336,24 +242,9 @@ public final class LogApplier {
         attached.remove(session, receiver);
     }
 
-    private void reportSessionState(AttachedSession session, SessionReceiver receiver) {
-        receiver.attached(
-                tables.sessions.nextSequence(session.id(), session.boot()),
-                tables.sessions.resultsOf(session.id(), session.boot()));
-    }
-
     /** Returns the status of a command as of the last applied slot. */
     public CommandStatus statusOf(SessionId session, long boot, long sequence) {
-        SessionTable.Fate fate = tables.sessions.fateOf(session, boot, sequence);
-        if (fate != SessionTable.Fate.TOOK_EFFECT) {
-            return new CommandStatus(fate, null);
-        }
-        for (SessionResult result : tables.sessions.resultsOf(session, boot)) {
-            if (result.sequence() == sequence) {
-                return new CommandStatus(fate, result);
-            }
-        }
-        return new CommandStatus(fate, new SessionResult(sequence, Status.RESULT_GONE, null, NO_RESULT));
+        return CommandStatus.lookUp(tables.sessions, session, boot, sequence);
     }
 
     // ---- snapshots ------------------------------------------------------------------------------------------
@@ -364,9 +255,9 @@ public final class LogApplier {
      * @throws UnsupportedOperationException if the application does not support snapshots
      */
     public SnapshotContent capture() {
-        byte[] encoded = tables.encode();
+        byte[] encoded = encodeTables();
         CapturedState state = application.capture();
-        long hash = isWitness ? SnapshotMeta.WITNESS_CHAIN : chain.value();
+        long hash = isWitness ? SnapshotMeta.WITNESS_CHAIN : chainValue();
         return new SnapshotContent(applied, agreedTimeMillis, hash, encoded, state, history(), sampleLogIndex());
     }
 
@@ -375,12 +266,17 @@ public final class LogApplier {
         return new StoreBase(
                 applied,
                 agreedTimeMillis,
-                tables.encode(),
+                encodeTables(),
                 Objects.requireNonNull(stored).batchOfNextSlot());
     }
 
     byte[] encodeTables() {
-        return tables.encode();
+        return tables.encode(rules.encodeSections());
+    }
+
+    /** See {@link SnapshotContent#chain}. */
+    long chainValue() {
+        return digests.chain().value();
     }
 
     @Nullable
@@ -447,7 +343,7 @@ public final class LogApplier {
         boolean older = id.slot() <= applied;
         if (!older) {
             broken = true;
-            tables = ReplicatedTables.decode(table, commands.exchange.limits);
+            tables = ReplicatedTables.decode(table, rules, true);
             state.run();
             agreedTimeMillis = slotTimeMillis;
             continueAfter(id.slot(), snapshotChain);
@@ -463,9 +359,7 @@ public final class LogApplier {
     /** Replaces the tables with the base of a store. The slots up to the store's are then replayed from its results. */
     void continueAt(StoreBase base, ResultBatches results) throws IOException {
         broken = true;
-        tables = base.slot() == 0
-                ? new ReplicatedTables()
-                : ReplicatedTables.decode(base.tables(), commands.exchange.limits);
+        tables = base.slot() == 0 ? ReplicatedTables.reset(rules) : ReplicatedTables.decode(base.tables(), rules, true);
         agreedTimeMillis = base.agreedTimeMillis();
         stored = results;
         continueAfter(base.slot(), 0); // only snapshots of a state in memory need the chain
@@ -483,34 +377,30 @@ public final class LogApplier {
     }
 
     /** Applies a slot of which the driver gets no report. */
-    private void replayUnreported(Value value, long slot, byte @Nullable [] tape) {
+    void replayUnreported(Value value, long slot, byte @Nullable [] tape) {
         applyBatch(new Proposal(slot, ANY_BALLOT, value), Batch.decode(value), tape);
-        digests.clear();
+        digests.take();
         ownAttachment.takeResults();
         ownAttachment.takeGap();
         attached.notifyReceivers();
     }
 
-    private void continueAfter(long slot, long snapshotChain) {
+    void continueAfter(long slot, long snapshotChain) {
         applied = slot;
         isInOldLog = false;
-        chain = new StateHashChain(snapshotChain, slot % digestEverySlots == 0);
+        digests.continueAfter(slot, snapshotChain);
         logIndex = new LogIndexBuilder(LogIndex.startingAfter(slot, agreedTimeMillis));
         clock.observe(tables.commitMicros);
-        timedReads.forgetHistory();
         events.clear();
-        digests.clear(); // they describe the replaced state
-        GroupRange ofStore = stored == null ? null : stored.rangeAfter(slot);
-        ranges.publish(ofStore == null ? tables.range : ofStore);
-        exchange().publish(tables.exchange, slot, agreedTimeMillis);
         attached.forgetPostponed();
-        continueHashesOfStore();
+        rules.onStateReplaced(this, stored == null ? null : stored.rangeAfter(slot));
+        digests.continueHashesOf(stored, applied);
         broken = false;
     }
 
     /** Sends each receiver the state of its session, after the tables were replaced. */
     void reportSessions() {
-        attached.forEachReceiver(this::reportSessionState);
+        attached.reportAll(tables.sessions);
     }
 
     InstallResult installResult(SnapshotId id, boolean skipped) {
@@ -530,71 +420,14 @@ public final class LogApplier {
                 applied, agreedTimeMillis, snapshotBytes, tables.members, hasOwnSession(), tables.commitMicros);
     }
 
-    // ---- the data of an old cluster -------------------------------------------------------------------------
-
-    /**
-     * Like {@link #restore}, for the first snapshot of a cluster that was restored from another cluster's data. Loads
-     * the old cluster's state, applies its log at the old positions, and continues after the snapshot's slot.
-     */
-    InstallResult restoreOldCluster(SnapshotReader reader) throws IOException {
-        beginOldCluster(reader.sessions(), reader.meta().agreedTimeMillis());
-        if (reader.meta().stateSlot() > 0) {
-            application.restore(reader.state());
-        }
-        SnapshotFiles.requireFullyRead(reader.id(), reader.readToEnd());
-        applyOldLog(reader, 0, old -> {});
-        continueAfter(reader.id().slot(), reader.meta().chain());
-        reportSessions();
-        return installResult(reader.id(), false);
-    }
-
-    /** Loads the tables of an old cluster, without its members. They are empty if it had no snapshot. */
+    /** Loads the tables for an {@link OldClusterReplay}. They are empty if that cluster had no snapshot. */
     void beginOldCluster(byte[] encoded, long timeMillis) throws IOException {
         requireIntact();
         broken = true;
         isInOldLog = true;
         stored = null;
-        tables = encoded.length == 0
-                ? new ReplicatedTables()
-                : ReplicatedTables.decodeWithoutMembers(encoded, commands.exchange.limits);
+        tables = encoded.length == 0 ? ReplicatedTables.reset(rules) : ReplicatedTables.decode(encoded, rules, false);
         agreedTimeMillis = timeMillis;
-    }
-
-    /** Replays all results of an old cluster's store. */
-    void replayOldSlots(ResultBatches results, long baseSlot) {
-        for (long slot = baseSlot + 1; slot <= results.storeSlot(); slot++) {
-            replayUnreported(withoutMembers(results.read(slot).results()), slot, results.lastTape());
-        }
-    }
-
-    /** Applies the old log after a slot. Its slot numbers have gaps if the old cluster was itself restored. */
-    void applyOldLog(SnapshotReader reader, long afterSlot, Consumer<Proposal> onApplied) throws IOException {
-        try {
-            reader.readLog(new OldLogFilter(afterSlot, old -> {
-                RestoreMark mark = RestoreMark.decode(old.value());
-                if (mark == null) {
-                    replayUnreported(withoutMembers(old.value()), old.slot(), null);
-                } else if (mark.kind() == RestoreMark.Kind.EXTEND_SESSIONS) {
-                    tables.sessions.postponeExpiry(mark.time());
-                } else {
-                    tables.commitMicros = Math.min(tables.commitMicros, mark.time());
-                }
-                onApplied.accept(old);
-            }));
-        } catch (ApplyFailedException | RangeKeeper.MissingKeysException failed) {
-            throw new IOException("the log of the old cluster cannot be applied: " + failed.getMessage(), failed);
-        }
-        GroupRange old = tables.range;
-        if (old != null && applied != reader.id().slot() - 1) {
-            // The restore has set no range. The old one's version and pause mean nothing in this cluster.
-            tables.range = new GroupRange(0, old.owned(), 0, old.isNewborn());
-        }
-    }
-
-    private static Value withoutMembers(Value old) {
-        return MembershipCommands.find(old) == null
-                ? old
-                : Batch.noOp(Batch.agreedTimeMillisOf(old)).encode();
     }
 
     // ---- status ---------------------------------------------------------------------------------------------
@@ -608,14 +441,17 @@ public final class LogApplier {
         return inFlight;
     }
 
-    /** Returns the group's hash slots and forks. Any thread may call this. */
-    public RangeKeeper ranges() {
-        return ranges;
+    public LogRules rules() {
+        return rules;
     }
 
-    /** Returns the group's messages and transactions. Any thread may call this. */
-    public Exchange exchange() {
-        return commands.exchange.exchange();
+    ReplicatedTables tables() {
+        return tables;
+    }
+
+    /** Returns the commit time of the last applied slot, or 0. */
+    long commitMicros() {
+        return tables.commitMicros;
     }
 
     /** Returns whether a command has waited for a lock since the last call. */
@@ -647,7 +483,7 @@ public final class LogApplier {
 
     /** Returns the number of commands that the state machine has applied in this process. */
     public long appliedCommands() {
-        return commands.appliedCommands;
+        return openSlot.appliedCommands();
     }
 
     /** Returns the census of the current session table. Any thread may call this. */

@@ -2,7 +2,6 @@
 package io.paxos.apply;
 
 import io.paxos.event.EventLog;
-import io.paxos.exchange.ExchangeCodec;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.CommitTimes;
@@ -40,8 +39,8 @@ public record LogSlice(List<Proposal> slots, LogIndex index) {
      * @return null if the events were trimmed after this slice was read
      * @throws IOException if the events are damaged or unreadable
      */
-    public @Nullable Page pageFrom(Position from, EventLog events) throws IOException {
-        List<Entry> bare = entriesFrom(from);
+    public @Nullable Page pageFrom(Position from, EventLog events, LogRules rules) throws IOException {
+        List<Entry> bare = entriesFrom(from, rules);
         List<Entry> entries = bare.isEmpty() ? bare : events.addTo(bare);
         if (entries == null) {
             return null;
@@ -51,7 +50,7 @@ public record LogSlice(List<Proposal> slots, LogIndex index) {
     }
 
     /** Returns the entries that the state machine got, from the position inclusive. They lack their events. */
-    public List<Entry> entriesFrom(Position from) {
+    public List<Entry> entriesFrom(Position from, LogRules rules) {
         List<Entry> entries = new ArrayList<>();
         BitSet skipped = new BitSet();
         for (Proposal chosen : slots) {
@@ -70,7 +69,7 @@ public record LogSlice(List<Proposal> slots, LogIndex index) {
             for (Command command : batch.commands()) {
                 boolean isOrdinary = command.kind() == Command.Kind.COMMAND;
                 next += isOrdinary ? 0 : 1;
-                for (byte[] payload : isOrdinary ? List.of(command.payload()) : ExchangeCodec.entriesOf(command)) {
+                for (byte[] payload : isOrdinary ? List.of(command.payload()) : rules.entriesOf(command)) {
                     if (next >= first && !skipped.get(next)) {
                         Position position = new Position(chosen.slot(), next);
                         entries.add(new Entry(

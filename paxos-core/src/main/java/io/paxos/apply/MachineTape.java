@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class MachineTape {
-    static final byte[] EMPTY = new byte[0];
+    private static final byte[] EMPTY = new byte[0];
 
     private final ArrayDeque<SentMessage> sent = new ArrayDeque<>();
     private @Nullable FieldBuffer answers;

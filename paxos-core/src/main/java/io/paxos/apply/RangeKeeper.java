@@ -54,19 +54,10 @@ public final class RangeKeeper {
                 || (step.version() > current.version() && current.owned().encloses(step.owned()));
     }
 
-    /** A restored state lacks keys that its group owns. */
-    static final class MissingKeysException extends IllegalStateException {
-        private static final long serialVersionUID = 1;
-
-        MissingKeysException(String message) {
-            super(message);
-        }
-    }
-
     /** Returns the range after the step without a session that ends a restored log. It replaces any version. */
     static GroupRange afterRestore(@Nullable GroupRange old, GroupRange step) {
         if (old != null && !old.owned().encloses(step.owned())) {
-            throw new MissingKeysException(
+            throw new OldClusterReplay.MissingKeysException(
                     "it holds the hash slots " + old.owned() + ", but the group owns " + step.owned());
         }
         return step;
@@ -88,9 +79,13 @@ public final class RangeKeeper {
         return range.serves(application.keys(command));
     }
 
-    /** Forks the state at the end of a slot. A store must have committed that slot. */
-    void fork(GroupRange cut, ReplicatedTables tables, long slot, long agreedTimeMillis, long chain) {
-        byte[] ofChild = tables.encodeForChild(cut.ofChild());
+    /** Forks the state after the last applied slot, which it first commits to the store. */
+    void fork(GroupRange cut, GroupTables tables, LogApplier log) {
+        log.commitStore();
+        long slot = log.applied();
+        long agreedTimeMillis = log.agreedTimeMillis();
+        long chain = log.chainValue();
+        byte[] ofChild = log.tables().encodeForNewLog(tables.encodeForChild(cut.ofChild()));
         Fork.Content content;
         try {
             content = application instanceof DiskApplication store

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
-import io.paxos.exchange.ExchangeLimits;
-import io.paxos.exchange.ExchangeTables;
-import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
-import io.paxos.model.CorruptValueException;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionTable;
 import io.paxos.snapshot.CommitTimeSection;
-import io.paxos.split.GroupRange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -24,8 +19,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables that every node derives from the log, besides the application's state. A snapshot or a store holds them.
- * Used only by the applying thread.
+ * The tables that every node derives from the log, besides the application's state. A snapshot or a store holds them,
+ * after the sections of the {@link LogRules}. Used only by the applying thread.
  */
 final class ReplicatedTables {
     /** A buffer that fits at once avoids copies of up to 32 MiB of results. */
@@ -37,14 +32,6 @@ final class ReplicatedTables {
     /** Null until the log enables membership changes. Until then, snapshots omit it and keep their old format. */
     @Nullable
     MemberTable members;
-
-    /** Null until the group takes part in a split. */
-    @Nullable
-    GroupRange range;
-
-    /** Null until the group sends or gets a message or a transaction. */
-    @Nullable
-    ExchangeTables exchange;
 
     /** The commit time of the last applied slot, or 0 until a batch has a time of day. */
     long commitMicros;
@@ -59,56 +46,35 @@ final class ReplicatedTables {
         this.processes = processes;
     }
 
-    /** Decodes tables to which no slot is applied. */
-    static ReplicatedTables decode(byte[] encoded) throws IOException {
-        return decode(encoded, ExchangeLimits.STANDARD);
+    /** Returns the tables of an empty log, and empties those of the rules. */
+    static ReplicatedTables reset(LogRules rules) throws IOException {
+        rules.readSections(ByteBuffer.allocate(0));
+        return new ReplicatedTables();
     }
 
-    static ReplicatedTables decode(byte[] encoded, ExchangeLimits limits) throws IOException {
-        return decode(encoded, limits, true);
-    }
-
-    static ReplicatedTables decodeWithoutMembers(byte[] encoded, ExchangeLimits limits) throws IOException {
-        return decode(encoded, limits, false);
-    }
-
-    private static ReplicatedTables decode(byte[] encoded, ExchangeLimits limits, boolean withMembers)
-            throws IOException {
-        GroupRange range;
-        ExchangeTables exchange;
-        long commitMicros;
+    /** Decodes tables, and passes the sections before them to the rules. */
+    static ReplicatedTables decode(byte[] encoded, LogRules rules, boolean withMembers) throws IOException {
         ByteBuffer sections = ByteBuffer.wrap(encoded);
-        try {
-            range = GroupRange.ofTables(encoded);
-            exchange =
-                    ExchangeTables.readSection(sections.position(range == null ? 0 : GroupRange.SECTION_BYTES), limits);
-            commitMicros = CommitTimeSection.read(sections);
-        } catch (CorruptValueException | MalformedFrameException malformed) {
-            throw new IOException(malformed.getMessage(), malformed);
-        }
+        rules.readSections(sections);
+        long commitMicros = CommitTimeSection.read(sections);
         byte[] rest =
                 sections.position() == 0 ? encoded : Arrays.copyOfRange(encoded, sections.position(), encoded.length);
         var in = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(rest)));
         ReplicatedTables tables = new ReplicatedTables(SessionTable.readFrom(in), NodeProcesses.readFrom(in));
-        tables.range = range;
-        tables.exchange = exchange;
         tables.commitMicros = commitMicros;
         tables.members = withMembers ? MemberTableCodec.read(rest) : null;
         return tables;
     }
 
     /**
-     * Encodes the tables with which a child begins. It inherits the sessions of clients, so that it detects their
+     * Encodes the tables with which a new log continues this one. It inherits the sessions of clients, to detect their
      * repeated commands. Its members are new, and would mistake an inherited session for a later boot of themselves.
      */
-    byte[] encodeForChild(GroupRange ofChild) {
+    byte[] encodeForNewLog(byte[] sections) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         try {
-            out.write(ofChild.encodeSection());
-            if (exchange != null) {
-                out.write(exchange.forChild().encodeSection());
-            }
+            out.write(sections);
             CommitTimeSection.write(commitMicros, out);
             sessions.writeClientsTo(out);
         } catch (IOException impossible) {
@@ -117,17 +83,12 @@ final class ReplicatedTables {
         return bytes.toByteArray();
     }
 
-    byte[] encode() {
+    byte[] encode(byte[] sections) {
         ByteArrayOutputStream bytes =
                 new ByteArrayOutputStream((int) sessions.resultBytes() + ENTRY_BYTES_ESTIMATE * (sessions.size() + 16));
         DataOutputStream out = new DataOutputStream(bytes);
         try {
-            if (range != null) {
-                out.write(range.encodeSection());
-            }
-            if (exchange != null) {
-                out.write(exchange.encodeSection());
-            }
+            out.write(sections);
             CommitTimeSection.write(commitMicros, out);
             if (members != null) {
                 MemberTableCodec.write(members, out);

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A <em>result batch</em> holds the {@linkplain StoredSlot slots} of one commit.
  */
 final class ResultBatches {
+    private static final byte[] NO_TAPE = new byte[0];
+
     /** A commit follows the slot with which the result batch reaches this size. */
     static final int BATCH_BYTES_DUE = 1 << 20;
 
@@ -43,7 +45,7 @@ final class ResultBatches {
     private ByteBuffer unread = ByteBuffer.allocate(0);
 
     private long nextToRead;
-    private byte[] lastTape = MachineTape.EMPTY;
+    private byte[] lastTape = NO_TAPE;
 
     // The open transaction.
     private final List<StoredSlot> slots = new ArrayList<>();
@@ -104,13 +106,13 @@ final class ResultBatches {
         return read(slot, events -> {});
     }
 
-    /** Returns the {@link MachineTape} of the slot that was read last. */
+    /** Returns the tape of the slot that was read last. */
     byte[] lastTape() {
         return lastTape;
     }
 
     private StoredSlot read(long slot, Consumer<EventRecord> events) {
-        lastTape = MachineTape.EMPTY;
+        lastTape = NO_TAPE;
         try {
             while (true) {
                 if (!unread.hasRemaining()) {

@@ -154,7 +154,7 @@ public final class SnapshotFiles {
                         + " use a DiskStateMachine");
             }
             if (meta.isRestored() && id.slot() > logApplier.applied()) {
-                return logApplier.restoreOldCluster(reader);
+                return new OldClusterReplay(logApplier, reader).restore();
             }
             InstallResult report =
                     logApplier.restore(id, meta.agreedTimeMillis(), meta.chain(), reader.sessions(), reader.state());

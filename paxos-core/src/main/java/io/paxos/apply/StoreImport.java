@@ -85,6 +85,7 @@ final class StoreImport {
 
     /** Replays what the old store includes, and applies the rest of the old log at its old positions. */
     private void importOldCluster(StoreMetadata metadata) throws IOException {
+        var replay = new OldClusterReplay(applier, reader);
         long storeSlot = meta.isArchive() ? metadata.head().slot() : meta.stateSlot();
         if (storeSlot < meta.stateSlot() || storeSlot >= meta.slot()) {
             throw new IOException("the restored store is at slot " + storeSlot + ", but its log continues after slot "
@@ -92,15 +93,14 @@ final class StoreImport {
         }
         if (meta.isArchive()) {
             StoreBase base = metadata.readBase();
-            applier.beginOldCluster(base.tables(), base.agreedTimeMillis());
-            applier.replayOldSlots(new ResultBatches(metadata, meta::founding, applier.newStoredHashes()), base.slot());
+            replay.replayStore(base, new ResultBatches(metadata, meta::founding, applier.newStoredHashes()));
         } else {
             applier.beginOldCluster(reader.sessions(), meta.agreedTimeMillis());
             if (storeSlot > 0) {
                 restoreState();
             }
         }
-        applier.applyOldLog(reader, storeSlot, old -> commitIfDue(metadata, old));
+        replay.applyLog(storeSlot, old -> commitIfDue(metadata, old));
         metadata.commitBase(meta.founding(), baseOf(metadata, applier.agreedTimeMillis(), applier.encodeTables()));
     }
 

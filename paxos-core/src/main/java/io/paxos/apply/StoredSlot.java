@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * omitted. Other commands are unchanged.
  *
  * <p>If a slot has events, another record precedes it. That has the negated slot, which older releases skip, the
- * checksum 0, and {@link EventRecord}s instead of a batch. A {@link MachineTape} precedes it in the same way, with the
- * checksum 1.
+ * checksum 0, and {@link EventRecord}s instead of a batch. The tape of the {@link LogRules} precedes it in the same
+ * way, with the checksum 1.
  *
  * @param valueChecksum the checksum of the chosen value
  */

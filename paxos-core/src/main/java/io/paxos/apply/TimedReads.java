@@ -29,6 +29,7 @@ final class TimedReads {
     private record Version(long slot, Consumer<Runnable> state, List<SlotLocks.Lock> locks) {}
 
     private final Application application;
+    private final GroupTables tables;
     private final ReadGuard guard;
     private final long historyMicros;
 
@@ -37,15 +38,17 @@ final class TimedReads {
 
     private @Nullable GroupRange range;
 
-    TimedReads(Application application, ReadGuard guard) {
+    TimedReads(Application application, GroupTables tables, ReadGuard guard) {
+        this.tables = tables;
         this.application = application;
         this.guard = guard;
         this.historyMicros = application.historyMicros();
     }
 
-    /** Keeps the state after the slot, if the application has a history. */
-    void onApplied(ReplicatedTables tables, long slot) {
-        if (historyMicros == 0 || tables.commitMicros == 0) {
+    /** Keeps the state after the last applied slot, if the application has a history. */
+    void onApplied(LogApplier log) {
+        long commitMicros = log.commitMicros();
+        if (historyMicros == 0 || commitMicros == 0) {
             return;
         }
         if (!Objects.equals(range, tables.range)) {
@@ -54,9 +57,9 @@ final class TimedReads {
         }
         List<SlotLocks.Lock> locks =
                 tables.exchange == null ? List.of() : tables.exchange.locks().all();
-        history.put(tables.commitMicros, new Version(slot, application.keep(), locks));
+        history.put(commitMicros, new Version(log.applied(), application.keep(), locks));
         // The version that was current at the start of the duration is still needed.
-        Long oldestNeeded = history.floorKey(tables.commitMicros - historyMicros);
+        Long oldestNeeded = history.floorKey(commitMicros - historyMicros);
         while (history.size() > VERSIONS_MAX || (oldestNeeded != null && history.firstKey() < oldestNeeded)) {
             history.pollFirstEntry();
         }
@@ -67,20 +70,22 @@ final class TimedReads {
     }
 
     /** @param stateSlot see {@link LogApplier#stateSlot} */
-    void run(ReadTask read, ReplicatedTables tables, long appliedSlot, long stateSlot) {
+    void run(ReadTask read, LogApplier log, long stateSlot) {
+        long appliedSlot = log.applied();
+        long commitMicros = log.commitMicros();
         long micros = Objects.requireNonNull(read.time()).micros();
         ReadTask.Reader reader = read.reader();
         // A kept state could lack a write that was acknowledged before a linearizable read.
         Map.Entry<Long, Version> kept = read.isCurrent() ? null : history.floorEntry(micros);
-        if (tables.commitMicros <= micros && stateSlot == appliedSlot) {
+        if (commitMicros <= micros && stateSlot == appliedSlot) {
             SlotLocks locks = tables.exchange == null ? null : tables.exchange.locks();
-            finish(reader, guard.runAt(reader::read, locks, isChanging(tables)), appliedSlot);
+            finish(reader, guard.runAt(reader::read, locks, isChanging()), appliedSlot);
         } else if (kept != null) {
             Version version = kept.getValue();
             Runnable onVersion = () -> version.state.accept(reader::read);
-            finish(reader, guard.runAt(onVersion, SlotLocks.of(version.locks), isChanging(tables)), version.slot);
+            finish(reader, guard.runAt(onVersion, SlotLocks.of(version.locks), isChanging()), version.slot);
         } else {
-            long earliestMicros = history.isEmpty() || read.isCurrent() ? tables.commitMicros : history.firstKey();
+            long earliestMicros = history.isEmpty() || read.isCurrent() ? commitMicros : history.firstKey();
             reader.failed(ReadFailure.of(
                     ReadFailure.Kind.TIME_PASSED,
                     "this replica has passed " + CommitTimes.toInstant(micros) + ". The earliest time that it can"
@@ -89,7 +94,7 @@ final class TimedReads {
         }
     }
 
-    private static boolean isChanging(ReplicatedTables tables) {
+    private boolean isChanging() {
         return tables.range != null && tables.range.isChanging();
     }
 

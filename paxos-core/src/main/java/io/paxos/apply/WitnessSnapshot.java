@@ -33,7 +33,7 @@ public final class WitnessSnapshot {
         try {
             SnapshotMeta meta = SnapshotFiles.metaOf(founding, members.history(), slot, 0, SnapshotMeta.WITNESS_CHAIN);
             var copy = new SnapshotCopy(meta, file, "(memory)");
-            copy.appendTables(tables.encode());
+            copy.appendTables(tables.encode(new byte[0]));
             id = copy.finish();
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);

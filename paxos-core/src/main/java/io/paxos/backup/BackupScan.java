@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
-import io.paxos.exchange.ExchangeTables;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
@@ -15,6 +14,7 @@ import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.split.GroupRange;
+import io.paxos.split.GroupSections;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
@@ -34,7 +34,7 @@ final class BackupScan {
             SnapshotReader reader = backup.reader(progress);
             byte[] tables = reader.sessions();
             found.range = GroupRange.ofTables(tables);
-            found.usesExchange = ExchangeTables.hasSection(tables);
+            found.usesExchange = GroupSections.hasExchange(tables);
             reader.readToEnd();
             reader.readLog(entry -> found.onLogEntry(entry.value()));
         } catch (CorruptValueException unknown) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
-import io.paxos.exchange.ExchangeTables;
 import io.paxos.model.Batch;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.Value;
@@ -10,9 +9,8 @@ import io.paxos.snapshot.LogGap;
 import io.paxos.snapshot.RestoreMark;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotSource;
-import io.paxos.split.GroupRange;
+import io.paxos.split.GroupSections;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /** Finds the agreed time and the commit time at the end of the data that a restore copies. Either is 0 if unknown. */
 final class OldTimes {
@@ -24,11 +22,7 @@ final class OldTimes {
         agreedMillis = snapshot.meta().agreedTimeMillis();
         SnapshotReader reader = snapshot.reader(bytes -> {});
         try {
-            byte[] tables = reader.sessions();
-            ByteBuffer sections = ByteBuffer.wrap(tables);
-            sections.position(GroupRange.ofTables(tables) == null ? 0 : GroupRange.SECTION_BYTES);
-            var unusedExchange = ExchangeTables.readSection(sections);
-            commitMicros = CommitTimeSection.read(sections);
+            commitMicros = CommitTimeSection.read(GroupSections.skip(reader.sessions()));
             if (snapshot.meta().isRestored()) {
                 var unusedBytes = reader.readToEnd();
                 reader.readLog(entry -> onLogEntry(entry.value()));

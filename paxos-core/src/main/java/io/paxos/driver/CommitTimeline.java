@@ -3,14 +3,13 @@ package io.paxos.driver;
 
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
-import io.paxos.exchange.ExchangeCodec;
-import io.paxos.exchange.ExchangeCommand;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.Proposal;
 import io.paxos.time.CommitClock;
 import io.paxos.time.ReadTime;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows commit time through the fed slots. It runs a read at a time just before the first later slot, and asks an
@@ -36,8 +35,7 @@ final class CommitTimeline implements ApplyFeed.Gate {
 
     private long pausedUntilMicros;
 
-    /** A pause would create the tables of the exchange, and a restore would then ask for force. */
-    private BooleanSupplier usesExchange = () -> false;
+    private IntFunction<byte @Nullable []> pauseCommand = millis -> null;
 
     /** The time of the earliest read, and when that read may move commit time there. */
     private long awaitedMicros;
@@ -51,8 +49,8 @@ final class CommitTimeline implements ApplyFeed.Gate {
         this.fedMicros = restoredMicros;
     }
 
-    void pauseLocksOnlyIf(BooleanSupplier groupUsesExchange) {
-        usesExchange = groupUsesExchange;
+    void pauseLocksWith(IntFunction<byte @Nullable []> command) {
+        pauseCommand = command;
     }
 
     void onRestored(long commitMicros) {
@@ -93,7 +91,7 @@ final class CommitTimeline implements ApplyFeed.Gate {
             read.reader().failed(ReadFailure.of(ReadFailure.Kind.NO_COMMIT_TIME, obstacles.get(0)));
             return false;
         }
-        if (at.pausesLocks() && usesExchange.getAsBoolean() && presentMicros > 0) {
+        if (at.pausesLocks() && presentMicros > 0) {
             pauseLocksUntil(at.micros(), presentMicros);
         }
         return true;
@@ -104,7 +102,8 @@ final class CommitTimeline implements ApplyFeed.Gate {
             return;
         }
         int millis = (int) Math.min(ReadTime.PAUSE_MILLIS_MAX, time.clock().waitMicrosFor(micros) / 1_000);
-        if (session.submitExchange(ExchangeCodec.encode(new ExchangeCommand.Pause(millis + PAUSE_SLACK_MILLIS)))) {
+        byte[] payload = pauseCommand.apply(millis + PAUSE_SLACK_MILLIS);
+        if (payload != null && session.submitExchange(payload)) {
             pausedUntilMicros = Math.min(micros, presentMicros + 1_000L * (millis + 1));
         }
     }

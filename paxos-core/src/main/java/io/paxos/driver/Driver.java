@@ -10,7 +10,6 @@ import io.paxos.apply.ReadBatchResult;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
 import io.paxos.apply.RestorePoint;
-import io.paxos.exchange.Exchange;
 import io.paxos.message.Frame;
 import io.paxos.model.Command;
 import io.paxos.model.DurableState;
@@ -30,6 +29,7 @@ import io.paxos.transport.CopyRefusal;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -152,10 +152,14 @@ public final class Driver {
         parts.outbox.setSnapshotStatusSource(snapshots::status);
     }
 
-    /** Sets the clock for commit times, and the exchange that reads can pause. Call it before the first iteration. */
-    public void useTime(NodeTime time, Exchange exchange) {
+    /**
+     * Sets the clock for commit times. Call it before the first iteration.
+     *
+     * @param pauseCommand see {@link io.paxos.apply.LogRules#pauseCommand}
+     */
+    public void useTime(NodeTime time, IntFunction<byte @Nullable []> pauseCommand) {
         parts.time.use(time);
-        timeline.pauseLocksOnlyIf(() -> exchange.tables() != null);
+        timeline.pauseLocksWith(pauseCommand);
     }
 
     // ---- the iteration --------------------------------------------------------------------------------------

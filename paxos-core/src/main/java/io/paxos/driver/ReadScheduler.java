@@ -2,11 +2,11 @@
 package io.paxos.driver;
 
 import io.paxos.apply.ApplyTask;
+import io.paxos.apply.LogRules;
 import io.paxos.apply.ReadBatchResult;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
 import io.paxos.driver.RecentReadPoints.ConfirmedPoint;
-import io.paxos.exchange.ReadGuard;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.Proposal;
 import io.paxos.protocol.Event;
@@ -63,7 +63,7 @@ final class ReadScheduler {
         private @Nullable ConfirmedPoint reused;
 
         /** Null unless a lock has held the read back. */
-        private ReadGuard.@Nullable Wait wait;
+        private LogRules.@Nullable DelayedRead wait;
 
         /** Whether the read relies on the lease of a local reader. Its slot may then never be chosen. */
         private boolean isSpeculative;
@@ -249,7 +249,7 @@ final class ReadScheduler {
             if (held == null) {
                 continue;
             }
-            each.wait = held.lock();
+            each.wait = held.delayed();
             each.inFlight = List.of();
             if (each.wait == null) {
                 nextFallbackMillis = Math.min(nextFallbackMillis, each.leaseEndMillis);

@@ -22,6 +22,7 @@ import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Decline;
 import io.paxos.model.Position;
 import io.paxos.split.GroupRange;
+import io.paxos.split.GroupSections;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,14 +33,6 @@ import org.jspecify.annotations.Nullable;
  * change it. The tables begin in version 1 of the format, until an {@link Upgrade}.
  */
 public final class ExchangeTables {
-    /** Begins the section in a snapshot or a store. Earlier releases refuse it as an unknown session table. */
-    private static final int SECTION_MARKER = -7;
-
-    /** The same for version 2, which release 0.4.0 refuses. */
-    private static final int UPGRADED_SECTION_MARKER = -9;
-
-    private static final int SECTION_HEADER_BYTES = 2 * Integer.BYTES;
-
     private static final byte[] NO_RESULT = new byte[0];
 
     private final long identity;
@@ -127,6 +120,14 @@ public final class ExchangeTables {
 
     // ---- ordinary commands ----
 
+    /** A command waits until this transaction has ended. */
+    record LockWait(SlotLocks locks, TransactionId owner) implements Admission.Waits {
+        @Override
+        public boolean isReleased() {
+            return !locks.isHeldBy(owner);
+        }
+    }
+
     /** Decides about a command that is next in its session. Returns null if it may run. */
     public @Nullable Admission admit(byte[] command, ExchangeMachine machine) {
         long nowMillis = machine.agreedTimeMillis();
@@ -141,7 +142,7 @@ public final class ExchangeTables {
             return null;
         }
         return blocking.isYoung(nowMillis)
-                ? new Admission.Waits(blocking.owner())
+                ? new LockWait(locks, blocking.owner())
                 : new Admission.Declined(Decline.LOCKED);
     }
 
@@ -151,10 +152,6 @@ public final class ExchangeTables {
                 .map(lock -> lock.owner().coordinator())
                 .distinct()
                 .toList();
-    }
-
-    public boolean isLockedBy(TransactionId owner) {
-        return locks.isHeldBy(owner);
     }
 
     /** Adds a message that a command of this slot has sent. A message without a target returns at once. */
@@ -403,7 +400,7 @@ public final class ExchangeTables {
 
     /** Returns the section that precedes the other tables of a snapshot or a store, after the range. */
     public byte[] encodeSection() {
-        int marker = isUpgraded ? UPGRADED_SECTION_MARKER : SECTION_MARKER;
+        int marker = isUpgraded ? GroupSections.UPGRADED_EXCHANGE_MARKER : GroupSections.EXCHANGE_MARKER;
         FieldBuffer out = FieldBuffer.empty().putInt(marker).putInt(0).putLong(identity);
         outbox.writeTo(out);
         inbox.writeTo(out);
@@ -414,24 +411,8 @@ public final class ExchangeTables {
             outbox.writeHoldsTo(out);
         }
         byte[] section = out.toArray();
-        ByteBuffer.wrap(section).putInt(Integer.BYTES, section.length - SECTION_HEADER_BYTES);
+        ByteBuffer.wrap(section).putInt(Integer.BYTES, section.length - GroupSections.EXCHANGE_HEADER_BYTES);
         return section;
-    }
-
-    /** Returns whether encoded tables have the section. Their first bytes suffice. */
-    public static boolean hasSection(byte[] tables) {
-        int start = GroupRange.ofTables(tables) == null ? 0 : GroupRange.SECTION_BYTES;
-        return tables.length >= start + Integer.BYTES
-                && isMarker(ByteBuffer.wrap(tables).getInt(start));
-    }
-
-    private static boolean isMarker(int first) {
-        return first == SECTION_MARKER || first == UPGRADED_SECTION_MARKER;
-    }
-
-    /** Reads a section with the standard limits. */
-    public static @Nullable ExchangeTables readSection(ByteBuffer tables) {
-        return readSection(tables, ExchangeLimits.STANDARD);
     }
 
     /**
@@ -440,10 +421,10 @@ public final class ExchangeTables {
      * @throws MalformedFrameException if the section is malformed
      */
     public static @Nullable ExchangeTables readSection(ByteBuffer tables, ExchangeLimits limits) {
-        if (tables.remaining() < SECTION_HEADER_BYTES || !isMarker(tables.getInt(tables.position()))) {
+        if (tables.remaining() < GroupSections.EXCHANGE_HEADER_BYTES || !GroupSections.isAtExchange(tables)) {
             return null;
         }
-        boolean isVersion2 = tables.getInt() == UPGRADED_SECTION_MARKER;
+        boolean isVersion2 = tables.getInt() == GroupSections.UPGRADED_EXCHANGE_MARKER;
         int length = tables.getInt();
         if (length < 0 || length > tables.remaining()) {
             throw new MalformedFrameException("the tables of the exchange claim " + length + " bytes");

@@ -155,14 +155,21 @@ public final class HostCore<N extends HostedNode> {
 
     /** The node of group 0 shares only the links, so that overloaded replicas cannot stall the placement. */
     public NodeEnvironment placementEnvironment() {
-        return NodeEnvironment.unshared(nameOf(0), "host", ticks.ofPlacement()).with(NodeTime.ofPlacement(commitClock));
+        return NodeEnvironment.unshared(nameOf(0), false, "host", ticks.ofPlacement())
+                .with(NodeTime.ofPlacement(commitClock));
     }
 
     private HostPlatform.ReplicaParts partsFor(HostPorts.ReplicaStart start) {
         int group = start.group();
         var gate = new TickGate(ticks, ticks.newPresence(group, () -> targetOf(group)));
         var environment = new NodeEnvironment(
-                nameOf(group), "", IDLE_CHECK_MILLIS, gate, limits.newShare(gate), NodeTime.ofReplica(commitClock));
+                nameOf(group),
+                false,
+                "",
+                IDLE_CHECK_MILLIS,
+                gate,
+                limits.newShare(gate),
+                NodeTime.ofReplica(commitClock));
         return new HostPlatform.ReplicaParts(
                 environment, links.replicaTransport(group, start.founding()), files.pooling(journals::open));
     }

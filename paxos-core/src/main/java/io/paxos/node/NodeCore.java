@@ -71,7 +71,7 @@ public final class NodeCore {
 
     /** Shares the clock, and lets a node without a host deliver its own messages. Call it before the first turn. */
     public void enter(NodeEnvironment environment) {
-        driver.useTime(environment.time(), applier.state().exchange());
+        driver.useTime(environment.time(), applier.state().rules()::pauseCommand);
         applier.state().useClock(environment.time().clock());
         if (environment.isAlone()) {
             applier.deliverAloneUpTo(commandBytesMax);

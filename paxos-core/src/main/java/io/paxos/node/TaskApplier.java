@@ -11,14 +11,11 @@ import io.paxos.apply.PreparedRestore;
 import io.paxos.apply.ReadBatchResult;
 import io.paxos.apply.StoreFailedException;
 import io.paxos.driver.Driver;
-import io.paxos.exchange.ExchangeTables;
-import io.paxos.exchange.LoneDelivery;
 import io.paxos.model.Founding;
 import io.paxos.model.Proposal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -168,9 +165,9 @@ public final class TaskApplier {
             } else {
                 inbox.putWithoutWakeup(driver -> driver.onApplied(report));
             }
-            if (loneCommandBytesMax > 0 && logApplier.exchange().hasWork()) {
+            if (loneCommandBytesMax > 0 && logApplier.rules().hasMessagesToDeliver()) {
                 host.beforeCall("validate()");
-                deliverAlone(Objects.requireNonNull(logApplier.exchange().tables()));
+                deliverAlone();
                 host.afterCall();
             }
         }
@@ -181,19 +178,10 @@ public final class TaskApplier {
         loneCommandBytesMax = commandBytesMax;
     }
 
-    private void deliverAlone(ExchangeTables tables) {
-        byte[] payload = LoneDelivery.next(tables, loneCommandBytesMax, this::isValid);
+    private void deliverAlone() {
+        byte[] payload = logApplier.rules().nextDelivery(loneCommandBytesMax);
         if (payload != null) {
             inbox.put(driver -> driver.submitDelivery(payload));
-        }
-    }
-
-    private boolean isValid(byte[] command) {
-        try {
-            logApplier.application().validate(command);
-            return true;
-        } catch (RuntimeException | AssertionError | StackOverflowError refusal) {
-            return false;
         }
     }
 

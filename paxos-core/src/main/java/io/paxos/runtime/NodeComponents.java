@@ -2,6 +2,7 @@
 package io.paxos.runtime;
 
 import io.paxos.apply.Application;
+import io.paxos.apply.LogRules;
 import io.paxos.journal.Journal;
 import io.paxos.node.NodeEnvironment;
 import io.paxos.storage.Storage;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param directory the journal's directory, for snapshots and the files for readers of the log
  * @param transport a transport that the runtime starts and closes
  * @param application the state machine
+ * @param rules the rules for this start of the log
  * @param completionExecutor completes the futures of commands; null selects a thread of the library
  * @param listener receives the node's events
  * @param freeSpace the usable space of the data directory
@@ -26,6 +28,7 @@ public record NodeComponents(
         Storage directory,
         Transport transport,
         Application application,
+        LogRules rules,
         @Nullable Executor completionExecutor,
         RuntimeListener listener,
         FreeSpace freeSpace,

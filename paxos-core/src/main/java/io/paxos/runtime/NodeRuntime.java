@@ -3,7 +3,6 @@ package io.paxos.runtime;
 
 import io.paxos.apply.InFlightGuard;
 import io.paxos.apply.NodeAddress;
-import io.paxos.apply.RangeKeeper;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
 import io.paxos.driver.Driver;
@@ -14,7 +13,6 @@ import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.driver.WitnessLog;
 import io.paxos.event.EventLog;
-import io.paxos.exchange.Exchange;
 import io.paxos.health.MonitoredTask;
 import io.paxos.health.TaskHealth;
 import io.paxos.journal.JournalDamage;
@@ -88,10 +86,8 @@ public final class NodeRuntime {
     private final LeaderTasks leaderTasks;
     private final JournalTasks journalTasks;
     private final EventLog events;
-    private final RangeKeeper ranges;
     private final InFlightGuard inFlight;
     private final WitnessLog witnessLog;
-    private final Exchange exchange;
 
     /**
      * Assembles a node and restores the state machine from the newest snapshot. Starts no thread.
@@ -162,11 +158,7 @@ public final class NodeRuntime {
                 workers.queueClosers(),
                 workers.tasks().applier().diskState());
         shutdown.runAtEnd(volume::close);
-        this.ranges = workers.tasks().applier().state().ranges();
         this.inFlight = workers.tasks().applier().state().inFlight();
-        this.exchange = workers.tasks().applier().state().exchange();
-        exchange.setClock(RelayThread::nowMillis);
-        shutdown.runAtEnd(ranges::releaseFork);
         this.journalTasks = workers.tasks().journal();
         this.events = workers.tasks().snapshots().events();
         tasks().include(MonitoredTask.EVENTS, events::problems);
@@ -395,15 +387,6 @@ public final class NodeRuntime {
     /** Returns whether this node holds the lease of a local reader. */
     public boolean hasReaderLease() {
         return reporter.hasReaderLease();
-    }
-
-    public RangeKeeper ranges() {
-        return ranges;
-    }
-
-    /** Returns the group's messages and transactions. */
-    public Exchange exchange() {
-        return exchange;
     }
 
     private void openRead(ReadTask.Reader reader, boolean onExecutor, Function<OpenReads.Ticket, DriverInput> input) {

@@ -3,6 +3,7 @@ package io.paxos.runtime;
 
 import io.paxos.apply.DiskState;
 import io.paxos.apply.LogApplier;
+import io.paxos.apply.StateDigest;
 import io.paxos.health.TaskHealth;
 import io.paxos.model.DurableState;
 import io.paxos.model.SessionId;
@@ -45,8 +46,12 @@ record WorkerThreads(
                 components.journal(),
                 components.directory(),
                 components.settings().options().retention(),
-                new LogApplier(components.application(), SessionId.ofNode(recovered.self()), recovered.boot())
-                        .withClusterName(components.settings().cluster()),
+                new LogApplier(
+                        components.application(),
+                        components.rules(),
+                        SessionId.ofNode(recovered.self()),
+                        recovered.boot(),
+                        StateDigest.EVERY_SLOTS),
                 inbox,
                 instruments.clock()::nowMillis,
                 snapshots,

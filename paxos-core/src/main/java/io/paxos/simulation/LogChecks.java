@@ -74,10 +74,11 @@ final class LogChecks implements LogObserver {
 
     /** Decodes and checks a page. Returns the position after it, or null if its events cannot be read. */
     @Nullable
-    Position checkPage(SimulatedNode node, EventLog events, Position from, LogSlice slice) {
+    Position checkPage(SimulatedNode node, SimulatedProcess process, Position from, LogSlice slice) {
+        EventLog events = process.events();
         LogSlice.Page page;
         try {
-            page = slice.pageFrom(from, events);
+            page = slice.pageFrom(from, events, process.rules());
         } catch (IOException failure) {
             if (!node.disk().hasEverFailed() && !node.isDamaged()) {
                 recorder.reportViolation(PAGES, node.id() + " cannot read its events, without a fault: " + failure);

@@ -3,6 +3,8 @@ package io.paxos.simulation;
 
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
+import io.paxos.apply.Application;
+import io.paxos.apply.GroupRules;
 import io.paxos.apply.LogApplier;
 import io.paxos.backup.RestoredSlots;
 import io.paxos.model.Entry;
@@ -56,7 +58,8 @@ final class RestoreOracle {
 
     /** Applies the slots that the restored cluster must have exactly as the old one chose them. */
     void applyOldLog(Membership founding, List<Proposal> log) {
-        LogApplier applier = new LogApplier(this::applyOldCommand, SessionId.NONE, 1, Long.MAX_VALUE);
+        Application machine = this::applyOldCommand;
+        LogApplier applier = new LogApplier(machine, new GroupRules(machine), SessionId.NONE, 1, Long.MAX_VALUE);
         applier.setFoundingMembership(founding);
         applier.apply(log);
         keptSlot = applier.applied();

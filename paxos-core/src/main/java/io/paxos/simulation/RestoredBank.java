@@ -2,8 +2,10 @@
 package io.paxos.simulation;
 
 import io.paxos.apply.Application;
+import io.paxos.apply.GroupRules;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.NodeProcesses;
+import io.paxos.apply.StateDigest;
 import io.paxos.backup.RestoreWriter;
 import io.paxos.courier.CourierPorts;
 import io.paxos.courier.CourierSource;
@@ -176,6 +178,7 @@ final class RestoredBank implements CourierPorts {
         private final SimulatedCluster old;
         private final SessionId session;
         private final KeyCounts counts;
+        private final GroupRules rules;
         private final LogApplier applier;
         private long sequence;
         private long lastMillis;
@@ -185,9 +188,8 @@ final class RestoredBank implements CourierPorts {
             this.session = session;
             // After the backup's time, the old cluster has another history. So nothing is compared with it.
             this.counts = new KeyCounts(new KeyHistories((property, text) -> {}, true), old.name());
-            this.applier = new LogApplier(this, session, 1)
-                    .withClusterName(old.name())
-                    .withExchangeLimits(old.config().exchangeLimits());
+            this.rules = new GroupRules(this, old.name(), old.config().exchangeLimits());
+            this.applier = new LogApplier(this, rules, session, 1, StateDigest.EVERY_SLOTS);
         }
 
         CommandOutcome log(Command.Kind kind, byte[] payload) {
@@ -244,7 +246,7 @@ final class RestoredBank implements CourierPorts {
 
         @Override
         public Exchange exchange() {
-            return applier.exchange();
+            return rules.exchange();
         }
 
         @Override

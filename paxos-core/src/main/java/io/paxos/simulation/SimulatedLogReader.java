@@ -113,7 +113,7 @@ final class SimulatedLogReader {
                 boolean isReadable =
                         asked.process() == process || process.events().isEmpty();
                 Position next = answer instanceof LogAnswer.Slots slots && isReadable
-                        ? checks.checkPage(asked, process.events(), requested, slots.slice())
+                        ? checks.checkPage(asked, process, requested, slots.slice())
                         : null;
                 if (attempt == current) {
                     onAnswer(answer, next);

@@ -4,6 +4,7 @@ package io.paxos.simulation;
 import io.paxos.StateMachine;
 import io.paxos.apply.Application;
 import io.paxos.apply.ApplyTask;
+import io.paxos.apply.GroupRules;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.NodeAddress;
 import io.paxos.apply.RangeKeeper;
@@ -97,6 +98,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
     private final SimulatedRelease release;
     private final SimulatedTransport transport;
     private final TracedApplication application;
+    private final GroupRules rules;
     private final NodeWorkers workers;
     private final NodeCore core;
     private final Driver driver;
@@ -134,7 +136,9 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
         this.application = new TracedApplication(node, cluster, release, recovered.boot());
         this.snapshots =
                 new SimulatedSnapshots(this, node, cluster, parts.environment().limits());
-        this.workers = assemble(node, cluster, journal, application, this::enqueue, snapshots);
+        Application machine = machineOf(node, cluster, application);
+        this.rules = rulesOf(machine, cluster);
+        this.workers = assemble(node, cluster, journal, machine, rules, this::enqueue, snapshots);
         if (workers.restored().slot() >= Math.max(1, recovered.floor())) {
             application.recordRestore(workers.restored());
         }
@@ -168,23 +172,30 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
                 : options;
     }
 
+    private static Application machineOf(SimulatedNode node, SimulatedCluster cluster, TracedApplication traced) {
+        return node.hasStore() ? new SimulatedStore(traced, node, cluster) : traced;
+    }
+
+    private static GroupRules rulesOf(Application machine, SimulatedCluster cluster) {
+        return new GroupRules(machine, cluster.name(), cluster.config().exchangeLimits());
+    }
+
     private static NodeWorkers assemble(
             SimulatedNode node,
             SimulatedCluster cluster,
             Journal journal,
-            TracedApplication traced,
+            Application machine,
+            GroupRules rules,
             ReportInbox inbox,
             SnapshotTasks.Host snapshotHost)
             throws IOException {
         DurableState recovered = journal.recovered();
-        Application application = node.hasStore() ? new SimulatedStore(traced, node, cluster) : traced;
         return NodeWorkers.assemble(
                 journal,
                 node.disk(),
                 optionsOf(node, cluster).retention(),
-                new LogApplier(application, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS)
-                        .withClusterName(cluster.name())
-                        .withExchangeLimits(cluster.config().exchangeLimits()),
+                new LogApplier(
+                        machine, rules, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS),
                 inbox,
                 () -> node.clock().millisAt(cluster.nowMicros()),
                 snapshotHost,
@@ -195,7 +206,8 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
     static void openStoreOnly(SimulatedNode node, SimulatedCluster cluster, Journal journal) throws IOException {
         var application = new TracedApplication(
                 node, cluster, new SimulatedRelease(0), journal.recovered().boot());
-        assemble(node, cluster, journal, application, report -> {}, task -> {});
+        Application machine = machineOf(node, cluster, application);
+        assemble(node, cluster, journal, machine, rulesOf(machine, cluster), report -> {}, task -> {});
     }
 
     private long nowMillis() {
@@ -510,12 +522,16 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
         return driver.snapshots().witnessLog().isFull();
     }
 
+    GroupRules rules() {
+        return rules;
+    }
+
     Exchange exchange() {
-        return workers.applier().state().exchange();
+        return rules.exchange();
     }
 
     RangeKeeper ranges() {
-        return workers.applier().state().ranges();
+        return rules.ranges();
     }
 
     /** Requests a membership change. It completes once, even if the process ends. */

@@ -5,7 +5,6 @@ import io.paxos.model.CorruptValueException;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.range.AllowedRange;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -119,8 +118,16 @@ public record GroupRange(long version, HashSlotRange owned, int pausedCount, boo
 
     /** Returns the range in the section at the start of encoded tables, or null. Throws like {@link #decode}. */
     public static @Nullable GroupRange ofTables(byte[] tables) {
-        return tables.length >= SECTION_BYTES && ByteBuffer.wrap(tables).getInt() == SECTION_MARKER
-                ? decode(Arrays.copyOfRange(tables, Integer.BYTES, SECTION_BYTES))
-                : null;
+        return readSection(ByteBuffer.wrap(tables));
+    }
+
+    /** Reads the section at the buffer's position, or returns null if there is none. Throws like {@link #decode}. */
+    public static @Nullable GroupRange readSection(ByteBuffer tables) {
+        if (tables.remaining() < SECTION_BYTES || tables.getInt(tables.position()) != SECTION_MARKER) {
+            return null;
+        }
+        byte[] encoded = new byte[BYTES];
+        tables.position(tables.position() + Integer.BYTES).get(encoded);
+        return decode(encoded);
     }
 }

@@ -36,7 +36,7 @@ class CommitTimeApplierTest {
     private final List<Proposal> log = new ArrayList<>();
 
     private LogApplier newApplier() {
-        return new LogApplier(
+        return Appliers.of(
                 new TimedReadsTest.Historic() {
                     @Override
                     public byte[] apply(Entry entry) {
@@ -77,7 +77,7 @@ class CommitTimeApplierTest {
         assertEquals(
                 applied,
                 new LogSlice(log, applier.logIndex())
-                        .entriesFrom(Position.FIRST).stream()
+                        .entriesFrom(Position.FIRST, applier.rules()).stream()
                                 .map(entry -> CommitTimes.toMicros(entry.commitTime()))
                                 .toList());
         assertEquals(3, applier.logIndex().notes().size());
@@ -94,7 +94,7 @@ class CommitTimeApplierTest {
         lagging.restore(new SnapshotId(3, 1, 0), 0, 0, leader.encodeTables(), state);
 
         var outcome = new TimedReadsTest.Outcome();
-        lagging.readAtTime(outcome.taskAt(ReadTask.Kind.AT_LEAST, 250));
+        lagging.rules().runReadAtTime(outcome.taskAt(ReadTask.Kind.AT_LEAST, 250), lagging);
 
         assertEquals("TIME_PASSED", outcome.text);
     }

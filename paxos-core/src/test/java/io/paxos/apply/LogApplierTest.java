@@ -47,7 +47,7 @@ class LogApplierTest {
     private static final long BOOT = 3;
 
     private final List<Entry> entries = new ArrayList<>();
-    private final LogApplier sequence = new LogApplier(this::apply, OWN, BOOT);
+    private final LogApplier sequence = Appliers.of(this::apply, OWN, BOOT);
 
     private byte[] apply(Entry entry) {
         entries.add(entry);
@@ -71,7 +71,7 @@ class LogApplierTest {
     @Test
     void largeResultsOfAnAttachedSessionAreDeliveredBeforeTheSlotEnds() {
         List<List<Long>> deliveries = new ArrayList<>();
-        LogApplier large = new LogApplier(entry -> new byte[512 << 10], OWN, BOOT);
+        LogApplier large = Appliers.of(entry -> new byte[512 << 10], OWN, BOOT);
         large.apply(List.of(slot(1, 0, open(OTHER, 1))));
         large.attach(OTHER, 1, new SessionReceiver() {
             @Override
@@ -143,7 +143,7 @@ class LogApplierTest {
     /** The core thread reads a report while the apply thread already applies the next slots. */
     @Test
     void returnedReportIsNotModified() {
-        LogApplier digesting = new LogApplier(this::apply, OWN, 1, 2);
+        LogApplier digesting = Appliers.of(this::apply, OWN, 1, 2);
         AppliedReport first = digesting.apply(List.of(slot(1, 0, open(OWN, 1))));
         AppliedReport second = digesting.apply(List.of(slot(2, 0, commandOf(OWN, 1, 2))));
         AppliedReport third = digesting.apply(List.of(slot(3, 0, Command.noOp())));
@@ -199,7 +199,7 @@ class LogApplierTest {
     @Test
     void stateMachineExceptionStopsApplyingAndKeepsTheAppliedSlot() {
         StackOverflowError bug = new StackOverflowError("bug");
-        LogApplier broken = new LogApplier(
+        LogApplier broken = Appliers.of(
                 entry -> {
                     throw bug;
                 },
@@ -218,7 +218,7 @@ class LogApplierTest {
 
     @Test
     void aStateMachineThatReturnsNullHasABug() {
-        LogApplier broken = new LogApplier(entry -> null, OWN, BOOT);
+        LogApplier broken = Appliers.of(entry -> null, OWN, BOOT);
         assertThrows(IllegalStateException.class, () -> broken.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2)))));
     }
 
@@ -266,13 +266,13 @@ class LogApplierTest {
     @Test
     void aSnapshotHoldsTheSessionsAndTheAgreedTimeToo() throws IOException {
         Keeping first = new Keeping();
-        LogApplier captured = new LogApplier(first, OTHER, 1);
+        LogApplier captured = Appliers.of(first, OTHER, 1);
         captured.apply(List.of(slot(1, 500, open(OWN, BOOT), command(2)), slot(2, 400, command(3))));
         SnapshotContent capture = captured.capture();
         captured.apply(List.of(slot(3, 600, command(4))));
 
         Keeping second = new Keeping();
-        LogApplier into = new LogApplier(second, OWN, BOOT);
+        LogApplier into = Appliers.of(second, OWN, BOOT);
         InstallResult report = restored(into, capture);
         assertEquals(new RestorePoint(2, 500, 500, null, true, 0), report.restored());
         assertEquals(4, report.ownNextSequence());
@@ -287,7 +287,7 @@ class LogApplierTest {
     @Test
     void anOlderSnapshotChangesNothing() throws IOException {
         Keeping first = new Keeping();
-        LogApplier one = new LogApplier(first, OWN, BOOT);
+        LogApplier one = Appliers.of(first, OWN, BOOT);
         one.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2))));
         SnapshotContent old = one.capture();
         one.apply(List.of(slot(2, 0, command(3))));
@@ -301,16 +301,16 @@ class LogApplierTest {
 
     @Test
     void slotsOfTheSnapshotAreNotAppliedAfterIt() throws IOException {
-        LogApplier one = new LogApplier(new Keeping(), OWN, BOOT);
+        LogApplier one = Appliers.of(new Keeping(), OWN, BOOT);
         one.apply(List.of(slot(1, 0, open(OWN, BOOT)), slot(2, 0, command(2))));
-        LogApplier into = new LogApplier(new Keeping(), OWN, BOOT);
+        LogApplier into = Appliers.of(new Keeping(), OWN, BOOT);
         restored(into, one.capture());
         assertThrows(IllegalStateException.class, () -> into.apply(List.of(slot(2, 0, command(2)))));
     }
 
     @Test
     void aSnapshotThatCannotBeReadEndsApplying() {
-        LogApplier into = new LogApplier(new Keeping(), OWN, BOOT);
+        LogApplier into = Appliers.of(new Keeping(), OWN, BOOT);
         assertThrows(
                 IOException.class,
                 () -> into.restore(
@@ -324,28 +324,27 @@ class LogApplierTest {
 
     @Test
     void aLaterBootInTheSnapshotIsNoticed() throws IOException {
-        LogApplier one = new LogApplier(new Keeping(), OTHER, 1);
+        LogApplier one = Appliers.of(new Keeping(), OTHER, 1);
         one.apply(List.of(slot(1, 0, open(OWN, BOOT + 1))));
-        assertTrue(restored(new LogApplier(new Keeping(), OWN, BOOT), one.capture())
-                .superseded());
+        assertTrue(
+                restored(Appliers.of(new Keeping(), OWN, BOOT), one.capture()).superseded());
     }
 
     @Test
     void aSnapshotKeepsTheProcessIdOfAnOpening() throws IOException {
-        LogApplier one = new LogApplier(new Keeping(), OTHER, 1);
+        LogApplier one = Appliers.of(new Keeping(), OTHER, 1);
         one.apply(List.of(
                 slot(1, 0, new Command(Kind.SESSION_OPEN, OWN, BOOT, 1, 0, NodeProcesses.openingPayloadOf(42)))));
         assertEquals(
                 42,
-                restored(new LogApplier(new Keeping(), OWN, BOOT), one.capture())
-                        .ownProcessId());
+                restored(Appliers.of(new Keeping(), OWN, BOOT), one.capture()).ownProcessId());
     }
 
     @Test
     void aRestoredNodeOmitsTheHashesOfAnIncompleteIntervalAndAgreesOnTheNext() throws IOException {
-        LogApplier original = new LogApplier(new Keeping(), OTHER, 1, 2);
+        LogApplier original = Appliers.of(new Keeping(), OTHER, 1, 2);
         original.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2))));
-        LogApplier copy = new LogApplier(new Keeping(), OWN, BOOT, 2);
+        LogApplier copy = Appliers.of(new Keeping(), OWN, BOOT, 2);
         restored(copy, original.capture());
         List<Proposal> rest = List.of(slot(2, 0, command(3)), slot(3, 0, command(4)), slot(4, 0, command(5)));
         StateDigest complete = original.apply(rest).digests().get(1);

@@ -25,7 +25,7 @@ class LogIndexTest {
     private static final SessionId SESSION = SessionId.ofNode(SELF);
 
     private final List<Entry> applied = new ArrayList<>();
-    private final LogApplier applier = new LogApplier(
+    private final LogApplier applier = Appliers.of(
             entry -> {
                 applied.add(entry);
                 return new byte[0];
@@ -61,8 +61,8 @@ class LogIndexTest {
 
         List<String> expected = List.of("1:1=2@500", "1:2=3@500", "2:2=4@600", "2:5=5@600", "3:0=6@600");
         assertEquals(expected, describe(applied));
-        assertEquals(expected, describe(slice.entriesFrom(Position.FIRST)));
-        assertEquals(expected.subList(1, 5), describe(slice.entriesFrom(new Position(1, 2))));
+        assertEquals(expected, describe(slice.entriesFrom(Position.FIRST, applier.rules())));
+        assertEquals(expected.subList(1, 5), describe(slice.entriesFrom(new Position(1, 2), applier.rules())));
         assertEquals(new Position(5, 0), slice.next());
     }
 

@@ -71,7 +71,7 @@ class MemberTableTest {
             @Override
             public void restore(DataInput in) {}
         };
-        LogApplier applier = new LogApplier(stateless, SessionId.ofNode(B), 1);
+        LogApplier applier = Appliers.of(stateless, SessionId.ofNode(B), 1);
         applier.setFoundingMembership(membership(1, A));
         return applier;
     }

@@ -55,7 +55,7 @@ class PreparedRestoreTest {
 
     private final byte[] sourceState = new byte[STATE_BYTES];
     private final Machine machine = new Machine();
-    private final LogApplier logApplier = new LogApplier(machine, SessionId.ofNode(SELF), 1);
+    private final LogApplier logApplier = Appliers.of(machine, SessionId.ofNode(SELF), 1);
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final CountDownLatch released = new CountDownLatch(1);
     private final SnapshotFiles files;
@@ -95,7 +95,7 @@ class PreparedRestoreTest {
         new SplittableRandom(1).nextBytes(sourceState);
         Machine source = new Machine();
         source.state = sourceState;
-        LogApplier writing = new LogApplier(source, SessionId.ofNode(SELF), 1);
+        LogApplier writing = Appliers.of(source, SessionId.ofNode(SELF), 1);
         writing.apply(slotsUpTo(10));
         SnapshotFiles sourceFiles = new SnapshotFiles(SnapshotStore.open(new MemoryStorage()));
         id = sourceFiles.write(FOUNDING, writing.capture(), WriteThrottle.NONE);

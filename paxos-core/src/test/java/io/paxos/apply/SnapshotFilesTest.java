@@ -44,7 +44,7 @@ class SnapshotFilesTest {
 
     private final MemoryStorage storage = new MemoryStorage();
     private final Machine machine = new Machine();
-    private final LogApplier logApplier = new LogApplier(machine, SessionId.ofNode(SELF), 1);
+    private final LogApplier logApplier = Appliers.of(machine, SessionId.ofNode(SELF), 1);
 
     /** A state machine with 100 bytes of state. The test sets how many of them a restore reads. */
     private static final class Machine implements Application {
@@ -83,7 +83,7 @@ class SnapshotFilesTest {
 
     /** Writes snapshots of these slots, using a temporary state machine. */
     private SnapshotFiles with(Founding founding, long... slots) throws IOException {
-        LogApplier writing = new LogApplier(new Machine(), SessionId.ofNode(SELF), 1);
+        LogApplier writing = Appliers.of(new Machine(), SessionId.ofNode(SELF), 1);
         SnapshotFiles files = files();
         for (long slot : slots) {
             writing.apply(slots(writing.applied() + 1, slot));
@@ -126,7 +126,7 @@ class SnapshotFilesTest {
     /** Hazard R7: without the hold, a transfer that outlasts the next two snapshots would restart indefinitely. */
     @Test
     void heldSnapshotStaysReadableWhileNewerOnesAreWritten() throws IOException {
-        LogApplier writing = new LogApplier(new Machine(), SessionId.ofNode(SELF), 1);
+        LogApplier writing = Appliers.of(new Machine(), SessionId.ofNode(SELF), 1);
         SnapshotFiles files = files();
         List<SnapshotId> written = new ArrayList<>();
         for (long slot = 10; slot <= 50; slot += 10) {

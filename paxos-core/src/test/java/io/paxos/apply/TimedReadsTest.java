@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.paxos.exchange.Exchange;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
+import io.paxos.model.SessionId;
 import io.paxos.split.GroupRange;
 import io.paxos.time.ReadTime;
 import java.io.IOException;
@@ -53,17 +54,23 @@ class TimedReadsTest {
         }
     }
 
-    private final ReplicatedTables tables = new ReplicatedTables();
-    private final TimedReads reads = new TimedReads(new Historic(), new Exchange(false).reads());
+    private final GroupTables tables = new GroupTables();
+    private final LogApplier log = Appliers.of(new Historic(), new SessionId(1, 1), 1);
+    private final TimedReads reads = new TimedReads(new Historic(), tables, new Exchange(false).reads());
+
+    private void skip(long slot) {
+        log.tables().commitMicros = 100 * slot;
+        log.continueAfter(slot, 0);
+    }
 
     private void apply(long slot) {
-        tables.commitMicros = 100 * slot;
-        reads.onApplied(tables, slot);
+        skip(slot);
+        reads.onApplied(log);
     }
 
     private String read(ReadTask.Kind kind, long micros, long stateSlot) {
         Outcome outcome = new Outcome();
-        reads.run(outcome.taskAt(kind, micros), tables, 2, stateSlot);
+        reads.run(outcome.taskAt(kind, micros), log, stateSlot);
         return outcome.text;
     }
 
@@ -78,7 +85,7 @@ class TimedReadsTest {
 
     @Test
     void aStoreThatIsAheadOfItsReplayHasPassedTheTime() {
-        tables.commitMicros = 200;
+        skip(2);
 
         assertEquals("slot 2", read(ReadTask.Kind.AT_LEAST, 200, 2));
         assertEquals("TIME_PASSED", read(ReadTask.Kind.AT_LEAST, 200, 3));
@@ -98,9 +105,11 @@ class TimedReadsTest {
     void aChildCannotBeReadAtATimeBeforeItsFork() throws IOException {
         apply(2);
 
-        var child = ReplicatedTables.decode(tables.encodeForChild(GroupRange.settled(1, new HashSlotRange(5, 5))));
+        byte[] sections = tables.encodeForChild(GroupRange.settled(1, new HashSlotRange(5, 5)));
+        LogApplier child = Appliers.of(new Historic(), new SessionId(2, 1), 1);
+        child.beginOldCluster(log.tables().encodeForNewLog(sections), 0);
         Outcome outcome = new Outcome();
-        reads.run(outcome.taskAt(ReadTask.Kind.AT_LEAST, 150), child, 2, 2);
+        reads.run(outcome.taskAt(ReadTask.Kind.AT_LEAST, 150), child, child.stateSlot());
 
         assertEquals("TIME_PASSED", outcome.text);
     }

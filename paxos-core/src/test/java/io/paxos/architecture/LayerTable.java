@@ -23,8 +23,7 @@ import java.util.Set;
  *   <li>{@code rocksdb} uses {@code callback} for the thread that frees disk space after a split.
  *   <li>{@code journal} uses {@code hostlog}. Groups share forces, but repair and retention stay per replica.
  *   <li>{@code host} uses {@code node} and {@code transport}, so that the simulator runs the parts that groups share.
- *   <li>{@code backup} uses {@code exchange} to find out whether a restore can break transactions. It uses
- *       {@code time} to read all groups at one time.
+ *   <li>{@code backup} uses {@code time} to read all groups at one time.
  *   <li>{@code beat} uses {@code driver} to read the state of each replica.
  * </ul>
  */
@@ -63,8 +62,7 @@ final class LayerTable {
         MAY_USE.put("journal", Set.of("model", "storage", "hostlog"));
         MAY_USE.put("snapshot", Set.of("model", "storage"));
         MAY_USE.put("split", Set.of("model"));
-        MAY_USE.put(
-                "backup", Set.of("model", "storage", "journal", "snapshot", "split", "placement", "exchange", "time"));
+        MAY_USE.put("backup", Set.of("model", "storage", "journal", "snapshot", "split", "placement", "time"));
         MAY_USE.put("session", Set.of("model", "split"));
         MAY_USE.put("transport", Set.of("model", "message"));
         MAY_USE.put("event", Set.of("model", "storage"));
@@ -74,9 +72,7 @@ final class LayerTable {
         MAY_USE.put(
                 "apply",
                 Set.of("model", "message", "session", "storage", "snapshot", "event", "split", "exchange", "time"));
-        MAY_USE.put(
-                "driver",
-                Set.of("model", "message", "protocol", "session", "transport", "apply", "split", "exchange", "time"));
+        MAY_USE.put("driver", Set.of("model", "message", "protocol", "session", "transport", "apply", "split", "time"));
         MAY_USE.put(
                 "node",
                 Set.of(
@@ -89,7 +85,6 @@ final class LayerTable {
                         "journal",
                         "snapshot",
                         "event",
-                        "exchange",
                         "apply",
                         "time",
                         "driver"));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.cost;
 
+import io.paxos.apply.Application;
+import io.paxos.apply.GroupRules;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.DiskTimeouts;
@@ -59,6 +61,7 @@ final class NodesUnderLoad implements Closeable {
         for (NodeId voter : voters) {
             CountedStorage storage = new CountedStorage(new FileStorage(directory.resolve(voter.toString())));
             SegmentedJournal.format(storage, CLUSTER, voter, new Incarnation(7_000 + voter.number()));
+            Application machine = entry -> new byte[Long.BYTES];
             NodeRuntime node = new NodeRuntime(new NodeComponents(
                     new NodeSettings(
                             CLUSTER,
@@ -75,7 +78,8 @@ final class NodesUnderLoad implements Closeable {
                     SegmentedJournal.open(storage, CLUSTER, voter, new JournalOptions(512 << 20)),
                     storage,
                     network.transport(voter),
-                    entry -> new byte[Long.BYTES],
+                    machine,
+                    new GroupRules(machine),
                     CallbackDispatcher.INLINE,
                     new Silent(),
                     OptionalLong::empty,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.cost;
 
-import io.paxos.apply.LogApplier;
+import io.paxos.apply.Appliers;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverOptions;
@@ -96,7 +96,7 @@ final class TurnedMember implements DriverPorts, Closeable {
                 journal,
                 storage,
                 LogRetention.DEFAULT,
-                new LogApplier(entry -> new byte[Long.BYTES], SessionId.ofNode(remembered.self()), remembered.boot()),
+                Appliers.of(entry -> new byte[Long.BYTES], SessionId.ofNode(remembered.self()), remembered.boot()),
                 reports::add,
                 () -> nowMillis,
                 held::queueSnapshotTask,

@@ -3,6 +3,7 @@ package io.paxos.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.apply.Appliers;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.ReadFailure;
@@ -20,7 +21,7 @@ class BoundedReadTest {
     private final ReadScheduler reads =
             new ReadScheduler(request -> requests.add(request.nonce()), dispatched::add, 100, 0);
 
-    private final LogApplier state = new LogApplier(entry -> new byte[0], new SessionId(1, 1), 1);
+    private final LogApplier state = Appliers.of(entry -> new byte[0], new SessionId(1, 1), 1);
 
     BoundedReadTest() {
         add(1_000, 0);

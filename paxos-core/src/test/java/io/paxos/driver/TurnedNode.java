@@ -2,6 +2,7 @@
 package io.paxos.driver;
 
 import io.paxos.apply.Application;
+import io.paxos.apply.Appliers;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.CapturedState;
 import io.paxos.apply.LogApplier;
@@ -123,7 +124,7 @@ final class TurnedNode implements DriverPorts {
                 return takesSnapshots ? out -> {} : Application.super.capture();
             }
         };
-        this.apply = new LogApplier(application, SessionId.ofNode(self), recovered.boot());
+        this.apply = Appliers.of(application, SessionId.ofNode(self), recovered.boot());
         this.workers = assembleWorkers(restored);
         var seeds =
                 new NodeSeeds(new FoundingId(6 + recovered.boot(), self.node().number()), seed, seed);

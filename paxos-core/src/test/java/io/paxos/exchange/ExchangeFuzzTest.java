@@ -36,6 +36,7 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.split.GroupRange;
+import io.paxos.split.GroupSections;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -129,7 +130,7 @@ final class ExchangeFuzzTest {
 
         assertArrayEquals(GoldenFile.read("exchange", "commands-v2.hex"), commands.toByteArray());
         assertArrayEquals(GoldenFile.read("exchange", "tables-v2.hex"), sectionOfVersion2());
-        assertTrue(ExchangeTables.hasSection(sectionOfVersion2()));
+        assertTrue(GroupSections.hasExchange(sectionOfVersion2()));
         assertEquals(10, ExchangeCommand.class.getPermittedSubclasses().length, "a new command needs a sample");
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.apply.Application;
+import io.paxos.apply.Appliers;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.ReadFailure;
@@ -59,7 +60,7 @@ class ReadsPastProposalsTest {
         }
     }
 
-    private final LogApplier applier = new LogApplier(new Keyed(), SESSION, 1);
+    private final LogApplier applier = Appliers.of(new Keyed(), SESSION, 1);
 
     private Proposal next(long round, Kind kind, byte[] payload) {
         long slot = applier.applied() + 1;
@@ -106,7 +107,7 @@ class ReadsPastProposalsTest {
         var prepare = coordinator.tables.coordinator().dueRequests(new Sender(1, 0), 2, (id, step) -> false, 1 << 20);
         applier.apply(List.of(next(1, Kind.SESSION_OPEN, new byte[0])));
         applier.apply(List.of(next(1, Kind.EXCHANGE, ExchangeCodec.encode(prepare))));
-        assertTrue(applier.exchange().reads().hasLocks());
+        assertTrue(applier.rules().hasLocks());
 
         assertFalse(passes(next(1, Kind.COMMAND, bytes("other"))));
     }

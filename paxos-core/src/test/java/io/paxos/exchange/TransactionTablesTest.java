@@ -135,7 +135,9 @@ class TransactionTablesTest {
     void aLockOutlastsTheDecisionUntilItsPartIsApplied() {
         submit("1 a", "2 b");
         report(Step.PREPARE, ask(due(2)));
-        assertEquals(new Admission.Waits(new TransactionId(0, FIRST)), one.tables.admit(bytes("1 c"), one));
+        assertEquals(
+                new ExchangeTables.LockWait(one.tables.locks(), new TransactionId(0, FIRST)),
+                one.tables.admit(bytes("1 c"), one));
 
         one.log(due(ExchangeCommand.OWN_GROUP));
         assertNull(one.tables.admit(bytes("1 c"), one));
@@ -176,7 +178,9 @@ class TransactionTablesTest {
     void aCommandWaitsForAYoungLockAndIsDeclinedAtAnOldOne() {
         submit("1 a", "2 b");
         one.timeMillis = SlotLocks.WAIT_MILLIS - 1;
-        assertEquals(new Admission.Waits(new TransactionId(0, FIRST)), one.tables.admit(bytes("1 c"), one));
+        assertEquals(
+                new ExchangeTables.LockWait(one.tables.locks(), new TransactionId(0, FIRST)),
+                one.tables.admit(bytes("1 c"), one));
         assertNull(one.tables.admit(bytes("3 c"), one));
 
         one.timeMillis++;

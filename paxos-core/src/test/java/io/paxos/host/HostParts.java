@@ -11,6 +11,7 @@ import io.paxos.node.SharedLimits;
 import io.paxos.pass.Pass;
 import io.paxos.protocol.Timing;
 import io.paxos.storage.Storage;
+import io.paxos.time.NodeTime;
 import io.paxos.transport.InProcessNetwork;
 import java.io.IOException;
 import java.util.List;
@@ -53,7 +54,7 @@ public final class HostParts {
         TickGate gate = new TickGate(ticks, ticks.newPresence(1, List::of));
         SharedLimits share = limits.newShare(gate);
         share.join(load);
-        return new NodeEnvironment("n1/g1", "", 1, gate, share);
+        return new NodeEnvironment("n1/g1", false, "", 1, gate, share, NodeTime.off());
     }
 
     public static void sleepFor(NodeTicks ofReplica, long millis, Load load) {

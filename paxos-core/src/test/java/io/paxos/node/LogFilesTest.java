@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.paxos.apply.LogApplier;
+import io.paxos.apply.Appliers;
 import io.paxos.apply.LogIndex;
 import io.paxos.build.GoldenFile;
 import io.paxos.driver.LogRetention;
@@ -95,7 +95,7 @@ class LogFilesTest {
     void aReadErrorFailsTheStartInsteadOfDroppingTheHolds() throws IOException {
         files.storeHolds(HOLDS);
         MemberId self = new MemberId(new NodeId(1), new Incarnation(1));
-        var applier = new LogApplier(entry -> new byte[0], SessionId.ofNode(self), 1);
+        var applier = Appliers.of(entry -> new byte[0], SessionId.ofNode(self), 1);
         var restarted = new LogFiles(storage, LogRetention.DEFAULT);
         storage.failRead(1);
 

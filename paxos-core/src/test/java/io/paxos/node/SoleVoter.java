@@ -4,9 +4,9 @@ package io.paxos.node;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.apply.Application;
+import io.paxos.apply.Appliers;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.CapturedState;
-import io.paxos.apply.LogApplier;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverPorts;
@@ -78,7 +78,7 @@ public final class SoleVoter implements DriverPorts, Application {
                     journal,
                     directory,
                     retention,
-                    new LogApplier(application == null ? this : application, SESSION, BOOT),
+                    Appliers.of(application == null ? this : application, SESSION, BOOT),
                     reports::add,
                     () -> nowMillis,
                     held::queueSnapshotTask,

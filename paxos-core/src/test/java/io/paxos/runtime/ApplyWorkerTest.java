@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.apply.Application;
+import io.paxos.apply.Appliers;
 import io.paxos.apply.ApplyTask;
-import io.paxos.apply.LogApplier;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
 import io.paxos.journal.MemoryStorage;
@@ -91,7 +91,7 @@ class ApplyWorkerTest {
     private void start() throws IOException {
         var snapshots = MemorySnapshotTasks.on(SnapshotStore.open(new MemoryStorage()), inbox, write -> {});
         var clock = new NodeClock();
-        var applier = new TaskApplier(new LogApplier(machine, OWN, BOOT), snapshots, inbox, clock::nowMillis);
+        var applier = new TaskApplier(Appliers.of(machine, OWN, BOOT), snapshots, inbox, clock::nowMillis);
         applyWorker =
                 new ApplyWorker("n1", applier, machine.appliesQuickly(), stop, new NodeInstruments("n1", clock, 20));
         applyThread = new Thread(() -> DedicatedThread.run("apply", applyWorker, stop));

@@ -3,6 +3,7 @@ package io.paxos.runtime;
 
 import io.paxos.apply.Application;
 import io.paxos.apply.CapturedState;
+import io.paxos.apply.GroupRules;
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
@@ -109,6 +110,7 @@ final class FaultyParts implements Transport, Application, RuntimeListener {
                 new MemoryStorage(),
                 this,
                 this,
+                new GroupRules(this),
                 completionExecutor,
                 this,
                 OptionalLong::empty,

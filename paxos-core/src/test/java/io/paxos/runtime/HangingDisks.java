@@ -3,6 +3,8 @@ package io.paxos.runtime;
 
 import static io.paxos.Eventually.eventually;
 
+import io.paxos.apply.Application;
+import io.paxos.apply.GroupRules;
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.DiskTimeouts;
 import io.paxos.driver.Divergence;
@@ -62,6 +64,10 @@ final class HangingDisks {
             RecordLog log = new RecordLog();
             journal = new ScriptedJournal(log, log.recover(new MemberId(id, new Incarnation(100 + id.number())), 1));
             journal.beforeAppend = () -> hanging.join();
+            Application machine = entry -> {
+                commands.add(new String(entry.command(), StandardCharsets.UTF_8));
+                return entry.command();
+            };
             runtime = new NodeRuntime(new NodeComponents(
                     new NodeSettings(
                             new ClusterId("test"),
@@ -76,10 +82,8 @@ final class HangingDisks {
                     journal,
                     new MemoryStorage(),
                     network.transport(id),
-                    entry -> {
-                        commands.add(new String(entry.command(), StandardCharsets.UTF_8));
-                        return entry.command();
-                    },
+                    machine,
+                    new GroupRules(machine),
                     null,
                     this,
                     OptionalLong::empty,

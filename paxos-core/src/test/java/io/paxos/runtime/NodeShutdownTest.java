@@ -33,6 +33,7 @@ class NodeShutdownTest {
                 null,
                 null,
                 null,
+                null,
                 NodeEnvironment.alone(new NodeId(1)),
                 ThreadSource.OWN);
         var shutdown = new NodeShutdown("n1", components, stop, null, null, null, null, List.of(), null);

@@ -4,6 +4,7 @@ package io.paxos.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.apply.Appliers;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.DiskApplication;
 import io.paxos.apply.DiskState;
@@ -123,7 +124,7 @@ final class StoreRig {
 
     RestorePoint startWithoutKill(Founding founding, long floor, long knownChosen) throws IOException {
         sum = new Sum();
-        applier = new LogApplier(sum, SessionId.ofNode(self), 1, DIGEST_EVERY_SLOTS);
+        applier = Appliers.of(sum, SessionId.ofNode(self), 1, DIGEST_EVERY_SLOTS);
         files = new SnapshotFiles(SnapshotStore.open(withFreeSpace(disk)));
         state = new DiskState(sum, applier, files);
         DurableState recovered = new DurableState(

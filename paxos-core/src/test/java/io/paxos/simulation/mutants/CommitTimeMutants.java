@@ -70,7 +70,7 @@ final class CommitTimeMutants {
                 Mutant.of("timed-read-runs-early", "M14", "a read runs before the log has reached its time")
                         .in(TIMELINE, "reads.dispatchUpTo(fedMicros);", "reads.dispatchUpTo(fedMicros + 50_000);"),
                 Mutant.of("timed-read-runs-late", "M14", "a read shows a state after its time")
-                        .in("apply/TimedReads", "tables.commitMicros <= micros && stateSlot", "stateSlot"),
+                        .in("apply/TimedReads", "commitMicros <= micros && stateSlot", "stateSlot"),
                 Mutant.of("backup-ignores-its-slot", "M14", "each group's backup ends at another moment")
                         .in("backup/BackupWriter", "lastSlotMax = slot;", ""));
     }

@@ -145,7 +145,7 @@ final class DriverMutants {
                                 "a command rarely stays in flight until its node has restarted"),
                 Mutant.of("digests-shared", "V7", "later slots modify a report that was already published")
                         .in(
-                                "apply/LogApplier",
+                                "apply/DigestRecorder",
                                 "        if (digests.isEmpty()) {\n            return List.of();\n        }\n",
                                 "        if (digests.isEmpty()) {\n            return digests;\n        }\n")
                         .caughtBy(

@@ -63,7 +63,7 @@ final class ExchangeMutants {
                 Mutant.of("snapshot-without-locks", "M11", "a replica that has installed a snapshot knows no lock")
                         .in("exchange/SlotLocks", "locks.forEach(table::lock);", ""),
                 Mutant.of("store-without-tape", "M11", "a store's replay loses the messages of ordinary commands")
-                        .in("apply/CommandApplier", "exchange.sendRecorded(position);", ""),
+                        .in("apply/GroupRules", "applier.sendRecorded(position);", ""),
                 Mutant.of("split-ignores-locks", "M11", "a child begins without the locks of its keys")
                         .in(TABLES, "locks.oldestIn(step.ofChild().owned());", "null;"),
                 Mutant.of(

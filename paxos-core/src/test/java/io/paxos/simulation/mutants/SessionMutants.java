@@ -54,9 +54,9 @@ final class SessionMutants {
                                 "the retry still reports correctly that the command took effect"),
                 Mutant.of("thrown-is-skipped", "C1", "a command is skipped if the state machine throws")
                         .in(
-                                "apply/CommandApplier",
+                                "apply/OpenSlot",
                                 "throw new ApplyFailedException(position, thrown);",
-                                "return NO_RESULT;")
+                                "return new byte[0];")
                         .caughtBy(
                                 "io.paxos.apply.LogApplierTest#"
                                         + "stateMachineExceptionStopsApplyingAndKeepsTheAppliedSlot",
@@ -89,10 +89,7 @@ final class SessionMutants {
                                 "io.paxos.driver.StateMachineUpgradeTest#aMemberOfFrameVersionOneGetsNoHashes",
                                 "simulated members read all versions"),
                 Mutant.of("returning-member-not-compared", "C2", "a restart causes no comparison")
-                        .in(
-                                "apply/LogApplier",
-                                "intervalEnds || hasOpeningAfterRestart(batch.commands())",
-                                "intervalEnds")
+                        .in("apply/DigestRecorder", "intervalEnds || hasOpeningAfterRestart(commands)", "intervalEnds")
                         .caughtBy(
                                 "io.paxos.driver.StateMachineUpgradeTest#"
                                         + "aReturningMemberIsComparedBeforeTheIntervalEnds",

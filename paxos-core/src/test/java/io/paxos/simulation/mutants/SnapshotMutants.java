@@ -177,11 +177,14 @@ final class SnapshotMutants {
                                 "io.paxos.apply.SnapshotFilesTest#aSnapshotHoldsTheMembershipInForceAndItsFounding",
                                 "the membership is fixed, so no node reads it from a snapshot"),
                 Mutant.of("restore-forgets-sessions", "R6", "a restored cluster starts with an empty session table")
-                        .in(APPLY, "beginOldCluster(reader.sessions(),", "beginOldCluster(new byte[0],"),
+                        .in(
+                                "apply/OldClusterReplay",
+                                "beginOldCluster(reader.sessions(),",
+                                "beginOldCluster(new byte[0],"),
                 Mutant.of("restore-forgets-time", "R6", "agreed time restarts at 0 after the restore of a backup")
                         .in("backup/RestoreWriter", "state.agreedTimeMillis(),", "0,"),
                 Mutant.of("restore-moves-commands", "S23", "restored commands take effect at other positions")
-                        .in(APPLY, "old.slot(), null);", "old.slot() + 1, null);"),
+                        .in("apply/OldClusterReplay", "old.slot(), null);", "old.slot() + 1, null);"),
                 Mutant.of("promise-hides-the-prefix", "S22", "a promise reports the slots in a snapshot as empty")
                         .in("protocol/Acceptor", "learner.floor(),\n                prefix,", "0,\n                0,"),
                 Mutant.of(

@@ -40,10 +40,7 @@ final class SplitMutants {
                 Mutant.of("read-ignores-range", "M9", "the parent answers from the state that it had at the cut")
                         .in(RANGES, "range == null || range.serves(keys) ? null : range", "null"),
                 Mutant.of("child-time-begins-again", "M9", "the child's agreed time falls, so deadlines move")
-                        .in(
-                                "apply/LogApplier",
-                                "tables, applied, agreedTimeMillis, chain",
-                                "tables, applied, 0, chain"),
+                        .in(RANGES, "agreedTimeMillis = log.agreedTimeMillis();", "agreedTimeMillis = 0;"),
                 Mutant.of("child-keeps-all-keys", "M9", "the child keeps the state of the parent's keys")
                         .in(RANGES, "before.isNewborn() || ", ""),
                 Mutant.of("child-inherits-members", "M9", "the child takes the parent's members for its own")

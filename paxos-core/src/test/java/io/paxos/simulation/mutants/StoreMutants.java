@@ -6,6 +6,7 @@ import java.util.List;
 /** Bugs that separate a store from the node's log, sessions or results. */
 final class StoreMutants {
     private static final String APPLIER = "apply/LogApplier";
+    private static final String DIGESTS = "apply/DigestRecorder";
     private static final String STATE = "apply/DiskState";
     private static final String DIRECTORY = "apply/StoreDirectory";
     private static final String REPLAY = "io.paxos.simulation.StoreReplayTest#";
@@ -33,12 +34,12 @@ final class StoreMutants {
                                 "a missing result is a legal answer"),
                 Mutant.of("replay-reports-a-digest", "R10", "the digest of a later state is compared")
                         .in(
-                                APPLIER,
+                                DIGESTS,
                                 "holdsResults ? OptionalLong.empty() : application.digest()",
                                 "application.digest()")
                         .caughtBy(REPLAY + "replayReportsOnlyTheHashOfTheLog", "the workload has no digest"),
                 Mutant.of("stored-results-compared", "R10", "results of another release count as this one's")
-                        .in(APPLIER, "chain.omitResults();", "")
+                        .in(DIGESTS, "chain.omitResults();", "")
                         .inRunsWithStores(),
                 Mutant.of(
                                 "diverged-store-not-marked",
@@ -50,10 +51,10 @@ final class StoreMutants {
                         .in("snapshot/DivergenceMarker", "directory.rename(name, newName);", "")
                         .caughtBy(DIVERGED + "divergedNodeInMemoryDoesNotRestoreItsSnapshots", SCRIPTED),
                 Mutant.of("restart-forgets-results", "C2", "a restart hides a wrong result of the current interval")
-                        .in(APPLIER, "chain.continueResults(stored.hashes().loadedInterval());", "")
+                        .in(DIGESTS, "chain.continueResults(stored.hashes().loadedInterval());", "")
                         .caughtBy(DIVERGED + "wrongResultJustBeforeACrashIsFoundAfterTheRestart", SCRIPTED),
                 Mutant.of("restart-forgets-comparisons", "C2", "a restart hides a comparison that had not ended")
-                        .in(APPLIER, "digests.addAll(stored.hashes().comparisons());", "")
+                        .in(DIGESTS, "digests.addAll(stored.hashes().comparisons());", "")
                         .caughtBy(DIVERGED + "comparisonThatACrashInterruptsEndsAfterTheRestart", SCRIPTED),
                 Mutant.of("store-slot-counts-as-installed", "R7", "after a power loss of all, a node fetches the state")
                         .in(STATE, "baseSlot < floor && floor <= storeSlot()", "baseSlot < storeSlot()")

@@ -61,7 +61,7 @@ final class WitnessMutants {
                         .in("driver/WitnessLog", "(from, progress.knownChosen());", "(from, parts.feed.knownChosen());")
                         .inRunsWithWitness(),
                 Mutant.of("witness-ignores-members", "M15", "a witness does not apply membership changes")
-                        .in("apply/LogApplier", "commands.applyToMembers(slot, batch.commands());", "")
+                        .in("apply/LogApplier", "commands.applyToMembers(batch.commands());", "")
                         .caughtBy(DRIVERS + "theSnapshotOfAWitnessHasTheLatestMembers", "these runs change no members"),
                 Mutant.of("witness-offers-state", "M15", "a full voter installs the empty state of a witness")
                         .in("driver/MessageRouter", "from.isWitness() || parts.self.isWitness()", "from.isWitness()")
@@ -143,7 +143,7 @@ final class WitnessMutants {
                         .in("driver/WitnessLog", "return WitnessLevel.INCOMPLETE;", "return WitnessLevel.HEALTHY;")
                         .caughtBy(DRIVERS + "aWitnessThatDropsItsLogReportsTheRisk", "no run reaches the limit"),
                 Mutant.of("witness-sends-hashes", "M15", "a witness reports the hashes of its empty state")
-                        .in("apply/LogApplier", "if (!isWitness && (intervalEnds", "if ((intervalEnds")
+                        .in("apply/DigestRecorder", "if (!isWitness && (intervalEnds", "if ((intervalEnds")
                         .caughtBy(DRIVERS + "aWitnessSendsNoHashes", "the test is more direct"),
                 Mutant.of(
                                 "witness-counts-for-hashes",
@@ -174,10 +174,7 @@ final class WitnessMutants {
                         .in("NodeClientGateway", "configuration.requireState();", "")
                         .caughtBy(NODES + "aWitnessServesNoClientAndNoBackup", "no simulated client uses the witness"),
                 Mutant.of("witness-snapshot-restored", "M15", "the snapshot of a witness founds an empty cluster")
-                        .in(
-                                "apply/LogApplier",
-                                "isWitness ? SnapshotMeta.WITNESS_CHAIN : chain.value()",
-                                "chain.value()")
+                        .in("apply/LogApplier", "isWitness ? SnapshotMeta.WITNESS_CHAIN : chainValue()", "chainValue()")
                         .caughtBy(NODES + "theSnapshotFilesOfAWitnessAreNoBackup", "no run restores from a witness"),
                 Mutant.of("witness-floor-between-snapshots", "M15", "a new member cannot fetch the oldest slots")
                         .in("driver/RetainedLog", "Math.min(slot, snapshotSlot)", "slot")

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.model.SessionId;
+
+/** Creates the {@link LogApplier} of a lone log, with its rules. */
+public final class Appliers {
+    private Appliers() {}
+
+    public static LogApplier of(Application application, SessionId ownSession, long ownBoot) {
+        return of(application, ownSession, ownBoot, StateDigest.EVERY_SLOTS);
+    }
+
+    public static LogApplier of(Application application, SessionId ownSession, long ownBoot, long digestSlots) {
+        return new LogApplier(application, new GroupRules(application), ownSession, ownBoot, digestSlots);
+    }
+}
