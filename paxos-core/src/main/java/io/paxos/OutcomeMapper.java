@@ -8,7 +8,6 @@ import io.paxos.apply.ReadFailure;
 import io.paxos.model.SessionId;
 import io.paxos.session.client.CommandOutcome;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -82,30 +81,17 @@ final class OutcomeMapper {
         if (outcome instanceof CommandOutcome.Applied applied) {
             return new Outcome.Done(applied.result().clone(), applied.position());
         }
-        if (outcome instanceof CommandOutcome.ResultGone gone) {
-            return gone.earlyEnd() == null
-                    ? new Outcome.DoneResultGone(Optional.ofNullable(gone.position()))
-                    : outcomeOf(gone.earlyEnd());
+        if (outcome instanceof CommandOutcome.ResultGone) {
+            return PublicOutcomes.of(outcome, null);
         }
         if (outcome instanceof CommandOutcome.Refused refused) {
-            return new Outcome.Refused(Reason.valueOf(refused.reason().name()), detailOf(refused));
+            return PublicOutcomes.of(outcome, detailOf(refused));
         }
         PaxosException exception = exceptionOf(outcome, accepted);
         String detail = String.valueOf(exception.getMessage());
-        if (outcome instanceof CommandOutcome.Unknown unknown) {
-            CommandToken token = new CommandToken(unknown.session(), unknown.boot(), unknown.sequence());
-            return new Outcome.Unknown(Optional.of(token), detail);
-        }
-        if (exception.mayHaveBeenApplied()) {
-            return new Outcome.Unknown(Optional.empty(), detail);
-        }
-        return new Outcome.Refused(Reason.FAILED, detail);
-    }
-
-    private static Outcome outcomeOf(CommandOutcome.EarlyEnd end) {
-        return end.isUndone()
-                ? new Outcome.Refused(Reason.TOO_LARGE, end.detail())
-                : new Outcome.Unknown(Optional.empty(), end.detail());
+        return exception.mayHaveBeenApplied()
+                ? PublicOutcomes.of(outcome, detail)
+                : new Outcome.Refused(Reason.FAILED, detail);
     }
 
     private static PaxosException exceptionOf(CommandOutcome.EarlyEnd end) {

@@ -135,8 +135,8 @@ final class RelayedLog extends RoutedLog {
     }
 
     private Outcome outcomeOf(CommandOutcome outcome) {
-        return outcome instanceof CommandOutcome.Refused refused
-                ? new Outcome.Refused(Outcome.Reason.valueOf(refused.reason().name()), refused.detail())
+        return outcome instanceof CommandOutcome.Refused
+                ? PublicOutcomes.of(outcome, null)
                 : mapper.outcomeOf(outcome, true);
     }
 

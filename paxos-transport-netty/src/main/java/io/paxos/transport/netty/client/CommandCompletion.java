@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.client;
 
 import io.paxos.Outcome;
+import io.paxos.PublicOutcomes;
 import io.paxos.session.client.CommandOutcome;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ final class CommandCompletion implements Consumer<CommandOutcome>, Runnable {
 
     @Override
     public void accept(CommandOutcome result) {
-        outcome = RemoteOutcomes.of(result);
+        outcome = PublicOutcomes.of(result, null);
         limiter.releaseCommand(bytes);
         completer.add(this);
     }

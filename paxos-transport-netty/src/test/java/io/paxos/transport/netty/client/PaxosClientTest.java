@@ -13,6 +13,7 @@ import io.paxos.NodeClosedException;
 import io.paxos.Outcome;
 import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
+import io.paxos.PublicOutcomes;
 import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
 import io.paxos.UnknownOutcomeException;
@@ -176,7 +177,7 @@ class PaxosClientTest {
     @Test
     void everyRefusalOfTheSessionHasAPublicReason() {
         for (CommandOutcome.Reason reason : CommandOutcome.Reason.values()) {
-            Outcome outcome = RemoteOutcomes.of(new CommandOutcome.Refused(reason, "detail"));
+            Outcome outcome = PublicOutcomes.of(new CommandOutcome.Refused(reason, "detail"), null);
             assertEquals(
                     reason.name(),
                     assertInstanceOf(Outcome.Refused.class, outcome).reason().name());
