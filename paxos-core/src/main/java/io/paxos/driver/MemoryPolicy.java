@@ -9,7 +9,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 
 /** The policy for a state in memory. The node takes snapshots regularly, and serves them to other members. */
-final class MemoryPolicy implements StatePolicy {
+class MemoryPolicy implements StatePolicy {
     static final DivergenceRules DIVERGENCE = new DivergenceRules(
             false,
             false,

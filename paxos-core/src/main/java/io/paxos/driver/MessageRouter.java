@@ -10,7 +10,6 @@ import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.message.Message.StateHashes;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
 import io.paxos.protocol.Event;
 import io.paxos.protocol.Timing;
 
@@ -64,13 +63,9 @@ final class MessageRouter {
     /** Passes a message to its handler. Some bypass the core, and a node ignores beats and {@link AppliedDigest}. */
     private void route(MemberId from, Message message) {
         if (message instanceof SnapshotRequest request) {
-            if (from.isWitness() || parts.self.isWitness()) {
-                snapshots.onWitnessRequest(from.node(), request);
-            } else if (!snapshots.onRequest(from.node(), request)) {
+            if (!snapshots.onRequest(from, request)) {
                 parts.filter.countDropped(DropReason.READS_BUSY, 1);
             }
-        } else if (message instanceof Message.SnapshotOrder order && parts.self.isWitness()) {
-            snapshots.onWitnessRequest(from.node(), new SnapshotRequest(order.nonce(), SnapshotId.NONE, 0, 1));
         } else if (message instanceof Message.SnapshotOrder order) {
             snapshots.onOrder(from.node(), order);
         } else if (message instanceof Message.SnapshotPending pending) {

@@ -25,7 +25,6 @@ import io.paxos.protocol.Event;
 import io.paxos.protocol.Notice;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -104,21 +103,15 @@ public final class SnapshotCoordinator {
                 .anyMatch(damaged -> damaged.contains(knownChosenAtStart + 1) && damaged.contains(restored.slot()));
         this.schedule = new SnapshotSchedule(options.snapshots(), seed + 1);
         this.server = new SnapshotServer(options.snapshots().pieceBytesMax());
-        // An older release would send its whole state to a witness.
-        BiConsumer<NodeId, Message> ask = (node, request) -> {
-            if (!self.isWitness() || parts.ports.frameVersion(node) >= FrameCodec.HOST_VERSION) {
-                outbox.send(node, request);
-            }
-        };
         this.fetch = new SnapshotFetch(
-                options.snapshots(), options.timing().electionTimeoutMaxMillis(), ports, ask, seed + 2);
-        if (options.retention().isLogTheState() || self.isWitness()) {
+                options.snapshots(), options.timing().electionTimeoutMaxMillis(), ports, this::ask, seed + 2);
+        if (options.retention().isLogTheState()) {
             fetch.preferOldest();
         }
         // Older releases can stop if a request names a slot.
         fetch.demandFrom(node -> parts.ports.frameVersion(node) >= FrameCodec.HOST_VERSION);
         this.pieceBytes = options.snapshots().pieceBytes();
-        this.policy = StatePolicy.of(ports, schedule, fetch, outbox, options, this::retainServed);
+        this.policy = StatePolicy.of(parts, schedule, fetch, options, this::retainServed);
         policy.onRestored(restored);
         if (restored.slot() < log.floor()) {
             feed.suspend(); // The log cannot be applied until a snapshot provides the earlier state.
@@ -321,7 +314,7 @@ public final class SnapshotCoordinator {
     private long allowedFloor(LogIndex sampled) {
         long covered = policy.allowedFloor(nowMillis);
         long limit = witnessLog.limit(covered);
-        return limit < covered && !self.isWitness() ? log.possibleFloorUpTo(limit, sampled) : limit;
+        return limit < covered && !policy.trimsAtAnySlot() ? log.possibleFloorUpTo(limit, sampled) : limit;
     }
 
     public WitnessLog witnessLog() {
@@ -341,8 +334,19 @@ public final class SnapshotCoordinator {
 
     // ---- serving --------------------------------------------------------------------------------------------
 
-    /** Starts a read for the request. Returns false if the request is dropped, so that its sender must retry. */
-    boolean onRequest(NodeId from, SnapshotRequest request) {
+    /** Answers a request, or starts a read for it. Returns false if it is dropped, so that its sender must retry. */
+    boolean onRequest(MemberId from, SnapshotRequest request) {
+        if (policy.takeRequest(from.node(), request)) {
+            return true;
+        }
+        if (from.isWitness()) {
+            serveWitness(from.node(), request);
+            return true;
+        }
+        return beginRead(from.node(), request);
+    }
+
+    private boolean beginRead(NodeId from, SnapshotRequest request) {
         if (request.wanted().isNone() && founding != null && request.offset() <= feed.applied()) {
             policy.onSnapshotWanted(request, nowMillis);
         }
@@ -358,15 +362,12 @@ public final class SnapshotCoordinator {
         memberTable = table;
     }
 
-    /**
-     * Answers a request from or to a witness. A witness offers nothing. It gets a snapshot without a state, at the slot
-     * that it names, so it misses no log that a full voter still has.
-     */
-    void onWitnessRequest(NodeId from, SnapshotRequest request) {
+    /** Sends a snapshot without a state, at the slot that the witness names. So it misses no log that this node has. */
+    private void serveWitness(NodeId from, SnapshotRequest request) {
         long slot =
                 request.wanted().isNone() ? request.offset() : request.wanted().slot();
-        SnapshotPiece piece = new SnapshotPiece(request.nonce(), SnapshotId.NONE, 0, Value.of(new byte[0]));
-        if (!self.isWitness() && founding != null && memberTable != null && slot >= 1 && slot <= feed.applied()) {
+        SnapshotPiece piece = WitnessPolicy.noSnapshot(request.nonce());
+        if (founding != null && memberTable != null && slot >= 1 && slot <= feed.applied()) {
             piece = Objects.requireNonNullElse(ports.readWitnessPiece(founding, slot, memberTable, request), piece);
         }
         outbox.send(from, piece);
@@ -375,7 +376,7 @@ public final class SnapshotCoordinator {
     void onOrder(NodeId from, SnapshotOrder order) {
         boolean canServe = founding != null && feed.applied() >= Math.max(1, Math.max(order.slot(), log.floor()));
         if (!policy.takeOrder(from, order, canServe, nowMillis)) {
-            onRequest(from, new SnapshotRequest(order.nonce(), SnapshotId.NONE, 0, pieceBytes));
+            beginRead(from, new SnapshotRequest(order.nonce(), SnapshotId.NONE, 0, pieceBytes));
         }
     }
 
@@ -411,6 +412,12 @@ public final class SnapshotCoordinator {
     }
 
     // ---- fetching -------------------------------------------------------------------------------------------
+
+    private void ask(NodeId node, Message request) {
+        if (policy.mayFetchFrom(node)) {
+            outbox.send(node, request);
+        }
+    }
 
     void onPiece(NodeId from, SnapshotPiece piece) {
         fetch.onPiece(from, piece, nowMillis);

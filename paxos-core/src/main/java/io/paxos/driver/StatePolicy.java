@@ -9,8 +9,9 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 
 /**
- * The driver's decisions that depend on the {@link StateKind}: when to save the state, how much log it replaces, and
- * how another member gets it. A <em>save</em> is a snapshot or a flush. One save is in progress at most.
+ * The driver's decisions that depend on the {@link StateKind}, or on being a witness: when to save the state, how much
+ * log it replaces, and how another member gets it. A <em>save</em> is a snapshot or a flush. One save is in progress at
+ * most.
  *
  * <pre>
  *   idle ── beginIfDue or request returns true; save ──▶ saving ── onSaved or onNotSaved ──▶ idle
@@ -20,15 +21,18 @@ interface StatePolicy {
 
     /** Selects the policy. {@code retainServed} protects the snapshot that the schedule holds from deletion. */
     static StatePolicy of(
-            SnapshotPorts ports,
+            DriverParts parts,
             SnapshotSchedule schedule,
             SnapshotFetch fetch,
-            FrameSender outbox,
             DriverOptions options,
             Runnable retainServed) {
+        if (parts.self.isWitness()) {
+            return new WitnessPolicy(parts, schedule, fetch);
+        }
+        SnapshotPorts ports = parts.workers.snapshots();
         return switch (ports.stateKind()) {
             case MEMORY -> new MemoryPolicy(ports, schedule);
-            case STORE -> new StorePolicy(ports, schedule, fetch, outbox, options, retainServed);
+            case STORE -> new StorePolicy(ports, schedule, fetch, parts.outbox, options, retainServed);
         };
     }
 
@@ -73,6 +77,11 @@ interface StatePolicy {
     /** Returns {@link #coveredSlot}, or less while another member needs the log after a snapshot. */
     long allowedFloor(long nowMillis);
 
+    /** Whether the log may begin at a slot that its index has not marked as a possible floor. */
+    default boolean trimsAtAnySlot() {
+        return false;
+    }
+
     /** Deletes the snapshots that were unused for too long. */
     default void expireSnapshots(long nowMillis) {}
 
@@ -83,6 +92,16 @@ interface StatePolicy {
 
     /** Whether this node asks all members for the log before it fetches a snapshot. */
     boolean prefersLog();
+
+    /** Whether this node may ask that one for a snapshot. */
+    default boolean mayFetchFrom(NodeId node) {
+        return true;
+    }
+
+    /** Answers a request, or returns false to let the caller serve it. */
+    default boolean takeRequest(NodeId from, SnapshotRequest request) {
+        return false;
+    }
 
     /** Records that another member needs a snapshot up to the request's slot. This node has applied that slot. */
     default void onSnapshotWanted(SnapshotRequest request, long nowMillis) {}

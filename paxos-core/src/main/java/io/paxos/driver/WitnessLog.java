@@ -56,7 +56,7 @@ public final class WitnessLog {
     /** The commit index at the last poll, or -1 if a full voter has advanced since. */
     private long polledSlot = -1;
 
-    private volatile boolean isPaused;
+    private volatile boolean isFull;
     private volatile List<String> problems = List.of();
 
     WitnessLog(DriverParts parts, RetainedLog log, DriverOptions options) {
@@ -230,11 +230,11 @@ public final class WitnessLog {
         problems.stream()
                 .filter(problem -> !earlier.contains(problem))
                 .forEach(problem -> parts.ports.onNotice(new Notice.WitnessProblem(problem)));
-        boolean isFull = troubled.stream().anyMatch(report -> report.state.level() == WitnessLevel.FULL);
-        if (isFull != isPaused) {
-            isPaused = isFull;
-            parts.session.setWitnessFull(isFull);
-            parts.core.stepAndDrain(new Event.WitnessFull(isFull));
+        boolean isFullNow = troubled.stream().anyMatch(report -> report.state.level() == WitnessLevel.FULL);
+        if (isFullNow != isFull) {
+            isFull = isFullNow;
+            parts.session.setWitnessFull(isFullNow);
+            parts.core.stepAndDrain(new Event.WitnessFull(isFullNow));
         }
     }
 
@@ -254,7 +254,7 @@ public final class WitnessLog {
 
     /** Returns whether a witness has recently reported that it is full. Any thread may call this method. */
     public boolean isFull() {
-        return isPaused;
+        return isFull;
     }
 
     /** Returns what an operator should know about the witnesses. Any thread may call this method. */

@@ -64,7 +64,7 @@ final class WitnessMutants {
                         .in("apply/LogApplier", "commands.applyToMembers(batch.commands());", "")
                         .caughtBy(DRIVERS + "theSnapshotOfAWitnessHasTheLatestMembers", "these runs change no members"),
                 Mutant.of("witness-offers-state", "M15", "a full voter installs the empty state of a witness")
-                        .in("driver/MessageRouter", "from.isWitness() || parts.self.isWitness()", "from.isWitness()")
+                        .in("driver/SnapshotCoordinator", "policy.takeRequest(from.node(), request)", "false")
                         .in("protocol/CatchUp", "&& !from.isWitness()", "")
                         .caughtBy(
                                 "io.paxos.WitnessTest#aWitnessThatDropsItsLogLetsWritesContinueAndReportsTheRisk",
