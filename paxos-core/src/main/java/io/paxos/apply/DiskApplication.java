@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application whose state lives in a store. The methods have the contracts of {@link io.paxos.DiskStateMachine}. A
+ * An application whose state lives in a store. The methods have the contracts of their namesakes in the API. A
  * directory is a path in {@link #tree}.
  */
 public interface DiskApplication extends Application {
@@ -24,7 +24,7 @@ public interface DiskApplication extends Application {
 
     void checkpoint(String emptyDirectory) throws IOException;
 
-    /** Copies the last commit, on the applying thread. See {@link io.paxos.KeyedDiskStateMachine#fork}. */
+    /** Copies the last commit, on the applying thread. */
     default void fork(String emptyDirectory) throws IOException {
         throw new IOException("this store cannot fork");
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.backup;
 
-/** Observes a backup or a restore. {@link io.paxos.BackupListener} states the contract. */
+/** Observes a backup or a restore. The listener in the API states the contract. */
 @FunctionalInterface
 public interface BackupObserver {
     /** Reports a finding that does not stop the operation. */

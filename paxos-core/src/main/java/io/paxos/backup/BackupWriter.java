@@ -25,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link io.paxos.Backup#copy}, once. A backup is the newest intact snapshot and the chosen log after it,
+ * Writes one backup of a node. A backup is the newest intact snapshot and the chosen log after it,
  * under a header that names the cluster.
  *
  * <p>A node records its commit index shortly after it acknowledges a command. So the log of a running node is read

@@ -36,7 +36,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link io.paxos.Backup#restore}. The new directory gets an empty log and one <em>restored snapshot</em>.
+ * Restores a backup or a surviving directory. The new directory gets an empty log and one <em>restored snapshot</em>.
  * That file holds the old state, if there is one, and the old log after it. A node that loads it applies this log, and
  * then continues at the snapshot's own, much higher slot.
  *

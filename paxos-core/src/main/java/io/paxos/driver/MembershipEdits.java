@@ -64,7 +64,7 @@ public record MembershipEdits(
         directories = List.copyOf(directories);
     }
 
-    /** Creates a request of a {@code PaxosNode}. */
+    /** Creates a request for a cluster with one log. */
     public MembershipEdits(long baseVersion, List<Edit> edits, @Nullable QuorumSystem quorums, boolean force) {
         this(baseVersion, edits, quorums, force, List.of(), Membership.LEARNERS_MAX);
     }

@@ -24,7 +24,7 @@ public record Membership(long version, List<MemberId> voters, List<NodeId> learn
     /** Maximum number of voters. */
     public static final int VOTERS_MAX = 31;
 
-    /** Maximum number of learners of a {@code PaxosNode}. Earlier releases cannot read a membership with more. */
+    /** Maximum number of learners of a cluster with one log. Earlier releases cannot read a membership with more. */
     public static final int LEARNERS_MAX = 64;
 
     /** Maximum number of voters and learners together. Only the hosts of a cluster with groups reach it. */

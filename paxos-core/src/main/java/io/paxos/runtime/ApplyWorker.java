@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.apply.Application;
 import io.paxos.apply.AppliedReport;
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.InstallResult;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Runs the {@link TaskApplier}. A lock lets one thread at a time use the state machine.
  *
  * <p>The apply thread normally does this work, because a state machine may be slow. For a fast one, two thread switches
- * cost more than {@code apply}. With {@link io.paxos.StateMachine#appliesQuickly}, the thread that has just run an
+ * cost more than {@code apply}. With {@link Application#appliesQuickly}, the thread that has just run an
  * iteration of the {@link CoreLoop} therefore applies small batches itself. This class calls it a <i>borrowed</i>
  * thread.
  * <pre>

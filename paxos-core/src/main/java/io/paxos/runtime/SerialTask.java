@@ -6,7 +6,7 @@ import java.io.IOException;
 
 /**
  * One of a node's loops, which at most one thread runs at a time. A lone node gives it a {@link DedicatedThread}. A
- * host runs it as a {@link PooledTask}.
+ * host runs it on its shared threads.
  */
 interface SerialTask {
     /** The task runs again only when its queue wakes it. */

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  *
  * <p>{@link HostTicks} decides which tasks the timer runs.
  */
-public final class SharedThreads extends ThreadSource {
+public final class SharedThreads implements ThreadSource {
 
     /** The size of each worker pool while no task blocks. It is also the depth of the disk's queue. */
     private static final int WORKERS = 16;
@@ -75,7 +75,7 @@ public final class SharedThreads extends ThreadSource {
     }
 
     @Override
-    TaskRunner runnerFor(String node, NodeThreads.ThreadRole role, SerialTask task, StopSignal stop) {
+    public TaskRunner runnerFor(String node, NodeThreads.ThreadRole role, SerialTask task, StopSignal stop) {
         Executor pool =
                 switch (role) {
                     case CORE -> cores.next();
@@ -87,12 +87,12 @@ public final class SharedThreads extends ThreadSource {
     }
 
     @Override
-    CallbackDispatcher newDispatcher(String name, Consumer<Throwable> onError) {
+    public CallbackDispatcher newDispatcher(String name, Consumer<Throwable> onError) {
         return callbacks.newShare(name, onError);
     }
 
     @Override
-    Executor newListenerExecutor(int eventsMax, ThreadFactory factory) {
+    public Executor newListenerExecutor(int eventsMax, ThreadFactory factory) {
         return new SerialExecutor(workers, eventsMax);
     }
 
@@ -104,7 +104,7 @@ public final class SharedThreads extends ThreadSource {
 
     /** A thread serves other groups too, so a hanging state machine must not hold it. */
     @Override
-    boolean mayApplyInline() {
+    public boolean mayApplyInline() {
         return false;
     }
 

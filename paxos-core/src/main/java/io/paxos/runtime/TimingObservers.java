@@ -13,7 +13,7 @@ public final class TimingObservers {
 
     private static final Logger LOG = LoggerFactory.getLogger(TimingObservers.class);
 
-    /** The kinds of measurement. {@link io.paxos.NodeTimings} describes them. */
+    /** The kinds of measurement. The API describes their namesakes. */
     public enum Measurement {
         FORCED,
         CHOSEN,

@@ -202,7 +202,7 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Declares that a {@code PaxosHost} uses this transport for many groups. Called before {@link #start}. The
+     * Declares that a host uses this transport for many groups. Called before {@link #start}. The
      * transport then exchanges frames only with other hosts. A frame of a group above 0 comes from one of the peer's
      * replicas, so only its node id matches the peer's {@link Introduction}.
      *

@@ -317,7 +317,7 @@ public final class ClientSession {
         lastRefusal = null;
     }
 
-    /** Refuses the fenced command and all later ones, in their order. A {@link KeyRouter} sends them again. */
+    /** Refuses the fenced command and all later ones, in their order. The caller may send them again. */
     private void onFenced(SessionResult fence) {
         completeAsGoneBelow(fence.sequence());
         port.detach(id());

@@ -110,7 +110,7 @@ public sealed interface CommandOutcome {
      */
     record Failed(String reason, @Nullable Throwable cause) implements CommandOutcome {}
 
-    /** Why a command was refused. Each constant has a namesake in the public {@code Outcome.Reason}. */
+    /** Why a command was refused. Each constant has a namesake in the API. */
     enum Reason {
         NO_LEADER,
         OVERLOADED,
