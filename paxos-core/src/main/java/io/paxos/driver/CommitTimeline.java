@@ -26,7 +26,7 @@ final class CommitTimeline implements ApplyFeed.Gate {
             ReadFailure.Kind.NO_COMMIT_TIME,
             "commit time is off; start the members with commitTime(true), or with --commit-time");
 
-    private final TimeExchange time;
+    private final DriverTime time;
     private final NodeSession session;
     private final ReadScheduler reads;
 
@@ -42,7 +42,7 @@ final class CommitTimeline implements ApplyFeed.Gate {
 
     private long awaitedDueMillis;
 
-    CommitTimeline(TimeExchange time, NodeSession session, ReadScheduler reads, long restoredMicros) {
+    CommitTimeline(DriverTime time, NodeSession session, ReadScheduler reads, long restoredMicros) {
         this.time = time;
         this.session = session;
         this.reads = reads;

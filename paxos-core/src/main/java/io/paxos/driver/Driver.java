@@ -148,7 +148,7 @@ public final class Driver {
                         logReads::dueMillis,
                         divergenceDetector::dueMillis),
                 this::urgentMillis);
-        core.setHost(new EffectRouter(parts, snapshots, chosenDispatcher, reads, duties));
+        core.setOwner(new EffectRouter(parts, snapshots, chosenDispatcher, reads, duties));
         parts.outbox.setSnapshotStatusSource(snapshots::status);
     }
 

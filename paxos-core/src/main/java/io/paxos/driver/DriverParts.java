@@ -23,7 +23,7 @@ final class DriverParts {
     final FrameFilter filter;
     final DiskMonitor disk;
     final FrameSender outbox;
-    final TimeExchange time;
+    final DriverTime time;
     final ForcedMark mark;
     final EffectExecutor core;
     final LeaderMonitor leaderMonitor;
@@ -50,7 +50,7 @@ final class DriverParts {
         this.filter = new FrameFilter(self.node(), peer -> ports.frameVersion(peer) >= FrameCodec.MEMBERSHIP_VERSION);
         this.disk = new DiskMonitor(options, clock);
         this.outbox = new FrameSender(recovered, ports);
-        this.time = new TimeExchange(self.node(), outbox::send);
+        this.time = new DriverTime(self.node(), outbox::send);
         this.mark = new ForcedMark(recovered, clock);
         this.core = new EffectExecutor(replica, self, outbox, time, disk, mark, ports, workers);
         this.leaderMonitor = new LeaderMonitor(self, clock, heartbeatMillis);

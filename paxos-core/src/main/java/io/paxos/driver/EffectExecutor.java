@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class EffectExecutor {
 
     /** Callbacks to the driver. They must not step the core, but {@link #onNotice} may stop it. */
-    interface Host {
+    interface Owner {
         /** Called before this node stores the {@link Founding}: the id and initial membership of its cluster. */
         void onAdopting(Founding founding);
 
@@ -46,7 +46,7 @@ final class EffectExecutor {
     private final Replica replica;
     private final MemberId self;
     private final FrameSender outbox;
-    private final TimeExchange time;
+    private final DriverTime time;
     private final DiskMonitor disk;
     private final ForcedMark mark;
     private final DriverPorts ports;
@@ -55,14 +55,14 @@ final class EffectExecutor {
     private final ReleaseQueue releaseQueue = new ReleaseQueue();
     private final ArrayDeque<Message> messagesToSelf = new ArrayDeque<>(1);
     private Consumer<NodeId> forwardListener = hop -> {};
-    private @Nullable Host host;
+    private @Nullable Owner owner;
     private boolean stopped;
 
     EffectExecutor(
             Replica replica,
             MemberId self,
             FrameSender outbox,
-            TimeExchange time,
+            DriverTime time,
             DiskMonitor disk,
             ForcedMark mark,
             DriverPorts ports,
@@ -78,12 +78,12 @@ final class EffectExecutor {
     }
 
     /** Sets the receiver of the callbacks, whose parts need this object. Call it before the first step. */
-    void setHost(Host receiver) {
-        host = receiver;
+    void setOwner(Owner receiver) {
+        owner = receiver;
     }
 
-    private Host host() {
-        return Objects.requireNonNull(host);
+    private Owner owner() {
+        return Objects.requireNonNull(owner);
     }
 
     /** Sets the listener for the receiver of each {@link Message.Forward}. */
@@ -101,7 +101,7 @@ final class EffectExecutor {
     void step(Event event) {
         List<Notice> notices = execute(event);
         for (int i = 0; i < notices.size(); i++) {
-            host().onNotice(notices.get(i));
+            owner().onNotice(notices.get(i));
         }
     }
 
@@ -119,7 +119,7 @@ final class EffectExecutor {
                     && refused.session().equals(session)) {
                 refusal = refused.reason();
             } else {
-                host().onNotice(notices.get(i));
+                owner().onNotice(notices.get(i));
             }
         }
         return refusal;
@@ -127,7 +127,7 @@ final class EffectExecutor {
 
     /** Refuses commands as the core would, without passing them to it. */
     void refuseAsOverloaded(List<Command> commands) {
-        Notice.CommandsRefused.ofAll(commands, RefusalReason.OVERLOADED).forEach(host()::onNotice);
+        Notice.CommandsRefused.ofAll(commands, RefusalReason.OVERLOADED).forEach(owner()::onNotice);
     }
 
     /** Steps the core and executes its effects, except for the notices, which it returns. */
@@ -146,7 +146,7 @@ final class EffectExecutor {
         for (int i = 0; i < effects.sendNow().size(); i++) {
             Effects.Envelope envelope = effects.sendNow().get(i);
             if (envelope.message() instanceof Heartbeat heartbeat) {
-                host().onHeartbeatSent(heartbeat);
+                owner().onHeartbeatSent(heartbeat);
             } else if (envelope.message() instanceof Message.Forward forward) {
                 forwardListener.accept(envelope.to());
                 envelope = new Effects.Envelope(envelope.to(), time.addTime(forward));
@@ -158,7 +158,7 @@ final class EffectExecutor {
             releaseHeld();
         }
         if (!effects.chosen().isEmpty()) {
-            host().onChosen(effects.chosen());
+            owner().onChosen(effects.chosen());
         }
         return effects.notices();
     }
@@ -174,7 +174,7 @@ final class EffectExecutor {
         for (int i = 0; i < records.size(); i++) {
             if (records.get(i) instanceof DurableRecord.FoundingAdopted adopted) {
                 outbox.onFoundingWrite(adopted.founding(), sequence);
-                host().onAdopting(adopted.founding());
+                owner().onAdopting(adopted.founding());
             } else if (records.get(i) instanceof DurableRecord.KnownChosen known) {
                 mark.onWrite(sequence, known);
             }

@@ -8,7 +8,7 @@ import io.paxos.protocol.Notice;
 import java.util.List;
 
 /** Passes the core's chosen values and notices to the parts of the driver that they concern. */
-final class EffectRouter implements EffectExecutor.Host {
+final class EffectRouter implements EffectExecutor.Owner {
     private final DriverParts parts;
     private final SnapshotCoordinator snapshots;
     private final ChosenValueDispatcher chosenDispatcher;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There are two sources. The core's {@link MembershipHistory} covers the chosen log, and decides with whom the node
  * communicates. The {@link MemberTable} covers only the applied log, and holds addresses and earlier versions.
- * The {@link AddressExchange} adds the addresses that the log lacks.
+ * The {@link KnownAddresses} adds the addresses that the log lacks.
  *
  * <p>Used only by the driver's thread.
  */
@@ -42,7 +42,7 @@ final class KnownMembers {
     private final SnapshotCoordinator snapshots;
     private final DivergenceDetector divergenceDetector;
     private final ProgressReports reports;
-    private final AddressExchange exchange;
+    private final KnownAddresses exchange;
     private final MemberStates states;
     private @Nullable MembershipHistory history;
     private @Nullable MemberTable table;
@@ -63,7 +63,7 @@ final class KnownMembers {
             SnapshotCoordinator snapshots,
             DivergenceDetector divergenceDetector,
             ProgressReports reports,
-            AddressExchange exchange,
+            KnownAddresses exchange,
             MemberStates states) {
         this.self = self;
         this.ports = ports;

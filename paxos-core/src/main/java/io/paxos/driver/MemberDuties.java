@@ -75,7 +75,7 @@ final class MemberDuties {
         this.reportMillisMax = MemberStates.RECENT_POLLS * timing.electionTimeoutMaxMillis();
         this.heartbeatMillis = timing.heartbeatMillis();
         var reports = new ProgressReports(parts.self, clock, 2 * timing.electionTimeoutMaxMillis());
-        var exchange = new AddressExchange(parts.ports, parts.outbox::send, timing);
+        var exchange = new KnownAddresses(parts.ports, parts.outbox::send, timing);
         this.memberStates = new MemberStates(
                 parts.self.node(),
                 release,

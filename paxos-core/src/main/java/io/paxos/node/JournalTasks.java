@@ -94,7 +94,7 @@ public final class JournalTasks {
     }
 
     /**
-     * Appends the deferred records and these writes with one force. The host passes the report to the inbox itself, so
+     * Appends the deferred records and these writes with one force. The owner passes the report to the inbox itself, so
      * that it can first release a lock.
      *
      * @param writes may be empty
@@ -219,7 +219,7 @@ public final class JournalTasks {
         return new JournalWrite(writes.get(writes.size() - 1).sequence(), records);
     }
 
-    /** Returns whether records wait for a resource. The host must then call {@link #append} even without new writes. */
+    /** Whether records wait for a resource. The owner must then call {@link #append} even without new writes. */
     public boolean hasDeferred() {
         return deferred != null || hasSharedForceFailed;
     }
@@ -230,7 +230,7 @@ public final class JournalTasks {
     }
 
     /**
-     * Writes the idle mark, reserves resources and checks the directory lock, as far as these are due. The host calls
+     * Writes the idle mark, reserves resources and checks the directory lock, as far as these are due. The owner calls
      * this method after its appends, and when the returned time has passed.
      *
      * @return the milliseconds until more work is due, or {@link #NO_WORK_MILLIS}
@@ -265,10 +265,10 @@ public final class JournalTasks {
     }
 
     /**
-     * Writes the idle mark if the last append lacks it. The host calls this method at an orderly stop, so that recovery
+     * Writes the idle mark if the last append lacks it. The owner calls this at an orderly stop, so that recovery
      * can distinguish damage to the last batch from an interrupted write.
      *
-     * <p>The host drops the writes that are still queued then, which is safe because the node has not acknowledged
+     * <p>The owner drops the writes that are still queued then, which is safe because the node has not acknowledged
      * them. Appending them could leave a gap, because the stop may already have dropped an earlier write.
      */
     public void markIdle() throws IOException {
@@ -298,7 +298,7 @@ public final class JournalTasks {
     }
 
     /**
-     * Reads chosen values and reports them. After an exception nothing is reported, so the host may repeat the call.
+     * Reads chosen values and reports them. After an exception nothing is reported, so the owner may repeat the call.
      *
      * @param lossObserver sees that the first requested values are lost; the driver then fetches them from a peer
      */

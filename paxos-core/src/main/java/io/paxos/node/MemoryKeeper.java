@@ -37,7 +37,7 @@ final class MemoryKeeper implements StateKeeper {
     private final SnapshotFiles snapshots;
     private final boolean isLogTheState;
     private final ReportInbox inbox;
-    private final SnapshotTasks.Host host;
+    private final SnapshotTasks.Owner owner;
 
     /** The capture that waits for {@link SnapshotTask.ResumeWrite}. */
     private SnapshotTask.@Nullable Write postponed;
@@ -47,13 +47,13 @@ final class MemoryKeeper implements StateKeeper {
             StateFiles files,
             LogRetention retention,
             ReportInbox inbox,
-            SnapshotTasks.Host host) {
+            SnapshotTasks.Owner owner) {
         this.application = application;
         this.files = files;
         this.snapshots = files.snapshots();
         this.isLogTheState = retention.isLogTheState();
         this.inbox = inbox;
-        this.host = host;
+        this.owner = owner;
     }
 
     @Override
@@ -90,7 +90,7 @@ final class MemoryKeeper implements StateKeeper {
     }
 
     @Override
-    public void runApplyStep(ApplyTask task, LogApplier logApplier, TaskApplier.Host calls) {
+    public void runApplyStep(ApplyTask task, LogApplier logApplier, TaskApplier.Owner calls) {
         if (!(task instanceof ApplyTask.Take take)) {
             throw new IllegalArgumentException("unknown task: " + task);
         }
@@ -109,9 +109,9 @@ final class MemoryKeeper implements StateKeeper {
             return;
         }
         try {
-            host.queue(new SnapshotTask.Write(founding, logApplier.capture()));
+            owner.queue(new SnapshotTask.Write(founding, logApplier.capture()));
         } catch (UnsupportedOperationException unsupported) {
-            host.onUnsupported(slot, unsupported);
+            owner.onUnsupported(slot, unsupported);
             reportFailure(unsupported);
         } catch (Throwable thrown) {
             onFailure(slot, thrown);
@@ -146,9 +146,9 @@ final class MemoryKeeper implements StateKeeper {
     @Override
     public @Nullable PreparedRestore prepareRestore(SnapshotId id) {
         try {
-            return snapshots.prepareRestore(application, thrown -> host.onPreparationFailed(id, thrown));
+            return snapshots.prepareRestore(application, thrown -> owner.onPreparationFailed(id, thrown));
         } catch (IOException failure) {
-            host.onPreparationFailed(id, failure);
+            owner.onPreparationFailed(id, failure);
             return null;
         }
     }
@@ -212,13 +212,13 @@ final class MemoryKeeper implements StateKeeper {
                 pinSampledSnapshots(capture.logIndex());
             }
             SnapshotId id =
-                    snapshots.write(founding, capture, host.beforeWrite().observedBy(host::onWriteStep));
+                    snapshots.write(founding, capture, owner.beforeWrite().observedBy(owner::onWriteStep));
             LogIndex index = isLogTheState ? withSamplesAtSnapshots(capture.logIndex()) : capture.logIndex();
             long floor = snapshots.store().floor();
-            host.afterWrite(id);
+            owner.afterWrite(id);
             inbox.put(driver -> {
                 driver.snapshots().onSaved(id, floor, index);
-                host.onTaken(id.slot());
+                owner.onTaken(id.slot());
             });
         } catch (Throwable thrown) {
             onFailure(capture.slot(), thrown);
@@ -257,7 +257,7 @@ final class MemoryKeeper implements StateKeeper {
         }
         inbox.put(driver -> {
             driver.snapshots().onNotTaken();
-            host.onTaken(slot);
+            owner.onTaken(slot);
         });
     }
 
@@ -266,14 +266,14 @@ final class MemoryKeeper implements StateKeeper {
         if (thrown instanceof OutOfMemoryError fatal) {
             throw fatal;
         }
-        host.onWriteFailed(slot, thrown);
+        owner.onWriteFailed(slot, thrown);
         reportFailure(thrown);
     }
 
     private void reportFailure(@Nullable Throwable failure) {
         inbox.put(driver -> {
             driver.snapshots().onNotTaken();
-            host.onNotTaken(failure);
+            owner.onNotTaken(failure);
         });
     }
 }

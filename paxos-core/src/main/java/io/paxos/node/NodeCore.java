@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Assembles the {@link Driver} of a node, connects it to the workers, and runs it in iterations. The host calls
+ * Assembles the {@link Driver} of a node, connects it to the workers, and runs it in iterations. The owner calls
  * {@link #runIteration} and then {@link #dispatchOutput}, from one thread at a time.
  */
 public final class NodeCore {
@@ -27,7 +27,7 @@ public final class NodeCore {
     /**
      * @param plan the members and quorums that are configured for the cluster's first start
      * @param joining whether the node joins a running cluster, in which case the plan only names the nodes to contact
-     * @param limiter limits the submitted commands in flight; the host reserves capacity before it submits a command
+     * @param limiter limits the submitted commands in flight; the owner reserves capacity before it submits a command
      * @param ports the network, and the receiver of events
      */
     public NodeCore(
@@ -108,7 +108,7 @@ public final class NodeCore {
         return wasBrief;
     }
 
-    /** Passes the tasks that the driver has produced since the last call to the host's queues. */
+    /** Passes the tasks that the driver has produced since the last call to the owner's queues. */
     public void dispatchOutput(WorkQueues queues) {
         output.dispatchTo(queues);
     }

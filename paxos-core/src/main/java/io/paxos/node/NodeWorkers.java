@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The three workers of a node, and the state from which they start. The host runs them when it has queued tasks.
+ * The three workers of a node, and the state from which they start. The owner runs them when it has queued tasks.
  *
  * @param recovered what the journal held when it was opened
  * @param restored the position of the state machine at the start
@@ -56,31 +56,31 @@ public record NodeWorkers(
             LogApplier logApplier,
             ReportInbox inbox,
             LongSupplier clockMillis,
-            SnapshotTasks.Host snapshotHost,
+            SnapshotTasks.Owner snapshotOwner,
             Consumer<StartupState> startupObserver)
             throws IOException {
         DurableState recovered = journal.recovered();
         StateKeeper keeper;
         if (logApplier.application() instanceof DiskApplication application) {
             StateFiles files = StateFiles.open(directory, application.tree(), retention, recovered.floor());
-            keeper = new StoreKeeper(application, logApplier, files, inbox, snapshotHost);
+            keeper = new StoreKeeper(application, logApplier, files, inbox, snapshotOwner);
         } else {
             StateFiles files = StateFiles.open(directory, null, retention, recovered.floor());
-            keeper = new MemoryKeeper(logApplier.application(), files, retention, inbox, snapshotHost);
+            keeper = new MemoryKeeper(logApplier.application(), files, retention, inbox, snapshotOwner);
         }
-        keeper.files().snapshots().observeRestores(snapshotHost::onRestoreProgress);
+        keeper.files().snapshots().observeRestores(snapshotOwner::onRestoreProgress);
         StartupState startup;
         RestorePoint restored;
         try {
             startup = keeper.open(recovered);
             startupObserver.accept(startup);
             restored = keeper.restore(startup, recovered, logApplier);
-            keeper.files().log().load(recovered, logApplier, snapshotHost::onLogFileUnusable);
+            keeper.files().log().load(recovered, logApplier, snapshotOwner::onLogFileUnusable);
         } catch (Throwable thrown) {
             keeper.abortStart();
             throw thrown;
         }
-        SnapshotTasks snapshots = new SnapshotTasks(keeper, inbox, snapshotHost);
+        SnapshotTasks snapshots = new SnapshotTasks(keeper, inbox, snapshotOwner);
         return new NodeWorkers(
                 new JournalTasks(journal, snapshots.events(), inbox, clockMillis),
                 new TaskApplier(logApplier, snapshots, inbox, clockMillis),

@@ -8,7 +8,7 @@ public interface ReportInbox {
     /** Queues a report, and requests an iteration. */
     void put(DriverInput report);
 
-    /** Queues a report for which a caller waits. The host may run the iteration on the calling thread. */
+    /** Queues a report for which a caller waits. The owner may run the iteration on the calling thread. */
     default void putAndRun(DriverInput report) {
         put(report);
     }

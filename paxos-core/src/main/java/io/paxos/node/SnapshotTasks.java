@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotTasks {
 
     /** Queues captures, and observes the snapshots. Each method runs on the thread of the work that it concerns. */
-    public interface Host {
+    public interface Owner {
 
         /** Queues a task for {@link #run}. Called on the applying thread. */
         void queue(SnapshotTask task);
@@ -103,16 +103,16 @@ public final class SnapshotTasks {
     private final StateKeeper keeper;
     private final SnapshotFiles files;
     private final ReportInbox inbox;
-    private final Host host;
+    private final Owner owner;
 
     /** The restore that follows the latest transfer, or null. */
     private @Nullable PreparedRestore prepared;
 
-    SnapshotTasks(StateKeeper keeper, ReportInbox inbox, Host host) {
+    SnapshotTasks(StateKeeper keeper, ReportInbox inbox, Owner owner) {
         this.keeper = keeper;
         this.files = keeper.files().snapshots();
         this.inbox = inbox;
-        this.host = host;
+        this.owner = owner;
     }
 
     StateKeeper keeper() {
@@ -193,7 +193,7 @@ public final class SnapshotTasks {
             SnapshotFiles.Piece piece = files.read(read);
             return keeper.mayServe(read, piece.id()) ? piece : SnapshotFiles.Piece.NONE;
         } catch (IOException failure) {
-            host.onServeFailed(read, failure);
+            owner.onServeFailed(read, failure);
             return SnapshotFiles.Piece.NONE;
         }
     }
@@ -205,7 +205,7 @@ public final class SnapshotTasks {
             step.run();
         } catch (IOException failure) {
             stopReceiving();
-            host.onReceiveFailed(id, failure);
+            owner.onReceiveFailed(id, failure);
             inbox.put(driver -> driver.snapshots().onStoreFailed(id));
         }
     }
@@ -213,9 +213,9 @@ public final class SnapshotTasks {
     private void receive(SnapshotId id) throws IOException {
         stopReceiving();
         long offset = files.receive(id);
-        host.onReceiving(id, offset);
+        owner.onReceiving(id, offset);
         prepared = keeper.prepareRestore(id);
-        if (prepared != null && !host.tryStart(prepared)) {
+        if (prepared != null && !owner.tryStart(prepared)) {
             cancelPreparation();
         }
         inbox.put(driver -> driver.snapshots().onStored(id, offset));
@@ -231,7 +231,7 @@ public final class SnapshotTasks {
 
     private void finish(SnapshotId id, Consumer<ApplyTask> applyQueue) throws IOException {
         if (files.finish(id)) {
-            host.onReceived(id);
+            owner.onReceived(id);
             applyQueue.accept(new ApplyTask.Install(id, prepared));
         }
     }

@@ -55,7 +55,7 @@ interface StateKeeper {
     default void onSlotsApplied() {}
 
     /** Runs a step of a save between two slots. */
-    void runApplyStep(ApplyTask task, LogApplier logApplier, TaskApplier.Host calls);
+    void runApplyStep(ApplyTask task, LogApplier logApplier, TaskApplier.Owner calls);
 
     /** Replaces the state with a received snapshot. */
     InstallResult install(SnapshotId id, LogApplier logApplier) throws IOException;

@@ -43,7 +43,7 @@ final class StoreKeeper implements StateKeeper {
     private final StateFiles files;
     private final SnapshotFiles snapshots;
     private final ReportInbox inbox;
-    private final SnapshotTasks.Host host;
+    private final SnapshotTasks.Owner owner;
     private final LogActivity activity = new LogActivity();
 
     /** The flush that waits for the journal's mark. */
@@ -54,12 +54,12 @@ final class StoreKeeper implements StateKeeper {
             LogApplier logApplier,
             StateFiles files,
             ReportInbox inbox,
-            SnapshotTasks.Host host) {
+            SnapshotTasks.Owner owner) {
         this.state = new DiskState(application, logApplier, files.snapshots());
         this.files = files;
         this.snapshots = files.snapshots();
         this.inbox = inbox;
-        this.host = host;
+        this.owner = owner;
     }
 
     @Override
@@ -86,7 +86,7 @@ final class StoreKeeper implements StateKeeper {
     public boolean mayServe(SnapshotReadRequest read, SnapshotId found) throws IOException {
         if (read.wanted().isNone()
                 && (found.isNone() || snapshots.store().metaOf(found).isArchive())) {
-            host.onArchiveRefused(); // a node with a store would have sent an order
+            owner.onArchiveRefused(); // a node with a store would have sent an order
             return false;
         }
         return true;
@@ -121,7 +121,7 @@ final class StoreKeeper implements StateKeeper {
     }
 
     @Override
-    public void runApplyStep(ApplyTask task, LogApplier logApplier, TaskApplier.Host calls) {
+    public void runApplyStep(ApplyTask task, LogApplier logApplier, TaskApplier.Owner calls) {
         if (task instanceof ApplyTask.Flush flush) {
             logApplier.trimLogIndex(flush.floor());
             calls.beforeCall("the capture for a flush");
@@ -143,7 +143,7 @@ final class StoreKeeper implements StateKeeper {
         } else if (flush.base().slot() < request.floor()) {
             reportFailure(request, new IOException(state + " is outdated; wait until the node has fetched the state"));
         } else {
-            host.queue(new SnapshotTask.PrepareFlush(flush));
+            owner.queue(new SnapshotTask.PrepareFlush(flush));
         }
     }
 
@@ -152,7 +152,7 @@ final class StoreKeeper implements StateKeeper {
             if (flush.request().copy() != Copy.NONE) {
                 state.shrinkForCopy();
             }
-            host.queue(new SnapshotTask.Flush(flush));
+            owner.queue(new SnapshotTask.Flush(flush));
         } else {
             reportFailure(flush.request(), new IOException("a received snapshot has replaced the store"));
         }
@@ -209,25 +209,25 @@ final class StoreKeeper implements StateKeeper {
     }
 
     private void abandon(StoreFlush flush, IOException failure) {
-        host.onWriteFailed(flush.base().slot(), failure);
+        owner.onWriteFailed(flush.base().slot(), failure);
         reportFailure(flush.request(), failure);
     }
 
     /** @throws StoreFailedException if the flush fails; the node must stop */
     private void flush(StoreFlush flush) {
         state.flush(flush.base());
-        host.afterFlush();
+        owner.afterFlush();
         long slot = flush.base().slot();
         try {
             SnapshotId copy = flush.request().copy() == Copy.NONE ? SnapshotId.NONE : copy(flush);
             inbox.put(driver -> {
                 driver.snapshots().onSaved(copy, slot, flush.logIndex());
                 if (flush.request().copy() == Copy.REQUESTED) {
-                    host.onTaken(copy.slot());
+                    owner.onTaken(copy.slot());
                 }
             });
         } catch (IOException failure) {
-            host.onCopyFailed(slot, failure);
+            owner.onCopyFailed(slot, failure);
             inbox.put(driver -> {
                 driver.snapshots().onSaved(SnapshotId.NONE, slot, flush.logIndex());
                 notifyCallers(flush.request(), failure);
@@ -247,17 +247,17 @@ final class StoreKeeper implements StateKeeper {
                 return intact;
             }
         }
-        WriteThrottle pauses = host.beforeWrite();
+        WriteThrottle pauses = owner.beforeWrite();
         if (request.copy() == Copy.ORDERED) {
             // An offer only reads, and a member waits for it. The transfer reads the same files without pauses.
-            SnapshotId offered = state.offer(flush, slotMin, WriteThrottle.NONE.observedBy(host::onWriteStep));
-            host.afterOffer(offered);
+            SnapshotId offered = state.offer(flush, slotMin, WriteThrottle.NONE.observedBy(owner::onWriteStep));
+            owner.afterOffer(offered);
             return offered;
         }
         state.deleteCopies(slot);
         SnapshotId packed =
-                state.pack(flush, files.directory(), activity.whileBusy(pauses).observedBy(host::onWriteStep));
-        host.afterWrite(packed);
+                state.pack(flush, files.directory(), activity.whileBusy(pauses).observedBy(owner::onWriteStep));
+        owner.afterWrite(packed);
         return packed;
     }
 
@@ -282,7 +282,7 @@ final class StoreKeeper implements StateKeeper {
 
     private void notifyCallers(ApplyTask.Flush request, @Nullable Throwable failure) {
         if (request.copy() == Copy.REQUESTED) {
-            host.onNotTaken(failure);
+            owner.onNotTaken(failure);
         }
     }
 }

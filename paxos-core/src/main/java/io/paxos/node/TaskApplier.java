@@ -38,7 +38,7 @@ public final class TaskApplier {
     static final long MILLIS_PER_REPORT = 500;
 
     /** Controls and observes a batch, on the applying thread. */
-    public interface Host {
+    public interface Owner {
 
         /** Returns whether the node has stopped. The rest of the batch is then dropped. */
         boolean isStopped();
@@ -120,9 +120,9 @@ public final class TaskApplier {
      *
      * @throws IOException if a received snapshot cannot be restored
      */
-    public void run(List<ApplyTask> batch, Host host) throws IOException {
+    public void run(List<ApplyTask> batch, Owner owner) throws IOException {
         if (batch.size() == 1 && batch.get(0) instanceof ApplyTask.Slots only) {
-            apply(only.chosen(), host);
+            apply(only.chosen(), owner);
             return;
         }
         List<Proposal> slots = new ArrayList<>();
@@ -131,26 +131,26 @@ public final class TaskApplier {
                 slots.addAll(more.chosen());
                 continue;
             }
-            apply(slots, host);
+            apply(slots, owner);
             slots.clear();
-            if (host.isStopped()) {
+            if (owner.isStopped()) {
                 return;
             }
-            runTask(task, host);
-            host.afterTask();
+            runTask(task, owner);
+            owner.afterTask();
         }
-        apply(slots, host);
+        apply(slots, owner);
     }
 
-    private void apply(List<Proposal> slots, Host host) {
+    private void apply(List<Proposal> slots, Owner owner) {
         int from = 0;
-        while (from < slots.size() && !host.isStopped()) {
+        while (from < slots.size() && !owner.isStopped()) {
             int to = endOfReport(slots, from);
             List<Proposal> chunk = to - from == slots.size() ? slots : slots.subList(from, to);
-            host.beforeSlots(chunk);
+            owner.beforeSlots(chunk);
             AppliedReport report = applyOrMark(chunk);
             from += (int) (report.slot() - chunk.get(0).slot()) + 1;
-            host.afterSlots(report);
+            owner.afterSlots(report);
             keeper.onSlotsApplied();
             long eventBytes = logApplier.takeEventBytes();
             if (eventBytes > 0) { // Only a snapshot lets the node delete events, so they bring it forward.
@@ -160,15 +160,15 @@ public final class TaskApplier {
                 inbox.put(Driver::onCommandPostponed);
             }
             // The core completes the futures, so it must run at once if a caller waits for these results.
-            if ((report.concernsOwnSession() || reportsAtOnce) && !host.runsCoreNext()) {
+            if ((report.concernsOwnSession() || reportsAtOnce) && !owner.runsCoreNext()) {
                 inbox.putAndRun(driver -> driver.onApplied(report));
             } else {
                 inbox.putWithoutWakeup(driver -> driver.onApplied(report));
             }
             if (loneCommandBytesMax > 0 && logApplier.rules().hasMessagesToDeliver()) {
-                host.beforeCall("validate()");
+                owner.beforeCall("validate()");
                 deliverAlone();
-                host.afterCall();
+                owner.afterCall();
             }
         }
     }
@@ -209,40 +209,40 @@ public final class TaskApplier {
         return to;
     }
 
-    private void runTask(ApplyTask task, Host host) throws IOException {
+    private void runTask(ApplyTask task, Owner owner) throws IOException {
         if (task instanceof ApplyTask.Install install) {
-            host.beforeInstall(keeper.installName());
-            host.readFiles(() -> install(install, host));
-            host.afterCall();
+            owner.beforeInstall(keeper.installName());
+            owner.readFiles(() -> install(install, owner));
+            owner.afterCall();
         } else if (task instanceof ApplyTask.Reads reads) {
-            host.beforeCall("a query");
+            owner.beforeCall("a query");
             ReadBatchResult report = reads.readAll(logApplier, clockMillis);
-            host.afterCall();
+            owner.afterCall();
             inbox.putAndRun(driver -> driver.onReadsDone(report));
         } else if (task instanceof ApplyTask.Attach attach) {
-            host.beforeCall("a lookup of results");
+            owner.beforeCall("a lookup of results");
             logApplier.attach(attach.session(), attach.boot(), attach.receiver());
-            host.afterCall();
+            owner.afterCall();
         } else if (task instanceof ApplyTask.Detach detach) {
             logApplier.detach(detach.session(), detach.receiver());
         } else if (task instanceof ApplyTask.StatusLookup lookup) {
-            host.beforeCall("a lookup of results");
+            owner.beforeCall("a lookup of results");
             CommandStatus status = logApplier.statusOf(lookup.session(), lookup.boot(), lookup.sequence());
-            host.afterCall();
+            owner.afterCall();
             inbox.put(driver -> driver.completeLookup(lookup.id(), status));
         } else {
-            keeper.runApplyStep(task, logApplier, host);
+            keeper.runApplyStep(task, logApplier, owner);
         }
     }
 
-    private void install(ApplyTask.Install install, Host host) throws IOException {
+    private void install(ApplyTask.Install install, Owner owner) throws IOException {
         PreparedRestore prepared = install.prepared();
         InstallResult early = prepared == null ? null : prepared.install(logApplier);
-        if (early == null && prepared != null && host.isStopped()) {
+        if (early == null && prepared != null && owner.isStopped()) {
             return; // the stop has cancelled the preparation
         }
         InstallResult report = early == null ? keeper.install(install.id(), logApplier) : early;
-        host.afterInstall(report);
+        owner.afterInstall(report);
         inbox.put(driver -> driver.snapshots().onInstallFinished(report));
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * One node without threads: the driver, and the workers between it and the disk or the state machine. Production, the
- * simulator and the tests all run this code. Their part is called the <em>host</em>: it supplies queues and time.
+ * simulator and the tests all run this code. Their part is called the <em>owner</em>: it supplies queues and time.
  *
  * <pre>
  *   inbox ──▶ NodeCore ──┬─ writes, log reads ────────▶ JournalTasks ──┐
@@ -10,7 +10,7 @@
  *     └──────────────────────────── reports ───────────────────────────┘
  * </pre>
  *
- * <p>In: inputs for the driver, and batches of tasks. Out: tasks for the host's queues, and reports for its inbox.
+ * <p>In: inputs for the driver, and batches of tasks. Out: tasks for the owner's queues, and reports for its inbox.
  *
  * <p>{@code NodeWorkers} selects a {@code StateKeeper}, for memory or for a store. The workers treat all keepers alike.
  *

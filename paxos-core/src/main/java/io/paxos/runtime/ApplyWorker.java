@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>No task is missed, because a thread checks the queue again after it releases the lock. If the state machine proves
  * slow, only the apply thread calls it until it is fast again.
  */
-final class ApplyWorker implements SerialTask, TaskApplier.Host {
+final class ApplyWorker implements SerialTask, TaskApplier.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(ApplyWorker.class);
 

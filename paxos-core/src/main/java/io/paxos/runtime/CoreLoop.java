@@ -35,7 +35,7 @@ final class CoreLoop implements SerialTask {
     private final Driver driver;
     private final CoreInbox inbox;
     private final WorkerThreads workers;
-    private final TransportPorts ports;
+    private final RuntimePorts ports;
     private final StopSignal stop;
     private final BooleanSupplier isStopped;
     private final CallbackExecutor callbacks;
@@ -56,7 +56,7 @@ final class CoreLoop implements SerialTask {
             NodeCore core,
             CoreInbox inbox,
             WorkerThreads workers,
-            TransportPorts ports,
+            RuntimePorts ports,
             StopSignal stop,
             CallbackExecutor callbacks,
             OpenSubmissions submissions,

@@ -221,7 +221,7 @@ public final class NodeRuntime {
         Executor fileThread = task -> workers.reader().enqueue(task::run);
         var peers =
                 new TransportPeers(settings.plan(), components.transport(), components.journal(), fileThread, tasks());
-        var ports = new TransportPorts(components.transport(), peers, clients, reporter, stop, instruments);
+        var ports = new RuntimePorts(components.transport(), peers, clients, reporter, stop, instruments);
         NodeCore core = new NodeCore(
                 workers.tasks(),
                 settings.plan(),

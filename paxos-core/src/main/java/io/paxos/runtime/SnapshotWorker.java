@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Queues the {@link SnapshotTasks} for the {@link SnapshotRunner}, so that neither the core nor the state machine
  * waits for them. Reports their results to the log, the health and the callers that wait for a snapshot.
  */
-final class SnapshotWorker implements SnapshotTasks.Host {
+final class SnapshotWorker implements SnapshotTasks.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWorker.class);
 

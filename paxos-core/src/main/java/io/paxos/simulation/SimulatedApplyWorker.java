@@ -17,7 +17,7 @@ import java.util.List;
  * Runs the {@link TaskApplier} of one process in virtual time. Each batch runs after a delay. It holds either all
  * queued tasks, or only the work for one report, so that the core also runs between two tasks.
  */
-final class SimulatedApplyWorker implements TaskApplier.Host {
+final class SimulatedApplyWorker implements TaskApplier.Owner {
 
     private static final int WHOLE_QUEUE_ONE_IN = 4;
 

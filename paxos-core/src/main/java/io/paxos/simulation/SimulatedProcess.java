@@ -187,7 +187,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
             Application machine,
             GroupRules rules,
             ReportInbox inbox,
-            SnapshotTasks.Host snapshotHost)
+            SnapshotTasks.Owner snapshotOwner)
             throws IOException {
         DurableState recovered = journal.recovered();
         return NodeWorkers.assemble(
@@ -198,7 +198,7 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
                         machine, rules, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS),
                 inbox,
                 () -> node.clock().millisAt(cluster.nowMicros()),
-                snapshotHost,
+                snapshotOwner,
                 startup -> {});
     }
 

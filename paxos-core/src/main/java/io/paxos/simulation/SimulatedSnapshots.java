@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the {@link SnapshotTasks} of one process in virtual time. Tasks run in order, each after a delay. A crash can
  * occur between tasks or within one.
  */
-final class SimulatedSnapshots implements SnapshotTasks.Host {
+final class SimulatedSnapshots implements SnapshotTasks.Owner {
 
     private static final int TASK_DISK_CALLS_MAX = 8;
 

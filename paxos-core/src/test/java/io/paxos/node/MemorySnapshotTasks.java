@@ -11,10 +11,10 @@ import io.paxos.snapshot.SnapshotStore;
 public final class MemorySnapshotTasks {
     private MemorySnapshotTasks() {}
 
-    public static SnapshotTasks on(SnapshotStore store, ReportInbox inbox, SnapshotTasks.Host host) {
+    public static SnapshotTasks on(SnapshotStore store, ReportInbox inbox, SnapshotTasks.Owner owner) {
         var directory = new MemoryStorage();
         var files = new StateFiles(directory, new SnapshotFiles(store), new LogFiles(directory, LogRetention.DEFAULT));
         return new SnapshotTasks(
-                new MemoryKeeper(Entry::command, files, LogRetention.DEFAULT, inbox, host), inbox, host);
+                new MemoryKeeper(Entry::command, files, LogRetention.DEFAULT, inbox, owner), inbox, owner);
     }
 }

@@ -32,7 +32,7 @@ class TaskApplierTest {
     void slowSlotsAreReportedBeforeTheBatchEnds() throws IOException {
         node.applyMillis = TaskApplier.MILLIS_PER_REPORT / 2;
         List<Long> reportedSlots = new ArrayList<>();
-        var host = new TaskApplier.Host() {
+        var owner = new TaskApplier.Owner() {
             @Override
             public boolean isStopped() {
                 return false;
@@ -46,7 +46,7 @@ class TaskApplierTest {
         List<ApplyTask> slots =
                 LongStream.rangeClosed(1, 8).mapToObj(SoleVoter::slot).toList();
 
-        node.workers.applier().run(slots, host);
+        node.workers.applier().run(slots, owner);
 
         assertEquals(List.of(3L, 5L, 7L, 8L), reportedSlots); // Slot 1 only opens the session.
     }

@@ -29,9 +29,9 @@ final class AddressMutants {
                         .in(MEMBERS, "session.submitAddress(self.node(), ownAddress);", "")
                         .caughtBy(MOVE_TEST, EXCHANGED),
                 Mutant.of("reported-address-ignored", "M7", "a node ignores the addresses that other members report")
-                        .in("driver/AddressExchange", "known.put(reported.node(), reported);", "")
+                        .in("driver/KnownAddresses", "known.put(reported.node(), reported);", "")
                         .caughtBy(
-                                "io.paxos.driver.AddressExchangeTest#aLateReportDoesNotReplaceANewerAddress",
+                                "io.paxos.driver.KnownAddressesTest#aLateReportDoesNotReplaceANewerAddress",
                                 "in most runs the leader reaches both moved nodes"));
     }
 }

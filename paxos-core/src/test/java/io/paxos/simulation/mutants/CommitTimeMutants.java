@@ -59,7 +59,7 @@ final class CommitTimeMutants {
         return List.of(
                 Mutant.of("message-without-time", "M13", "a message reaches another host without its sender's time")
                         .in("host/HostCore", "commitClock.observe(frame.seenMicros());", "")
-                        .in("driver/TimeExchange", "if (seenMicros == 0) {", "if (seenMicros >= 0) {"),
+                        .in("driver/DriverTime", "if (seenMicros == 0) {", "if (seenMicros >= 0) {"),
                 Mutant.of("timestamp-ignores-causes", "M13", "a leader with a slow clock dates an effect too early")
                         .in(CLOCK, "Math.max(confirmedMicros(), seen + 1);", "Math.max(confirmedMicros(), 1);"),
                 Mutant.of("timed-read-passes-lock", "M14", "a read at a time shows half a transaction")

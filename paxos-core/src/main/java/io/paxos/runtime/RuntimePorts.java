@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Connects the driver to the transport, and passes its events to clients, listener and meters. Needs the core lock. */
-final class TransportPorts implements DriverPorts {
+final class RuntimePorts implements DriverPorts {
 
     private final Transport transport;
     private final PeerPorts peers;
@@ -30,7 +30,7 @@ final class TransportPorts implements DriverPorts {
 
     private boolean hasUnflushedFrames;
 
-    TransportPorts(
+    RuntimePorts(
             Transport transport,
             PeerPorts peers,
             ClientSessions clients,

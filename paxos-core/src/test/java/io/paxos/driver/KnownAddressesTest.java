@@ -16,7 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The exchange of n1, in a cluster with the voters n1 to n4. */
-class AddressExchangeTest {
+class KnownAddressesTest {
     private static final MemberId N2 = member(2, 2);
     private static final MemberId N3 = member(3, 3);
     private static final MemberId N4 = member(4, 4);
@@ -26,8 +26,8 @@ class AddressExchangeTest {
 
     private final TurnedNode ports = new TurnedCluster(1).node(1);
     private final List<NodeId> receivers = new ArrayList<>();
-    private final AddressExchange exchange =
-            new AddressExchange(ports, (to, message) -> receivers.add(to), TurnedCluster.TIMING);
+    private final KnownAddresses exchange =
+            new KnownAddresses(ports, (to, message) -> receivers.add(to), TurnedCluster.TIMING);
 
     private static MemberId member(int node, long incarnation) {
         return new MemberId(new NodeId(node), new Incarnation(incarnation));

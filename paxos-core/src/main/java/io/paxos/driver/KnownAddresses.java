@@ -22,7 +22,7 @@ import java.util.function.BiConsumer;
  * <p>The log cannot serve this purpose before the first membership change, because the first release cannot read
  * addresses in it. Safety never depends on an address. Used only by the driver's thread.
  */
-final class AddressExchange {
+final class KnownAddresses {
 
     private final DriverPorts ports;
     private final BiConsumer<NodeId, Message> outbox;
@@ -33,7 +33,7 @@ final class AddressExchange {
     private long askAtMillis = Long.MIN_VALUE;
     private int requestCount;
 
-    AddressExchange(DriverPorts ports, BiConsumer<NodeId, Message> outbox, Timing timing) {
+    KnownAddresses(DriverPorts ports, BiConsumer<NodeId, Message> outbox, Timing timing) {
         this.ports = ports;
         this.outbox = outbox;
         this.askIntervalMillis = timing.electionTimeoutMinMillis();

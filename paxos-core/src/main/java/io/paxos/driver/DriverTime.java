@@ -23,14 +23,14 @@ import java.util.function.BiConsumer;
  *
  * <p>Used only by the driver's thread.
  */
-final class TimeExchange {
+final class DriverTime {
 
     private final NodeId self;
     private final BiConsumer<NodeId, Message> outbox;
     private NodeTime time = NodeTime.off();
     private ClockComparison comparison;
 
-    TimeExchange(NodeId self, BiConsumer<NodeId, Message> outbox) {
+    DriverTime(NodeId self, BiConsumer<NodeId, Message> outbox) {
         this.self = self;
         this.outbox = outbox;
         this.comparison = new ClockComparison(self, time.clock(), outbox);
