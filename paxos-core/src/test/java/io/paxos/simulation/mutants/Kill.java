@@ -2,6 +2,7 @@
 package io.paxos.simulation.mutants;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,11 +32,15 @@ record Kill(long seed, String property) {
         return all;
     }
 
-    static void writeAll(Map<String, Kill> all) throws IOException {
+    static synchronized void writeAll(Map<String, Kill> all) {
         List<String> lines = new ArrayList<>();
         lines.add("# planted bug, a seed that shows it, the property that is violated there");
         lines.add("# written by PlantedBugsTest with -Dmutants.search=true");
         new TreeMap<>(all).forEach((id, kill) -> lines.add(id + " " + kill.seed + " " + kill.property));
-        Files.write(FILE, lines);
+        try {
+            Files.write(FILE, lines);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -13,13 +13,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,7 +37,7 @@ class PlantedBugsTest {
 
     private static final String SEARCH = "mutants.search";
     private static final int BUDGET = 10_000;
-    private static final int BLOCK_SEEDS_MAX = 64;
+    private static final int CANDIDATES = 48;
 
     private final WarmLibrary warm = new WarmLibrary();
 
@@ -149,55 +150,35 @@ class PlantedBugsTest {
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     @EnabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "runs only with -Dmutants.search=true")
     void record() throws IOException {
-        List<Mutant> selected = Ledger.selected();
-        int budget = Integer.getInteger("mutants.budget", BUDGET);
-        List<Mutant> simulated =
-                Ledger.all().stream().filter(mutant -> !mutant.hasWitness()).toList();
-        Map<String, Kill> recorded = Kill.readAll();
-        recorded.keySet().retainAll(simulated.stream().map(Mutant::id).toList());
-        List<String> problems = new ArrayList<>();
-        for (Mutant mutant : simulated) {
-            if (selected.contains(mutant)) {
-                try {
-                    Kill kill = search(mutant, recorded.remove(mutant.id()), budget);
-                    recorded.put(mutant.id(), kill);
-                    System.out.printf("%-36s seed %5d %s%n", mutant.id(), kill.seed(), kill.property());
-                } catch (AssertionError notFound) {
-                    System.out.println(notFound.getMessage());
-                    problems.add(notFound.getMessage());
-                }
+        List<Mutant> selected = simulated(Ledger.selected());
+        SeedSearch search = new SeedSearch(
+                selected,
+                Integer.getInteger("mutants.budget", BUDGET),
+                Integer.getInteger("mutants.candidates", CANDIDATES));
+        Map<String, Kill> recorded = new ConcurrentHashMap<>(Kill.readAll());
+        recorded.keySet()
+                .retainAll(simulated(Ledger.all()).stream().map(Mutant::id).toList());
+        Queue<String> problems = new ConcurrentLinkedQueue<>();
+        selected.parallelStream().forEach(mutant -> {
+            try {
+                Kill kill = search.find(mutant, recorded.get(mutant.id()));
+                recorded.put(mutant.id(), kill);
+                System.out.printf("%-36s seed %5d %s%n", mutant.id(), kill.seed(), kill.property());
+            } catch (AssertionError notFound) {
+                recorded.remove(mutant.id());
+                System.out.println(notFound.getMessage());
+                problems.add(notFound.getMessage());
             }
             // Saving after each bug lets an interrupted search resume.
             Kill.writeAll(recorded);
-        }
+        });
+        Kill.writeAll(recorded);
         LedgerPage.write(LedgerPage.table(recorded));
         fail("the seeds were recorded. Review the difference, and run again without -D" + SEARCH + "\n"
                 + String.join("\n", problems));
     }
 
-    /** Tries the recorded seed, and then all seeds from 1. The result does not depend on the number of processors. */
-    private static Kill search(Mutant mutant, @Nullable Kill recorded, int budget) {
-        MutantLibrary library = MutantLibrary.with(mutant);
-        Optional<Kill> found = recorded == null ? Optional.empty() : attempt(mutant, library, recorded.seed());
-        long first = 1;
-        while (found.isEmpty() && first <= budget) {
-            // The first blocks are small, because most bugs show within a few seeds.
-            long last = Math.min(budget, first + Math.min(first, BLOCK_SEEDS_MAX - 1));
-            found = LongStream.rangeClosed(first, last)
-                    .parallel()
-                    .mapToObj(seed -> attempt(mutant, library, seed))
-                    .flatMap(Optional::stream)
-                    .findFirst();
-            first = last + 1;
-        }
-        return found.orElseThrow(() -> new AssertionError(mutant.id() + " was not found in " + budget + " seeds"));
-    }
-
-    private static Optional<Kill> attempt(Mutant mutant, MutantLibrary library, long seed) {
-        String[] violation = library.seeds().apply(seed);
-        boolean isShown = violation.length > 0
-                && mutant.isShownBy(violation[0])
-                && MutantLibrary.untouched(mutant.runs()).apply(seed).length == 0;
-        return isShown ? Optional.of(new Kill(seed, violation[0])) : Optional.empty();
+    private static List<Mutant> simulated(List<Mutant> mutants) {
+        return mutants.stream().filter(mutant -> !mutant.hasWitness()).toList();
     }
 }
