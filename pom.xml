@@ -80,8 +80,6 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.81.0</palantir.version>
 
-    <errorprone.main>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.paxos
-      ${errorprone.irrelevant}</errorprone.main>
     <!-- These checks concern libraries and annotations that the project does not use. They only cost time. -->
     <errorprone.irrelevant>-Xep:ASTHelpersSuggestions:OFF -Xep:AssertEqualsArgumentOrderChecker:OFF
       -Xep:AsyncCallableReturnsNull:OFF -Xep:AsyncFunctionReturnsNull:OFF
@@ -117,13 +115,19 @@
       -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF
       -Xep:TypeEquals:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF
       -Xep:WakelockReleasedDangerously:OFF</errorprone.irrelevant>
-    <errorprone.tests>-Xplugin:ErrorProne -Xep:NullAway:OFF ${errorprone.irrelevant}</errorprone.tests>
     <compiler.checks>true</compiler.checks>
+
+    <!-- These parts of the gate come after `mvn test`. .ci/run sets both to "none", and runs them in the background. -->
+    <phase.checks>prepare-package</phase.checks>
+    <phase.simulations>integration-test</phase.simulations>
+    <phase.javadoc>${phase.checks}</phase.javadoc>
 
     <!-- Many tests wait for timeouts and disks, so four JVMs are needed to use two cores. -->
     <test.forks>4</test.forks>
     <it.forks>2</it.forks>
-    <!-- These tests only compute. They share one JVM and two threads, so that the JIT compiles their code once. -->
+    <!-- `mvn test` leaves out these tests and the next two kinds. Most of the slow tests run real nodes. -->
+    <test.slow>none</test.slow>
+    <!-- These tests only compute, without a real clock. They share one JVM, so the JIT compiles their code once. -->
     <test.simulations>none</test.simulations>
     <!-- With the default inlining, the JIT takes as much processor time as the simulations. -->
     <test.simulations.jit>${jit.little.inlining}</test.simulations.jit>
@@ -361,7 +365,7 @@
           <artifactId>maven-site-plugin</artifactId>
           <version>3.22.0</version>
         </plugin>
-        <!-- Only the profiles "docs" and "release" run these two plugins. -->
+        <!-- Only the profiles "docs" and "release" run this plugin. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
@@ -382,11 +386,13 @@
           <configuration>
             <!-- Only the root has this file, so only the site of all modules gets an overview. -->
             <overview>${project.basedir}/docs/javadoc-overview.html</overview>
+            <!-- The plugin would also document qualified exports. Javadoc 17 crashes on their hidden records. -->
+            <excludePackageNames>*.internal:*.internal.*:*.internal.*.*:*.internal.*.*.*</excludePackageNames>
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <detectOfflineLinks>false</detectOfflineLinks>
-            <!-- The goal aggregate-no-fork builds one site for both library modules, with src/main/javadoc. -->
+            <!-- The goal aggregate builds one site for both library modules, with src/main/javadoc. -->
             <skippedModules>paxos-examples</skippedModules>
             <doctitle>${project.name} ${project.version}</doctitle>
             <additionalJOptions>
@@ -402,6 +408,7 @@
               <goals>
                 <goal>jar</goal>
               </goals>
+              <phase>${phase.javadoc}</phase>
             </execution>
           </executions>
         </plugin>
@@ -478,7 +485,22 @@
         </configuration>
         <executions>
           <execution>
-            <id>default-compile</id>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- The test jars are built even with -Dmaven.test.skip, because other modules depend on them. -->
+              <skip>false</skip>
+              <testIncludes>${test.sources}</testIncludes>
+              <!-- Tests use the class path, because they share packages with the main code. -->
+              <useModulePath>false</useModulePath>
+            </configuration>
+          </execution>
+          <!-- The checks take four times as long as the compiler alone, so they compile everything a second time. -->
+          <execution>
+            <id>check-main</id>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <phase>${phase.checks}</phase>
             <configuration>
               <compilerArgs>
                 <!-- The check "exports" would force modular applications to compile with JSpecify. -->
@@ -489,55 +511,60 @@
                 <!-- Error Prone requires these two options. -->
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>${errorprone.main}</arg>
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.paxos
+                  ${errorprone.irrelevant}</arg>
               </compilerArgs>
             </configuration>
           </execution>
           <execution>
-            <id>default-testCompile</id>
+            <id>check-tests</id>
+            <goals>
+              <goal>testCompile</goal>
+            </goals>
+            <phase>${phase.checks}</phase>
             <configuration>
-              <!-- The test jars are built even with -Dmaven.test.skip, because other modules depend on them. -->
-              <skip>false</skip>
-              <testIncludes>${test.sources}</testIncludes>
-              <!-- Tests use the class path, because they share packages with the main code. -->
               <useModulePath>false</useModulePath>
               <compilerArgs>
                 <arg>-Xlint:all</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- NullAway is off, because tests pass null on purpose and JUnit injects fields. -->
-                <arg>${errorprone.tests}</arg>
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF ${errorprone.irrelevant}</arg>
               </compilerArgs>
             </configuration>
           </execution>
         </executions>
       </plugin>
 
-      <!-- After a build without Error Prone, the next build must compile everything again. -->
+      <!-- Without this, the checks would find the classes of the first compilation, and skip their sources. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
-            <id>forget-unchecked-compilation</id>
+            <id>forget-checks</id>
             <goals>
               <goal>clean</goal>
             </goals>
-            <phase>process-test-classes</phase>
+            <phase>initialize</phase>
             <configuration>
-              <skip>${compiler.checks}</skip>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
                   <directory>${project.build.directory}/maven-status</directory>
                   <includes>
-                    <include>**/inputFiles.lst</include>
+                    <include>**/check-*/*</include>
                   </includes>
                 </fileset>
               </filesets>
             </configuration>
           </execution>
         </executions>
+      </plugin>
+
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
       </plugin>
 
       <plugin>
@@ -614,7 +641,7 @@
             <goals>
               <goal>check</goal>
             </goals>
-            <phase>verify</phase>
+            <phase>${phase.checks}</phase>
           </execution>
         </executions>
       </plugin>
@@ -662,6 +689,26 @@
                   <argLine>${test.jvm} ${test.jvm.jit} -XX:+EnableDynamicAgentLoading</argLine>
                   <excludes>
                     <exclude>**/*$*</exclude>
+                    <exclude>${test.slow}</exclude>
+                    <exclude>${test.simulations}</exclude>
+                    <exclude>${test.exclusive}</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>slow</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <phase>integration-test</phase>
+                <configuration>
+                  <forkCount>${test.forks}</forkCount>
+                  <runOrder>reversealphabetical</runOrder>
+                  <argLine>${test.jvm} ${test.jvm.jit} -XX:+EnableDynamicAgentLoading</argLine>
+                  <includes>
+                    <include>${test.slow}</include>
+                  </includes>
+                  <excludes>
                     <exclude>${test.simulations}</exclude>
                     <exclude>${test.exclusive}</exclude>
                   </excludes>
@@ -672,6 +719,7 @@
                 <goals>
                   <goal>test</goal>
                 </goals>
+                <phase>${phase.simulations}</phase>
                 <configuration>
                   <!-- Each of the two threads needs the heap of one test JVM. -->
                   <argLine>${test.jvm} -Xmx2g -Xmn256m ${test.simulations.jit}</argLine>
@@ -692,6 +740,7 @@
                 <goals>
                   <goal>test</goal>
                 </goals>
+                <phase>integration-test</phase>
                 <configuration>
                   <includes>
                     <include>${test.exclusive}</include>
@@ -746,6 +795,37 @@
       </build>
     </profile>
 
+    <!-- `mvn test-compile -Pchecks` runs only the static checks. It has its own directory, so another build may run. -->
+    <profile>
+      <id>checks</id>
+      <properties>
+        <phase.checks>test-compile</phase.checks>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/checks</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>check-main</id>
+                <phase>compile</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- Adds the tests tagged "thorough", larger random searches, and all default checks of Error Prone. -->
     <profile>
       <id>thorough</id>
@@ -788,9 +868,7 @@
         <skipITs>true</skipITs>
         <test.sources>${test.shared}</test.sources>
         <compiler.checks>false</compiler.checks>
-        <errorprone.main/>
-        <errorprone.tests/>
-        <spotless.check.skip>true</spotless.check.skip>
+        <phase.checks>none</phase.checks>
       </properties>
     </profile>
 
@@ -806,24 +884,21 @@
         <skipITs>true</skipITs>
         <test.sources>${test.shared}</test.sources>
         <compiler.checks>false</compiler.checks>
-        <errorprone.main/>
-        <errorprone.tests/>
-        <spotless.check.skip>true</spotless.check.skip>
+        <phase.checks>none</phase.checks>
       </properties>
     </profile>
 
-    <!-- Adds jars with the sources and the Javadoc, which an IDE shows. -->
+    <!-- Adds jars with the sources and the Javadoc, which an IDE shows. It works with -DskipTests too. -->
     <profile>
       <id>docs</id>
+      <properties>
+        <phase.javadoc>package</phase.javadoc>
+      </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
           </plugin>
         </plugins>
       </build>
@@ -844,15 +919,14 @@
     -->
     <profile>
       <id>release</id>
+      <properties>
+        <phase.javadoc>package</phase.javadoc>
+      </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
           </plugin>
           <plugin>
             <groupId>org.cyclonedx</groupId>

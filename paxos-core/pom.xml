@@ -31,7 +31,10 @@
       **/cost/Costs*,
       **/cost/CountedStorage*,
       **/cost/ThreadCosts*</test.shared>
-    <test.simulations>**/simulation/*Test.java, **/explore/*Test.java, **/RecordedSeedsTest.java</test.simulations>
+    <test.slow>io/paxos/*Test.java, **/Planted*Test.java, **/ExploredBugsTest.java, **/*CheckTest.java,
+      **/CheckFindingsTest.java, **/TestHostClusterTest.java, **/SaturatedPromotionTest.java</test.slow>
+    <test.simulations>**/*SimulationTest.java, **/*InRunsTest.java, **/explore/*Test.java,
+      **/RecordedSeedsTest.java</test.simulations>
   </properties>
 
   <dependencies>

@@ -24,6 +24,8 @@
     <redisson.version>4.8.0</redisson.version>
     <rocksdb.jar>rocksdbjni-${rocksdb.version}</rocksdb.jar>
     <spring-boot.version>4.2.0</spring-boot.version>
+    <test.slow>**/simulate/*Test.java, **/wallet/*Test.java, **/sqlite/*Test.java, **/MonitoringTest.java,
+      **/Group*Test.java, **/*SplitTest.java, **/CrossSlot*Test.java, **/ChangingOwnersTest.java</test.slow>
     <it.exclusive>**/NewLeaderIT.java, **/FullDiskIT.java, **/RealClientsIT.java, **/LargeBurstsIT.java</it.exclusive>
   </properties>
 
