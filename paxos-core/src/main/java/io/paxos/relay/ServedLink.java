@@ -18,7 +18,8 @@ import io.paxos.relay.RelayMessage.Submit;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.client.ClientSession;
-import io.paxos.session.client.RejectionFence;
+import io.paxos.session.client.SessionAdmission;
+import io.paxos.session.client.SessionAdmission.Decision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -81,7 +82,7 @@ final class ServedLink {
             }
             bytes += command.encodedLength();
         }
-        if (current != null && !replica.checks().tryExecute(bytes, () -> current.checkAndSubmit(submit))) {
+        if (current != null && !replica.checks().tryExecute(bytes, new Check(current, submit))) {
             answers.accept(new Ended(id, "too many commands wait for its state machine's validation"));
         }
     }
@@ -97,54 +98,66 @@ final class ServedLink {
         stopWatchingLeader.run();
     }
 
+    /** Validates the commands of one message, and submits the valid ones. */
+    private final class Check implements Runnable, SessionAdmission.Validator {
+        private final Attachment sender;
+        private final Submit submit;
+        private final List<Command> accepted;
+        private int index;
+        private Admission permission = Admission.VALIDATE;
+
+        Check(Attachment sender, Submit submit) {
+            this.sender = sender;
+            this.submit = submit;
+            this.accepted = new ArrayList<>(submit.commands().size());
+        }
+
+        /** Ends the attachment if this check has overtaken an earlier one, because the admission needs their order. */
+        @Override
+        public void run() {
+            if (!replica.checks().tryUse(sender.admission)) {
+                sender.ended("its state machine's validation of an earlier command hangs");
+                return;
+            }
+            Command deferred = null;
+            for (; index < submit.commands().size() && deferred == null; index++) {
+                Command command = submit.commands().get(index);
+                permission = CommandRules.of(command.kind()).content() == CommandRules.Content.NOTHING
+                        ? Admission.VALIDATE
+                        : replica.checks().admit(command.payload());
+                if (permission == Admission.DROP) {
+                    break;
+                }
+                deferred = sender.admission.decide(command, this) == Decision.DEFER ? command : null;
+            }
+            if (!accepted.isEmpty() && !replica.submit(accepted)) {
+                sender.refused(accepted.get(0).sequence(), SessionReceiver.Refusal.OVERLOADED);
+            } else if (deferred != null) {
+                sender.refused(deferred.sequence(), SessionReceiver.Refusal.OVERLOADED);
+            }
+        }
+
+        @Override
+        public @Nullable Objection objectionTo(Command command) {
+            return permission == Admission.REJECT
+                    ? HANGS
+                    : RelayAdmission.check(replica, command, submit.requiredRelease(index), accepted);
+        }
+    }
+
     /** The replica's threads call the receiver, so each answer first moves to the relay's thread. */
     private final class Attachment implements SessionReceiver {
         private final SessionId session;
 
-        /** Only the replica's checks use the fence, one at a time. */
-        private final RejectionFence fence = new RejectionFence();
+        /** Only the replica's checks use it, one at a time. */
+        private final SessionAdmission admission = new SessionAdmission(this::sendRejection);
 
         Attachment(SessionId session) {
             this.session = session;
         }
 
-        /** Ends the attachment if this check has overtaken an earlier one, because the fence needs their order. */
-        void checkAndSubmit(Submit submit) {
-            if (!replica.checks().tryUse(fence)) {
-                ended("its state machine's validation of an earlier command hangs");
-                return;
-            }
-            List<Command> commands = submit.commands();
-            List<Command> accepted = new ArrayList<>(commands.size());
-            Command undecided = null;
-            for (int index = 0; index < commands.size() && undecided == null; index++) {
-                Command command = commands.get(index);
-                long sequence = command.sequence();
-                Admission admission = CommandRules.of(command.kind()).content() == CommandRules.Content.NOTHING
-                        ? Admission.VALIDATE
-                        : replica.checks().admit(command.payload());
-                if (admission == Admission.DROP) {
-                    break;
-                }
-                if (fence.isBlocked(sequence)) {
-                    continue;
-                }
-                Objection objection = admission == Admission.REJECT
-                        ? HANGS
-                        : RelayAdmission.check(replica, command, submit.requiredRelease(index), accepted);
-                if (objection == null) {
-                    fence.onForwarded(sequence);
-                } else if (objection.isUndecided()) {
-                    undecided = command;
-                } else {
-                    answer(new Rejected(id, session, sequence, fence.block(sequence), objection.reason()));
-                }
-            }
-            if (!accepted.isEmpty() && !replica.submit(accepted)) {
-                refused(accepted.get(0).sequence(), Refusal.OVERLOADED);
-            } else if (undecided != null) {
-                refused(undecided.sequence(), Refusal.OVERLOADED);
-            }
+        private void sendRejection(long sequence, boolean neverForwarded, String reason) {
+            answer(new Rejected(id, session, sequence, neverForwarded, reason));
         }
 
         private void answer(RelayMessage answer) {

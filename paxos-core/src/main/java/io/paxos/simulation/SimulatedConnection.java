@@ -4,10 +4,11 @@ package io.paxos.simulation;
 import io.paxos.model.Ballot;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
+import io.paxos.model.admission.Objection;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.client.ClientSession;
-import io.paxos.session.client.RejectionFence;
+import io.paxos.session.client.SessionAdmission;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +135,7 @@ final class SimulatedConnection {
     /** Represents the client's session at the node. It submits the session's commands and sends their results back. */
     private final class Attachment implements SessionReceiver {
         private final SessionId id;
-        private final RejectionFence fence = new RejectionFence();
+        private final SessionAdmission admission = new SessionAdmission(this::sendRejection);
 
         Attachment(SessionId id) {
             this.id = id;
@@ -143,15 +144,7 @@ final class SimulatedConnection {
         void submit(List<Command> commands) {
             List<Command> accepted = new ArrayList<>();
             for (Command command : commands) {
-                long sequence = command.sequence();
-                if (fence.isBlocked(sequence)) {
-                    continue;
-                }
-                if (client.isRejectedBy(node, command)) {
-                    boolean neverForwarded = fence.block(sequence);
-                    answer(now -> session.onRejected(id, sequence, neverForwarded, "a simulated rejection", now));
-                } else {
-                    fence.onForwarded(sequence);
+                if (admission.decide(command, this::objectionTo) == SessionAdmission.Decision.FORWARD) {
                     client.onForwarded(command);
                     accepted.add(command);
                 }
@@ -159,6 +152,14 @@ final class SimulatedConnection {
             if (!accepted.isEmpty()) {
                 process.submitForClients(accepted);
             }
+        }
+
+        private @Nullable Objection objectionTo(Command command) {
+            return client.isRejectedBy(node, command) ? Objection.invalid("a simulated rejection") : null;
+        }
+
+        private void sendRejection(long sequence, boolean neverForwarded, String reason) {
+            answer(now -> session.onRejected(id, sequence, neverForwarded, reason, now));
         }
 
         private void answer(LongConsumer answer) {

@@ -410,7 +410,7 @@ public final class ClientSession {
     }
 
     /**
-     * Handles a command that the home's state machine rejects as invalid. See {@link RejectionFence}.
+     * Handles a command that the home's state machine rejects as invalid. See {@link SessionAdmission}.
      *
      * <p>If no copy can reach the log, the command is refused, and later commands get new sequence numbers. Otherwise
      * its outcome is unknown: node A may have forwarded it, before node B with stricter validation rejected it. Later

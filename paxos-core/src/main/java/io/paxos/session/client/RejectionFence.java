@@ -7,22 +7,19 @@ package io.paxos.session.client;
  * client attaches again. So {@link ClientSession#onRejected} can safely give their sequence numbers to other commands.
  * Not thread-safe.
  */
-public final class RejectionFence {
+final class RejectionFence {
     private static final long NONE = Long.MAX_VALUE;
 
     private long highestForwarded;
     private long blockedFrom = NONE;
 
-    /** Creates the fence of a new attachment, which blocks nothing. */
-    public RejectionFence() {}
-
     /** Returns whether the node must drop the command with this sequence. */
-    public boolean isBlocked(long sequence) {
+    boolean isBlocked(long sequence) {
         return sequence >= blockedFrom;
     }
 
     /** Records that the command with this sequence may reach the log. */
-    public void onForwarded(long sequence) {
+    void onForwarded(long sequence) {
         highestForwarded = Math.max(highestForwarded, sequence);
     }
 
@@ -31,7 +28,7 @@ public final class RejectionFence {
      *
      * @return true if this attachment has forwarded none of them
      */
-    public boolean block(long sequence) {
+    boolean block(long sequence) {
         blockedFrom = Math.min(blockedFrom, sequence);
         return sequence > highestForwarded;
     }

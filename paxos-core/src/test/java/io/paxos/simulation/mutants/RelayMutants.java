@@ -14,8 +14,11 @@ final class RelayMutants {
                                 "relay-ignores-fence",
                                 "C7",
                                 "commands after a rejected one reach the log with their old numbers")
-                        .in("relay/ServedLink", "if (fence.isBlocked(sequence)) {", "if (sequence < 0) {")
-                        .in("relay/ServedLink", "fence.block(sequence), objection", "true, objection")
+                        .in(
+                                "session/client/SessionAdmission",
+                                "if (fence.isBlocked(sequence)) {",
+                                "if (sequence < 0) {")
+                        .in("session/client/SessionAdmission", "fence.block(sequence), reason", "true, reason")
                         .caughtBy(
                                 "io.paxos.relay.ServedLinkTest#commandsAfterARejectedOneWaitForTheNextAttachment",
                                 "fewer than one in 400 seeds has a renumbered command that the copy overtakes"),

@@ -9,7 +9,7 @@ import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionUser;
-import io.paxos.session.client.RejectionFence;
+import io.paxos.session.client.SessionAdmission;
 import io.paxos.split.GroupRange;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Refusal;
@@ -77,7 +77,7 @@ final class EndpointSession implements SessionReceiver {
     /** The request to the placement that this transaction waits for, or null. */
     private @Nullable CompletableFuture<Optional<String>> preparation;
 
-    private final RejectionFence fence = new RejectionFence();
+    private final SessionAdmission admission = new SessionAdmission(this::sendRejection);
 
     /** The sequence number of the session's next command to apply, according to the reports sent to the client. */
     private long nextSequenceToApply;
@@ -171,7 +171,7 @@ final class EndpointSession implements SessionReceiver {
      */
     boolean isBlocked(long sequence) {
         boolean isDeferring = deferredSequence > 0 && deferredSequence >= nextSequenceToApply;
-        return fence.isBlocked(sequence) || (isDeferring && sequence > deferredSequence);
+        return admission.isBlocked(sequence) || (isDeferring && sequence > deferredSequence);
     }
 
     /** Answers a command that does not enter the log. */
@@ -229,14 +229,12 @@ final class EndpointSession implements SessionReceiver {
         load.add(1, bytes);
     }
 
-    RejectionFence fence() {
-        return fence;
+    SessionAdmission admission() {
+        return admission;
     }
 
-    /** Rejects an invalid command, and blocks the later ones. */
-    void reject(long sequence, String reason) {
-        node.enqueue(
-                new Update.Rejected(this, new ClientMessage.Rejected(id, sequence, fence.block(sequence), reason)));
+    private void sendRejection(long sequence, boolean neverForwarded, String reason) {
+        node.enqueue(new Update.Rejected(this, new ClientMessage.Rejected(id, sequence, neverForwarded, reason)));
     }
 
     /** Rejects a command whose key the client knows to belong to another group. Returns whether it did. */
@@ -245,7 +243,7 @@ final class EndpointSession implements SessionReceiver {
                 && command.kind() == Command.Kind.COMMAND
                 && !node.gateway().keys(command.payload()).stream().allMatch(owned::containsKey);
         if (isMisdirected) {
-            reject(command.sequence(), GroupRange.settled(0, owned).describeRefusal());
+            admission.reject(command.sequence(), GroupRange.settled(0, owned).describeRefusal());
         }
         return isMisdirected;
     }

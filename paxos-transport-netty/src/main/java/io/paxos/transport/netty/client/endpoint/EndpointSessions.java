@@ -3,10 +3,12 @@ package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
+import io.paxos.model.admission.Objection;
 import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionUser;
+import io.paxos.session.client.SessionAdmission;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
@@ -39,6 +41,7 @@ final class EndpointSessions {
 
     private final Map<SessionId, EndpointSession> sessionsByIdInLog = new HashMap<>();
     private final EndpointSession.Load load = new EndpointSession.Load();
+    private final SessionAdmission.Validator validator = this::objectionTo;
 
     private ReportedRange reported = ReportedRange.ALL;
 
@@ -216,30 +219,29 @@ final class EndpointSessions {
 
     /** Rejects the first invalid or filtered command of each session. Returns those that may still reach the log. */
     List<Command> rejectInvalid(List<Command> commands) {
-        CommandFilter filter = endpoint.filter();
         List<Command> valid = new ArrayList<>();
         for (Command command : commands) {
             EndpointSession session = sessionsByIdInLog.get(command.session());
-            if (session == null || session.fence().isBlocked(command.sequence())) {
-                continue;
-            }
-            Optional<String> reason =
-                    switch (command.kind()) {
-                        case COMMAND -> node.gateway().validate(command.payload());
-                        case TRANSACTION -> node.gateway().validateTransaction(command);
-                        default -> Optional.empty();
-                    };
-            if (reason.isEmpty() && filter != null) {
-                reason = filter.refusalOf(node.group(), command);
-            }
-            if (reason.isPresent()) {
-                session.reject(command.sequence(), reason.get());
-            } else {
-                session.fence().onForwarded(command.sequence());
+            if (session != null
+                    && session.admission().decide(command, validator) == SessionAdmission.Decision.FORWARD) {
                 valid.add(command);
             }
         }
         return valid;
+    }
+
+    private @Nullable Objection objectionTo(Command command) {
+        CommandFilter filter = endpoint.filter();
+        Optional<String> reason =
+                switch (command.kind()) {
+                    case COMMAND -> node.gateway().validate(command.payload());
+                    case TRANSACTION -> node.gateway().validateTransaction(command);
+                    default -> Optional.empty();
+                };
+        if (reason.isEmpty() && filter != null) {
+            reason = filter.refusalOf(node.group(), command);
+        }
+        return reason.map(Objection::invalid).orElse(null);
     }
 
     /** Asks the client to send the commands again after a pause. */
@@ -263,7 +265,7 @@ final class EndpointSessions {
                 session = sessionsByIdInLog.get(command.session());
             }
             if (session != null) {
-                session.fence().onForwarded(command.sequence());
+                session.admission().onForwarded(command.sequence());
             }
         }
     }
