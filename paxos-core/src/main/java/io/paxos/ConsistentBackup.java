@@ -11,6 +11,7 @@ import io.paxos.callback.BackgroundCall;
 import io.paxos.model.NodeId;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
+import io.paxos.relay.ReplicaCall;
 import io.paxos.time.CommitClock;
 import io.paxos.time.JointReadRun;
 import java.io.IOException;
@@ -162,8 +163,10 @@ final class ConsistentBackup {
         public JointReadRun.Queries<Long> slotQueries(List<Source> sources) {
             return JointReadPort.queriesOf(
                     sources.stream()
-                            .<JointReadPort.Query>map(
-                                    source -> (level, left) -> call(source, ReplicaCall.slotAt(level), left))
+                            .<JointReadPort.Query>map(source -> (level, left) -> call(
+                                    source,
+                                    ReplicaCall.slotAt(CallValues.toCall(level)).map(CallValues::resultOf),
+                                    left))
                             .toList(),
                     ReadResult::slot);
         }

@@ -7,6 +7,7 @@ import io.paxos.exchange.ExchangeStatus;
 import io.paxos.exchange.TransactionId;
 import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.Position;
+import io.paxos.relay.ReplicaCall;
 import io.paxos.transaction.TransactionListing;
 import io.paxos.transaction.TransactionListing.ListedOutbox;
 import io.paxos.transaction.TransactionListing.ListedTransaction;
@@ -54,8 +55,12 @@ record ExchangeReport(long slot, List<HeldLock> locks, List<ListedTransaction> t
         out.putBoolean(outbox.isFull()).putBoolean(outbox.isHeld());
     }
 
+    static ReplicaCall<ExchangeReport> callTo(int group) {
+        return ReplicaCall.exchange(in -> read(group, in));
+    }
+
     /** Reads the answer of this group. A replica does not know its number, and writes 0 for it. */
-    static ExchangeReport read(int group, FieldBuffer in) {
+    private static ExchangeReport read(int group, FieldBuffer in) {
         Supplier<Integer> nextGroup = () -> {
             int number = in.getInt();
             return number == ExchangeCommand.OWN_GROUP ? group : number;

@@ -16,6 +16,7 @@ import io.paxos.placement.GroupRecord;
 import io.paxos.placement.PlacementSettings;
 import io.paxos.relay.Relay;
 import io.paxos.relay.RelayCall;
+import io.paxos.relay.ReplicaCall;
 import io.paxos.runtime.RelayThread;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.OutcomeQuery;
@@ -287,7 +288,7 @@ final class HostRelay implements RelayThread.Work, TransactionBuilder.Runner {
             CompletableFuture<T> answer, ReplicaCall<T> call, Destination to, RelayCall.Result result) {
         if (result instanceof RelayCall.Answered answered) {
             try {
-                answer.complete(call.decode(answered));
+                answer.complete(call.decode(answered, CallValues::exceptionOf));
             } catch (RuntimeException refusal) {
                 answer.completeExceptionally(refusal);
             }

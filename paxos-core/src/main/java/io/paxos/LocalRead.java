@@ -65,7 +65,7 @@ final class LocalRead<R extends @Nullable Object> implements ReadTask.Reader {
         return new ReadTask(kindOf(level), level.slot(), level.ageMillisMax(), timeoutMillis, reader, time);
     }
 
-    private static ReadTask.Kind kindOf(ReadLevel level) {
+    static ReadTask.Kind kindOf(ReadLevel level) {
         return switch (level.kind()) {
             case LINEARIZABLE -> ReadTask.Kind.LINEARIZABLE;
             case LEASED -> ReadTask.Kind.LEASED;

@@ -27,7 +27,7 @@ record LockResolution(HostRelay relay, int group, int coordinator, Duration time
         }
         CompletableFuture<Integer> count = new CompletableFuture<>(); // A derived future would wrap failures.
         var unused = relay.log(group)
-                .call(FoundingId.NONE, NodeId.NONE, ReplicaCall.exchange(group), timeout)
+                .call(FoundingId.NONE, NodeId.NONE, ExchangeReport.callTo(group), timeout)
                 .whenComplete((report, thrown) -> {
                     if (thrown != null) {
                         count.completeExceptionally(thrown);

@@ -10,7 +10,10 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.placement.GroupRecord;
+import io.paxos.relay.QueryRun;
 import io.paxos.relay.RelaySettings;
+import io.paxos.relay.ReplicaCall;
+import io.paxos.relay.ReplicaCall.QueryAnswer;
 import io.paxos.runtime.RelayThread;
 import io.paxos.session.client.ClientRefusals;
 import io.paxos.session.client.CommandOutcome;
@@ -165,45 +168,32 @@ final class RelayedLog extends RoutedLog {
         return relay.call(new HostRelay.Destination(group, founding, host, calls), call, Timeouts.millisOf(timeout));
     }
 
-    /**
-     * A weak read sees this host's completed commands, as it does on a single node. The relay may ask another replica
-     * than the one that has applied them. If that answer is too old, the read is repeated linearizably.
-     */
     @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
-        boolean isWeak = level.kind() == ReadLevel.Kind.LOCAL || level.ageMillisMax() > 0;
-        long slotMin = isWeak ? writtenSlot.get() : 0;
-        if (slotMin == 0) {
-            return queryAny(level, query, timeout);
+        Query caller = new Query();
+        QueryRun.start(caller, CallValues.toCall(level), query, writtenSlot.get(), Timeouts.millisOf(timeout));
+        return caller.result;
+    }
+
+    /** A failure of a call fails the caller's future, and the end of that future ends the call. */
+    private final class Query implements QueryRun.Port {
+        private final CompletableFuture<ReadResult<byte[]>> result = new CompletableFuture<>();
+
+        @Override
+        public long nowMillis() {
+            return RelayThread.nowMillis();
         }
-        byte[] copy = query.clone();
-        long deadlineMillis = RelayThread.nowMillis() + Timeouts.millisOf(timeout);
-        CompletableFuture<ReadResult<byte[]>> answer = new CompletableFuture<>();
-        onAnswer(queryAny(level, copy, timeout), answer, result -> {
-            if (result.slot() >= slotMin) {
-                answer.complete(result);
-            } else {
-                Duration left = Duration.ofMillis(Math.max(1, deadlineMillis - RelayThread.nowMillis()));
-                onAnswer(queryAny(ReadLevel.LINEARIZABLE, copy, left), answer, answer::complete);
-            }
-        });
-        return answer;
-    }
 
-    private CompletableFuture<ReadResult<byte[]>> queryAny(ReadLevel level, byte[] query, Duration timeout) {
-        return call(FoundingId.NONE, NodeId.NONE, ReplicaCall.query(level, query), timeout);
-    }
+        @Override
+        public void call(ReplicaCall<QueryAnswer> call, long timeoutMillis, Consumer<QueryAnswer> onAnswer) {
+            var anyReplica = new HostRelay.Destination(group, FoundingId.NONE, NodeId.NONE, calls);
+            RelayedReader.then(relay.call(anyReplica, call, timeoutMillis), result, onAnswer);
+        }
 
-    /** A failure of the call fails the caller's future, and the end of that future ends the call. */
-    private static <T> void onAnswer(CompletableFuture<T> call, CompletableFuture<T> caller, Consumer<T> action) {
-        var unused = caller.whenComplete((result, thrown) -> call.cancel(false));
-        var unusedToo = call.whenComplete((result, thrown) -> {
-            if (thrown == null) {
-                action.accept(result);
-            } else {
-                caller.completeExceptionally(thrown);
-            }
-        });
+        @Override
+        public void complete(QueryAnswer answer) {
+            result.complete(CallValues.resultOf(answer));
+        }
     }
 
     @Override

@@ -8,38 +8,37 @@ import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.placement.GroupRecord;
+import io.paxos.relay.ReaderSession;
+import io.paxos.relay.ReplicaCall;
 import io.paxos.runtime.RelayThread;
 import io.paxos.runtime.RetryTimer;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the log of one group through the relay. Replicas trim separately, so it asks all of them before it reports a
- * trimmed position.
- */
+/** Binds a {@link ReaderSession} to a log, and gives it futures, a clock and a lock. Thread-safe. */
 final class RelayedReader implements LogReader {
 
-    /** A longer wait takes several calls, so that a replica without a leader cannot keep the reader for long. */
-    private static final long CALL_WAIT_MILLIS_MAX = 5_000;
+    private static final Executor CALLER = Runnable::run;
 
-    private static final long RETRY_MILLIS = 100;
-
-    final RelayedLog log;
-
-    private final RelayedHolds holds = new RelayedHolds(this);
+    private final RelayedLog log;
     private final LogFollowers followers;
     private final AtomicReference<FoundingId> founding = new AtomicReference<>(FoundingId.NONE);
+
+    // Guarded by the session. Calls begin under its lock, so each replica gets the changes of a hold in order.
+    private final SessionPort port = new SessionPort();
+    private final ReaderSession session = new ReaderSession(port);
+    private final ArrayDeque<Runnable> inputs = new ArrayDeque<>();
+    private final List<Runnable> completions = new ArrayList<>();
 
     RelayedReader(RelayedLog log) {
         this.log = log;
@@ -69,7 +68,7 @@ final class RelayedReader implements LogReader {
 
     void endSubscriptions(PaxosException reason) {
         followers.end(reason);
-        holds.forgetAll();
+        run(session::forgetHolds, log::runCallback);
     }
 
     /**
@@ -111,7 +110,7 @@ final class RelayedReader implements LogReader {
         return origin;
     }
 
-    private static <T> void then(CompletableFuture<T> step, CompletableFuture<?> result, Consumer<T> next) {
+    static <T> void then(CompletableFuture<T> step, CompletableFuture<?> result, Consumer<T> next) {
         then(step, result, next, result::completeExceptionally);
     }
 
@@ -128,102 +127,54 @@ final class RelayedReader implements LogReader {
         var unusedToo = result.whenComplete((value, thrown) -> step.cancel(false));
     }
 
-    <T> CompletableFuture<T> call(NodeId host, ReplicaCall<T> call) {
-        return log.call(boundLog(), host, call, log.defaultTimeout);
+    /** Passes an input to the session. The futures that it ends complete on the executor, without the lock. */
+    private void run(Runnable input, Executor executor) {
+        boolean isNested = Thread.holdsLock(session);
+        List<Runnable> due;
+        synchronized (session) {
+            inputs.add(input);
+            if (isNested) {
+                return;
+            }
+            for (Runnable next = inputs.poll(); next != null; next = inputs.poll()) {
+                next.run();
+            }
+            due = List.copyOf(completions);
+            completions.clear();
+        }
+        due.forEach(executor::execute);
     }
 
-    List<NodeId> voters() {
-        GroupRecord group = log.record();
-        return group == null ? List.of() : group.fullVoters();
+    /** Begins an operation of the session, once the reader is bound to its log. */
+    private <T> CompletableFuture<T> begin(Consumer<Result<T>> operation) {
+        Result<T> result = new Result<>();
+        then(logId(), result.future, id -> run(() -> operation.accept(result), CALLER));
+        return result.future;
     }
 
-    List<NodeId> replicas() {
-        GroupRecord group = log.record();
-        return group == null ? List.of() : group.fullReplicas();
-    }
+    /** Receives the outcome of an operation, under the lock. */
+    private final class Result<T> {
+        private final CompletableFuture<T> future = new CompletableFuture<>();
 
-    // ---- pages ----
+        void complete(T value) {
+            completions.add(() -> future.complete(value));
+        }
+
+        void fail(Throwable thrown) {
+            completions.add(() -> future.completeExceptionally(thrown));
+        }
+
+        void cancelWith(Runnable cancel) {
+            var unused = future.whenComplete((value, thrown) -> run(cancel, CALLER));
+        }
+    }
 
     @Override
     public CompletableFuture<LogPage> read(Position from, Duration wait) {
         PageReads.requireValid(from, wait);
-        PageRead read = new PageRead(from, RelayThread.nowMillis() + wait.toMillis());
-        then(logId(), read.page, id -> read.ask(NodeId.NONE));
-        return read.page;
-    }
-
-    private final class PageRead {
-        private final CompletableFuture<LogPage> page = new CompletableFuture<>();
-        private final long waitEndMillis;
-        private final TreeMap<NodeId, Long> firstSlotsOfTrimmed = new TreeMap<>();
-        private final Set<NodeId> unanswered = new TreeSet<>();
-        private Position from;
-
-        PageRead(Position from, long waitEndMillis) {
-            this.from = from;
-            this.waitEndMillis = waitEndMillis;
-        }
-
-        void ask(NodeId host) {
-            long waitMillis = Math.max(0, Math.min(CALL_WAIT_MILLIS_MAX, waitEndMillis - RelayThread.nowMillis()));
-            then(call(host, ReplicaCall.read(from, waitMillis)), page, this::onPage, thrown -> onFailure(host, thrown));
-        }
-
-        private void onPage(LogPage read) {
-            if (read.entries().isEmpty() && RelayThread.nowMillis() < waitEndMillis) {
-                from = read.next();
-                firstSlotsOfTrimmed.clear();
-                unanswered.clear();
-                ask(NodeId.NONE);
-            } else {
-                page.complete(read);
-            }
-        }
-
-        private void onFailure(NodeId asked, Throwable thrown) {
-            if (thrown instanceof ReplicaCall.TrimmedException trimmed) {
-                firstSlotsOfTrimmed.put(trimmed.host, trimmed.firstSlot);
-            } else if (!asked.isNone() && LogReader.canRetry(thrown)) {
-                unanswered.add(asked);
-            } else {
-                page.completeExceptionally(thrown);
-                return;
-            }
-            askOtherVoter();
-        }
-
-        private void askOtherVoter() {
-            voters().stream()
-                    .filter(host -> !firstSlotsOfTrimmed.containsKey(host) && !unanswered.contains(host))
-                    .findFirst()
-                    .ifPresentOrElse(this::ask, this::onAllAsked);
-        }
-
-        /** A gap is final for the caller, so a reachable voter that has not answered gets the whole timeout. */
-        private void onAllAsked() {
-            boolean mayAnswer = unanswered.stream().anyMatch(log::isReachable);
-            if (mayAnswer && RelayThread.nowMillis() < waitEndMillis + log.defaultTimeout.toMillis()) {
-                unanswered.clear();
-                RetryTimer.schedule(RETRY_MILLIS, RetryTimer.TIMER, () -> {
-                    if (!page.isDone()) {
-                        askOtherVoter();
-                    }
-                });
-            } else {
-                Throwable gap = trimmed(from, firstSlotsOfTrimmed);
-                log.runCallback(() -> page.completeExceptionally(gap));
-            }
-        }
-    }
-
-    LogTrimmedException trimmed(Position from, SortedMap<NodeId, Long> firstSlots) {
-        return new LogTrimmedException(
-                from,
-                Collections.min(firstSlots.values()),
-                List.copyOf(firstSlots.keySet()),
-                replicas().stream()
-                        .filter(host -> !firstSlots.containsKey(host))
-                        .toList());
+        long waitEndMillis = RelayThread.nowMillis() + wait.toMillis();
+        return begin(result -> result.cancelWith(
+                session.read(from, waitEndMillis, page -> result.complete(CallValues.pageOf(page)), result::fail)));
     }
 
     @Override
@@ -239,43 +190,78 @@ final class RelayedReader implements LogReader {
 
     @Override
     public CompletableFuture<Position> end() {
-        CompletableFuture<Position> end = new CompletableFuture<>();
-        then(logId(), end, id -> then(call(NodeId.NONE, ReplicaCall.end()), end, end::complete));
-        return end;
+        return begin(
+                result -> result.cancelWith(port.call(NodeId.NONE, ReplicaCall.end(), result::complete, result::fail)));
     }
 
-    // ---- calls to all replicas ----
-
-    /** A replica that a move has just added reports the position 1:0, so only voters count. */
     @Override
     public CompletableFuture<Position> first() {
-        CompletableFuture<Position> first = new CompletableFuture<>();
-        then(
-                logId(),
-                first,
-                id -> then(
-                        new ReplicaRound<>(this, ReplicaCall.first()).ask(voters()),
-                        first,
-                        answers -> answers.completeWith(
-                                first,
-                                Position.FIRST,
-                                () -> Collections.min(answers.done().values()))));
-        return first;
+        return begin(result -> session.first(result::complete, result::fail));
     }
 
     @Override
     public CompletableFuture<HoldResult> hold(String name, Position from) {
         HoldName holdName = new HoldName(name);
-        CompletableFuture<HoldResult> result = new CompletableFuture<>();
-        then(logId(), result, id -> holds.hold(holdName, from, result));
-        return result;
+        return begin(result ->
+                session.hold(holdName, from, missed -> result.complete(new HoldResult(missed)), result::fail));
     }
 
     @Override
     public CompletableFuture<HoldResult> release(String name) {
         HoldName holdName = new HoldName(name);
-        CompletableFuture<HoldResult> result = new CompletableFuture<>();
-        then(logId(), result, id -> holds.release(holdName, result));
-        return result;
+        return begin(
+                result -> session.release(holdName, missed -> result.complete(new HoldResult(missed)), result::fail));
+    }
+
+    private final class SessionPort implements ReaderSession.Port {
+
+        @Override
+        public @Nullable GroupRecord group() {
+            return log.record();
+        }
+
+        @Override
+        public boolean isOfEarlierLog() {
+            return RelayedReader.this.isOfEarlierLog();
+        }
+
+        @Override
+        public boolean isReachable(NodeId host) {
+            return log.isReachable(host);
+        }
+
+        @Override
+        public long nowMillis() {
+            return RelayThread.nowMillis();
+        }
+
+        @Override
+        public long timeoutMillis() {
+            return log.defaultTimeout.toMillis();
+        }
+
+        @Override
+        public Runnable schedule(long delayMillis, Runnable task) {
+            return RetryTimer.schedule(delayMillis, RetryTimer.TIMER, () -> run(task, log::runCallback));
+        }
+
+        @Override
+        public <T> Runnable call(
+                NodeId host, ReplicaCall<T> call, Consumer<T> onAnswer, Consumer<Throwable> onFailure) {
+            CompletableFuture<T> answer = log.call(boundLog(), host, call, log.defaultTimeout);
+            var unused = answer.whenComplete((value, thrown) ->
+                    run(thrown == null ? () -> onAnswer.accept(value) : () -> onFailure.accept(thrown), CALLER));
+            return () -> answer.cancel(false);
+        }
+
+        @Override
+        public boolean canRetry(Throwable failure) {
+            return LogReader.canRetry(failure);
+        }
+
+        @Override
+        public RuntimeException trimmed(Position from, long firstSlot, List<NodeId> nodes, List<NodeId> unchecked) {
+            return new LogTrimmedException(from, firstSlot, nodes, unchecked);
+        }
     }
 }

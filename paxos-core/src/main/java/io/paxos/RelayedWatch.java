@@ -6,6 +6,7 @@ import static io.paxos.ApiAccess.api;
 import io.paxos.callback.WatchDelivery;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
+import io.paxos.relay.ReplicaCall;
 import io.paxos.runtime.RetryTimer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -61,11 +62,12 @@ final class RelayedWatch implements Watch {
         if (delivery.isClosed()) {
             return;
         }
-        ReplicaCall<ReadResult<byte[]>> call = known == null
-                ? ReplicaCall.query(ReadLevel.LINEARIZABLE, query)
+        ReplicaCall<ReplicaCall.QueryAnswer> call = known == null
+                ? ReplicaCall.query(CallValues.toCall(ReadLevel.LINEARIZABLE), query)
                 : ReplicaCall.awaitChange(query, known, WAIT_MILLIS);
         RelayedLog log = target.log.get();
-        CompletableFuture<ReadResult<byte[]>> answer = log.call(FoundingId.NONE, NodeId.NONE, call, log.defaultTimeout);
+        CompletableFuture<ReadResult<byte[]>> answer =
+                log.call(FoundingId.NONE, NodeId.NONE, call.map(CallValues::resultOf), log.defaultTimeout);
         openCall = answer;
         var unused = answer.whenComplete(this::onAnswer);
         if (delivery.isClosed()) { // A concurrent close may have missed this call.

@@ -4,6 +4,7 @@ package io.paxos;
 import io.paxos.backup.BackupWriter;
 import io.paxos.backup.ChunkPipe;
 import io.paxos.callback.BackgroundCall;
+import io.paxos.relay.ReplicaCall;
 import io.paxos.runtime.RelayThread;
 import io.paxos.storage.FileStorage;
 import java.io.IOException;

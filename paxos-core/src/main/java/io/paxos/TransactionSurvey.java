@@ -42,7 +42,7 @@ final class TransactionSurvey {
     private CompletableFuture<Void> ask(List<Integer> groups, Map<Integer, ExchangeReport> answers) {
         return CompletableFuture.allOf(groups.stream()
                 .map(group -> relay.log(group)
-                        .call(FoundingId.NONE, NodeId.NONE, ReplicaCall.exchange(group), timeout)
+                        .call(FoundingId.NONE, NodeId.NONE, ExchangeReport.callTo(group), timeout)
                         .handle((report, thrown) -> thrown == null
                                 ? answers.put(group, report)
                                 : uncovered.put(group, String.valueOf(thrown.getMessage()))))

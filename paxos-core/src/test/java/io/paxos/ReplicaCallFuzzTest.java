@@ -11,6 +11,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.relay.RelayCall;
 import io.paxos.relay.RelayTarget;
+import io.paxos.relay.ReplicaCall;
 import io.paxos.testing.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ReplicaCallFuzzTest {
 
     private static final List<ReplicaCall<?>> CALLS = List.of(
-            ReplicaCall.query(ReadLevel.LOCAL, new byte[1]),
+            ReplicaCall.query(CallValues.toCall(ReadLevel.LOCAL), new byte[1]),
             ReplicaCall.awaitChange(new byte[1], new byte[1], 5),
             ReplicaCall.read(Position.FIRST, 0),
             ReplicaCall.keepForBackup(1, Duration.ofSeconds(1)),
@@ -72,11 +73,11 @@ final class ReplicaCallFuzzTest {
 
         for (ReplicaCall<?> call : CALLS) {
             try {
-                assertNotNull(call.decode(new RelayCall.Answered(new NodeId(1), bytes)));
+                assertNotNull(call.decode(new RelayCall.Answered(new NodeId(1), bytes), CallValues::exceptionOf));
             } catch (MalformedFrameException | IllegalArgumentException | ReadRefusedException refused) {
                 assertNotNull(refused.getMessage());
             } catch (ReplicaCall.TrimmedException trimmed) {
-                assertTrue(trimmed.firstSlot > 0);
+                assertTrue(trimmed.firstSlot() > 0);
             }
         }
     }

@@ -25,6 +25,7 @@ import java.util.Set;
  *   <li>{@code host} uses {@code node} and {@code transport}, so that the simulator runs the parts that groups share.
  *   <li>{@code backup} uses {@code time} to read all groups at one time.
  *   <li>{@code beat} uses {@code driver} to read the state of each replica.
+ *   <li>{@code relay} uses {@code apply} and {@code node} for the levels and the pages that it carries.
  * </ul>
  */
 final class LayerTable {
@@ -92,7 +93,9 @@ final class LayerTable {
         MAY_USE.put("beat", Set.of("model", "message", "protocol", "transport", "driver", "node"));
         MAY_USE.put("placement", Set.of("model", "message", "split"));
         MAY_USE.put("courier", Set.of("model", "session", "placement", "exchange"));
-        MAY_USE.put("relay", Set.of("model", "message", "session", "placement", "exchange", "courier", "commit"));
+        MAY_USE.put(
+                "relay",
+                Set.of("model", "message", "session", "apply", "node", "placement", "exchange", "courier", "commit"));
         MAY_USE.put(
                 "host",
                 Set.of(

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
-
-import static io.paxos.ApiAccess.api;
+package io.paxos.relay;
 
 import io.paxos.message.buffer.FieldBuffer;
 import io.paxos.model.CommitTimes;
@@ -9,27 +7,24 @@ import io.paxos.model.Entry;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.model.range.AllowedRange;
-import io.paxos.relay.RelayCall;
+import io.paxos.node.ReplicaReader.Page;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A read that a host relays to a replica, with the decoder of its answer. {@link NodeRelayTarget} serves it, and
+ * A read that a host relays to a replica, with the decoder of its answer. {@link CallServer} serves it, and
  * {@code docs/wire-format.md} has the layouts.
  *
  * @param waitMillis how long the replica may wait on purpose
  * @param <T> the decoded answer
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuffer, T> reader) {
+public record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuffer, T> reader) {
 
     /** The first byte of a request. The ordinals are codes, so only append to this list. */
-    enum Kind {
+    public enum Kind {
         QUERY,
         AWAIT_CHANGE,
         READ,
@@ -45,7 +40,7 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuffer, T> 
     }
 
     /** The first byte of an answer. The ordinals are codes, so only append to this list. */
-    enum Status {
+    public enum Status {
         DONE,
         TRIMMED,
         BAD_POSITION,
@@ -55,45 +50,58 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuffer, T> 
         AT_TIME
     }
 
+    /**
+     * The content of a {@code ReadResult}.
+     *
+     * @param ageMillis negative if unknown
+     */
+    public record QueryAnswer(byte[] value, long slot, long ageMillis) {
+
+        static QueryAnswer read(FieldBuffer in) {
+            return new QueryAnswer(in.getBytes(), in.getLong(), in.getLong());
+        }
+
+        public void write(FieldBuffer out) {
+            out.putBytes(value).putLong(slot).putLong(ageMillis);
+        }
+    }
+
+    /** Gives a caller its own exceptions for the refusals of replicas. */
+    public interface Refusals {
+
+        /** The reason is the code of a {@code ReadRefusal} for {@link Status#AT_TIME}, and otherwise 0. */
+        RuntimeException exceptionOf(Status status, int reason, String text);
+    }
+
     /** The replica has trimmed the position. The reader asks the other replicas before it reports that. */
-    static final class TrimmedException extends RuntimeException {
+    public static final class TrimmedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         final transient NodeId host;
-        final long firstSlot;
+        private final long firstSlot;
 
         TrimmedException(NodeId host, long firstSlot) {
             super(null, null, false, false);
             this.host = host;
             this.firstSlot = firstSlot;
         }
+
+        public long firstSlot() {
+            return firstSlot;
+        }
     }
 
-    /** The codes of the read levels, by their place in this list. */
-    private static final List<ReadLevel.Kind> LEVELS =
-            List.of(ReadLevel.Kind.LINEARIZABLE, ReadLevel.Kind.LEASED, ReadLevel.Kind.AT_LEAST, ReadLevel.Kind.LOCAL);
-
-    private static final long UNKNOWN_AGE = -1;
-
-    // ---- the caller ----
-
-    static ReplicaCall<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
-        return new ReplicaCall<>(begin(Kind.QUERY, level).putBytes(query).toArray(), 0, ReplicaCall::getResult);
-    }
-
-    private static FieldBuffer begin(Kind kind, ReadLevel level) {
-        FieldBuffer request = begin(kind).putByte(LEVELS.indexOf(level.kind()));
-        request.putLong(level.slot()).putLong(level.ageMillisMax());
-        return request.putLong(level.timeMicros()).putBoolean(level.pausesLocks());
+    public static ReplicaCall<QueryAnswer> query(CallLevel level, byte[] query) {
+        return new ReplicaCall<>(level.write(begin(Kind.QUERY)).putBytes(query).toArray(), 0, QueryAnswer::read);
     }
 
     /** Takes a snapshot, and keeps it and the later log until the lease ends. The first argument names the backup. */
-    static ReplicaCall<Boolean> prepareBackup(long backup, Duration lease) {
+    public static ReplicaCall<Boolean> prepareBackup(long backup, Duration lease) {
         return withLease(Kind.PREPARE_BACKUP, backup, lease);
     }
 
     /** Renews the lease of a prepared backup. A lease of zero ends that backup. */
-    static ReplicaCall<Boolean> keepForBackup(long backup, Duration lease) {
+    public static ReplicaCall<Boolean> keepForBackup(long backup, Duration lease) {
         return withLease(Kind.KEEP_FOR_BACKUP, backup, lease);
     }
 
@@ -103,81 +111,72 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuffer, T> 
     }
 
     /** Reads no state, and so meets no lock. The result has the last slot up to the level's time. */
-    static ReplicaCall<ReadResult<byte[]>> slotAt(ReadLevel level) {
-        return new ReplicaCall<>(begin(Kind.SLOT_AT, level).toArray(), 0, ReplicaCall::getResult);
+    public static ReplicaCall<QueryAnswer> slotAt(CallLevel level) {
+        return new ReplicaCall<>(level.write(begin(Kind.SLOT_AT)).toArray(), 0, QueryAnswer::read);
     }
 
     /** Returns the next bytes of the backup that ends at the slot, and none after the last. Offset 0 begins it. */
-    static ReplicaCall<byte[]> backupChunk(long backup, long slot, long offset) {
+    public static ReplicaCall<byte[]> backupChunk(long backup, long slot, long offset) {
         FieldBuffer request = begin(Kind.BACKUP_CHUNK).putLong(backup);
         return new ReplicaCall<>(request.putLong(slot).putLong(offset).toArray(), 0, FieldBuffer::getBytes);
     }
 
     /** Answers as soon as the answer differs from the known one, and otherwise after the wait. */
-    static ReplicaCall<ReadResult<byte[]>> awaitChange(byte[] query, byte[] knownAnswer, long waitMillis) {
+    public static ReplicaCall<QueryAnswer> awaitChange(byte[] query, byte[] knownAnswer, long waitMillis) {
         FieldBuffer request =
                 begin(Kind.AWAIT_CHANGE).putLong(waitMillis).putBytes(query).putBytes(knownAnswer);
-        return new ReplicaCall<>(request.toArray(), waitMillis, ReplicaCall::getResult);
+        return new ReplicaCall<>(request.toArray(), waitMillis, QueryAnswer::read);
     }
 
-    static ReplicaCall<LogPage> read(Position from, long waitMillis) {
+    public static ReplicaCall<Page> read(Position from, long waitMillis) {
         byte[] request = begin(Kind.READ).putPosition(from).putLong(waitMillis).toArray();
         return new ReplicaCall<>(
-                request, waitMillis, in -> new LogPage(in.getList(() -> getEntry(in)), in.getPosition(), in.getLong()));
+                request, waitMillis, in -> new Page(in.getList(() -> getEntry(in)), in.getPosition(), in.getLong()));
     }
 
-    static ReplicaCall<Position> first() {
+    public static ReplicaCall<Position> first() {
         return new ReplicaCall<>(begin(Kind.FIRST).toArray(), 0, FieldBuffer::getPosition);
     }
 
-    static ReplicaCall<Position> end() {
+    public static ReplicaCall<Position> end() {
         return new ReplicaCall<>(begin(Kind.END).toArray(), 0, FieldBuffer::getPosition);
     }
 
-    static ReplicaCall<Boolean> hold(HoldName name, Position from) {
+    public static ReplicaCall<Boolean> hold(HoldName name, Position from) {
         return new ReplicaCall<>(
                 begin(Kind.HOLD).putText(name.text()).putPosition(from).toArray(), 0, in -> true);
     }
 
-    static ReplicaCall<Boolean> release(HoldName name) {
+    public static ReplicaCall<Boolean> release(HoldName name) {
         return new ReplicaCall<>(begin(Kind.RELEASE).putText(name.text()).toArray(), 0, in -> true);
     }
 
-    static ReplicaCall<ExchangeReport> exchange(int group) {
-        return new ReplicaCall<>(begin(Kind.EXCHANGE).toArray(), 0, in -> ExchangeReport.read(group, in));
+    /** Asks for the locks, the open transactions and the outbox of the group. */
+    public static <T> ReplicaCall<T> exchange(Function<FieldBuffer, T> reader) {
+        return new ReplicaCall<>(begin(Kind.EXCHANGE).toArray(), 0, reader);
+    }
+
+    /** Returns the same call with another form of its answer. */
+    public <R> ReplicaCall<R> map(Function<T, R> form) {
+        return new ReplicaCall<>(request, waitMillis, reader.andThen(form));
     }
 
     /** Returns the answer, or throws the replica's refusal. */
-    T decode(RelayCall.Answered answered) {
+    public T decode(RelayCall.Answered answered, Refusals refusals) {
         Supplier<T> outcome = FieldBuffer.read(ByteBuffer.wrap(answered.answer()), in -> {
-            Status status = ofCode(List.of(Status.values()), in.getByte());
+            Status status = in.getConstant(Status.values());
             if (status == Status.DONE) {
                 T value = reader.apply(in);
                 return () -> value;
             }
-            RuntimeException refusal =
-                    switch (status) {
-                        case TRIMMED ->
-                            new TrimmedException(
-                                    answered.host(), in.getPosition().slot());
-                        case BAD_POSITION -> new IllegalArgumentException(in.getText());
-                        case PAUSED, MOVED -> new KeyMovedException(in.getText(), status == Status.PAUSED);
-                        case AT_TIME -> new ReadAtTimeException(in.getConstant(ReadRefusal.values()), in.getText());
-                        case REFUSED, DONE -> api().readRefused(in.getText());
-                    };
+            RuntimeException refusal = status == Status.TRIMMED
+                    ? new TrimmedException(answered.host(), in.getPosition().slot())
+                    : refusals.exceptionOf(status, status == Status.AT_TIME ? in.getByte() : 0, in.getText());
             return () -> {
                 throw refusal;
             };
         });
         return outcome.get();
-    }
-
-    private static ReadResult<byte[]> getResult(FieldBuffer in) {
-        byte[] value = in.getBytes();
-        long slot = in.getLong();
-        long ageMillis = in.getLong();
-        return new ReadResult<>(
-                value, slot, ageMillis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(ageMillis)));
     }
 
     private static Entry getEntry(FieldBuffer in) {
@@ -190,22 +189,7 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuffer, T> 
                 CommitTimes.toInstant(in.getLong()));
     }
 
-    // ---- the server ----
-
-    static Kind getKind(FieldBuffer in) {
-        return ofCode(List.of(Kind.values()), in.getByte());
-    }
-
-    static ReadLevel getLevel(FieldBuffer in) {
-        return new ReadLevel(ofCode(LEVELS, in.getByte()), in.getLong(), in.getLong(), in.getLong(), in.getBoolean());
-    }
-
-    static void putResult(ReadResult<byte[]> result, FieldBuffer out) {
-        out.putBytes(result.value()).putLong(result.slot());
-        out.putLong(result.age().map(Duration::toMillis).orElse(UNKNOWN_AGE));
-    }
-
-    static void putPage(LogPage page, FieldBuffer out) {
+    static void putPage(Page page, FieldBuffer out) {
         out.putList(page.entries(), entry -> out.putPosition(entry.position())
                 .putLong(entry.agreedTimeMillis())
                 .putSession(entry.session())
@@ -216,12 +200,7 @@ record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuffer, T> 
     }
 
     /** Begins a request or an answer. */
-    @SuppressWarnings("EnumOrdinal") // The ordinals are the codes.
     static FieldBuffer begin(Enum<?> kindOrStatus) {
-        return FieldBuffer.empty().putByte(kindOrStatus.ordinal());
-    }
-
-    private static <E> E ofCode(List<E> values, int code) {
-        return values.get((int) AllowedRange.require("code", code, 0, values.size() - 1));
+        return FieldBuffer.empty().putConstant(kindOrStatus);
     }
 }
