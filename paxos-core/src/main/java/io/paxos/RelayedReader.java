@@ -201,6 +201,7 @@ final class RelayedReader implements LogReader {
 
     @Override
     public CompletableFuture<HoldResult> hold(String name, Position from) {
+        Objects.requireNonNull(from, "from");
         HoldName holdName = new HoldName(name);
         return begin(result ->
                 session.hold(holdName, from, missed -> result.complete(new HoldResult(missed)), result::fail));

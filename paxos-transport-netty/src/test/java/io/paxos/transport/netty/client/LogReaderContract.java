@@ -150,6 +150,11 @@ abstract class LogReaderContract {
     }
 
     @Test
+    void aHoldWithoutAPositionIsRefusedAtOnce() {
+        assertThrows(NullPointerException.class, () -> reader.hold("audit", null));
+    }
+
+    @Test
     void theReaderKnowsItsLog() {
         FoundingId id = replica(3).status().founding();
 
