@@ -2,13 +2,13 @@
 package io.paxos.relay;
 
 import io.paxos.model.HoldName;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import java.util.List;
+import io.paxos.placement.GroupRecord;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +24,8 @@ final class RelayedHolds {
     private static final class Held {
         private final Position from;
 
-        /** The hosts that have the hold, or are being asked. */
-        private final Set<NodeId> hosts = new TreeSet<>();
+        /** The directories that have the hold, or are being asked. A host's next directory needs it again. */
+        private final Map<NodeId, Incarnation> directories = new TreeMap<>();
 
         private boolean isAccepted;
 
@@ -45,6 +45,7 @@ final class RelayedHolds {
     void hold(HoldName name, Position from, Consumer<ReplicaRound<Boolean>> onFinished) {
         Held held = new Held(from);
         Held earlier = holds.put(name, held);
+        held.directories.putAll(currentDirectories());
         ReplicaRound.ask(reader, ReplicaCall.hold(name, from), reader.voters(), round -> {
             onAnswers(name, held, earlier, round.done().keySet());
             onFinished.accept(round);
@@ -58,7 +59,7 @@ final class RelayedHolds {
             }
         } else {
             held.isAccepted = true;
-            held.hosts.addAll(holders);
+            held.directories.keySet().retainAll(holders);
             spread(name, held);
         }
         scheduleCheck();
@@ -89,14 +90,27 @@ final class RelayedHolds {
         scheduleCheck();
     }
 
+    private Map<NodeId, Incarnation> currentDirectories() {
+        Map<NodeId, Incarnation> directories = new TreeMap<>();
+        GroupRecord group = reader.port.group();
+        if (group != null) {
+            group.replicas().forEach((host, replica) -> directories.put(host, replica.incarnation()));
+            directories.keySet().retainAll(group.fullReplicas());
+        }
+        return directories;
+    }
+
     private void spread(HoldName name, Held held) {
-        List<NodeId> replicas = reader.replicas();
-        held.hosts.retainAll(replicas);
-        for (NodeId host : replicas) {
-            if (held.isAccepted && held.hosts.add(host)) {
+        if (!held.isAccepted) {
+            return;
+        }
+        Map<NodeId, Incarnation> current = currentDirectories();
+        held.directories.keySet().retainAll(current.keySet());
+        current.forEach((host, directory) -> {
+            if (!directory.equals(held.directories.put(host, directory))) {
                 send(name, held, host, held.from);
             }
-        }
+        });
     }
 
     private void send(HoldName name, Held held, NodeId host, Position from) {
@@ -107,7 +121,7 @@ final class RelayedHolds {
             if (thrown instanceof ReplicaCall.TrimmedException trimmed) {
                 send(name, held, host, new Position(trimmed.firstSlot(), 0));
             } else {
-                held.hosts.remove(host);
+                held.directories.remove(host);
             }
         });
     }
