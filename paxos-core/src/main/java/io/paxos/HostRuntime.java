@@ -117,7 +117,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
                 .placement(directory.identity().founding().isNone())
                 .transport(core.links().placementTransport())
                 .stateMachine(machine));
-        StartedNode started = NodeStarter.start(
+        StartedLog started = NodeStarter.start(
                 ofPlacement,
                 core.placementEnvironment(),
                 configuration.coreSettings().journal(),
@@ -317,7 +317,7 @@ final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHand
     private LocalNode startNode(HostPorts.ReplicaStart start, NodeBuilder settings, ReplicaParts parts) {
         CheckedConfiguration ofReplica = api().check(settings);
         Storage files = directory.replicas().directory(start.directory(), ofReplica.directWrites());
-        StartedNode started = NodeStarter.startReplica(ofReplica, files, parts, placementNode::diskFreeBytes, threads);
+        StartedLog started = NodeStarter.startReplica(ofReplica, files, parts, placementNode::diskFreeBytes, threads);
         LocalNode node = new LocalNode(ofReplica, started, true);
         node.logReader.useOrigin(() -> relay.log(start.group()).reader().origin());
         node.gateway.admitTransactionsIf(

@@ -52,7 +52,7 @@ final class LocalNode {
     private final StatusSource statusSource;
     private final Semaphore watchCapacity = new Semaphore(NodeWatch.WATCHES_MAX);
 
-    LocalNode(CheckedConfiguration configuration, StartedNode started, boolean isHosted) {
+    LocalNode(CheckedConfiguration configuration, StartedLog started, boolean isHosted) {
         this.isHosted = isHosted;
         this.configuration = configuration;
         this.runtime = started.runtime();

@@ -45,8 +45,8 @@ final class NodeStarter {
     private NodeStarter() {}
 
     /** Starts a lone node. */
-    static StartedNode start(CheckedConfiguration configuration) {
-        StartedNode started = start(
+    static StartedLog start(CheckedConfiguration configuration) {
+        StartedLog started = start(
                 configuration,
                 NodeEnvironment.alone(configuration.node()).with(NodeTime.alone(configuration.newCommitClock())),
                 JournalOptions.DEFAULT,
@@ -72,7 +72,7 @@ final class NodeStarter {
     }
 
     /** Starts a node with its own threads, whose configuration decides about its directory and its vote. */
-    static StartedNode start(
+    static StartedLog start(
             CheckedConfiguration configuration,
             NodeEnvironment environment,
             JournalOptions options,
@@ -87,7 +87,7 @@ final class NodeStarter {
             checkMembers(configuration, journal.recovered());
             claimMachine(configuration);
             var freeSpace = new FreeSpaceGauge(DirectoryProbes.freeBytes(measuredDirectory));
-            StartedNode started = assemble(
+            StartedLog started = assemble(
                     configuration,
                     new FileStorage(configuration.directory()),
                     journal,
@@ -100,7 +100,7 @@ final class NodeStarter {
     }
 
     /** Starts a node on a directory that its host has prepared. */
-    static StartedNode startReplica(
+    static StartedLog startReplica(
             CheckedConfiguration configuration,
             Storage storage,
             HostPlatform.ReplicaParts parts,
@@ -113,11 +113,10 @@ final class NodeStarter {
                 () -> assemble(configuration, storage, journal, freeSpace, parts.environment(), threads));
     }
 
-    private static StartedNode run(
-            CheckedConfiguration configuration, Journal journal, Supplier<StartedNode> assembly) {
+    private static StartedLog run(CheckedConfiguration configuration, Journal journal, Supplier<StartedLog> assembly) {
         NodeRuntime runtime = null;
         try {
-            StartedNode started = assembly.get();
+            StartedLog started = assembly.get();
             runtime = started.runtime();
             DirectoryProbes.newestSnapshotMillis(configuration.directory())
                     .ifPresent(runtime.instruments()::onSnapshotFound);
@@ -166,7 +165,7 @@ final class NodeStarter {
         }
     }
 
-    private static StartedNode assemble(
+    private static StartedLog assemble(
             CheckedConfiguration configuration,
             Storage storage,
             Journal journal,
@@ -191,7 +190,7 @@ final class NodeStarter {
             machine.reportTo(runtime.tasks());
             rules.exchange().setClock(RelayThread::nowMillis);
             runtime.runAtEnd(rules.ranges()::releaseFork);
-            return new StartedNode(runtime, rules);
+            return new StartedLog(runtime, rules);
         } catch (DivergenceMarker.MarkedStoreException refused) {
             throw new NodeStartException("directory " + refused.getMessage());
         } catch (IOException failed) {

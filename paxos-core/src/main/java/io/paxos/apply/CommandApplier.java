@@ -19,7 +19,7 @@ final class CommandApplier {
     private static final byte[] NO_RESULT = new byte[0];
 
     private final LogRules rules;
-    private final OpenSlot slot;
+    private final CurrentSlot slot;
     private final AttachedSession ownAttachment;
     private final AttachedSessions attached;
 
@@ -39,7 +39,7 @@ final class CommandApplier {
 
     boolean hasPostponed;
 
-    CommandApplier(LogRules rules, OpenSlot slot, AttachedSession ownAttachment, AttachedSessions attached) {
+    CommandApplier(LogRules rules, CurrentSlot slot, AttachedSession ownAttachment, AttachedSessions attached) {
         this.rules = rules;
         this.slot = slot;
         this.ownAttachment = ownAttachment;

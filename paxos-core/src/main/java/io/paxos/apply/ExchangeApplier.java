@@ -31,7 +31,7 @@ final class ExchangeApplier implements ExchangeMachine {
     private final @Nullable GroupName group;
 
     /** Null before the first slot. */
-    private @Nullable OpenSlot current;
+    private @Nullable CurrentSlot current;
 
     // The current command.
     private SessionId session = SessionId.NONE;
@@ -45,7 +45,7 @@ final class ExchangeApplier implements ExchangeMachine {
         this.limits = limits;
     }
 
-    void beginSlot(OpenSlot slot) {
+    void beginSlot(CurrentSlot slot) {
         current = slot;
         byte[] replayed = slot.tape();
         if (replayed == null) {
@@ -55,7 +55,7 @@ final class ExchangeApplier implements ExchangeMachine {
         }
     }
 
-    OpenSlot openSlot() {
+    CurrentSlot openSlot() {
         return Objects.requireNonNull(current);
     }
 

@@ -70,7 +70,7 @@ public final class GroupRules implements LogRules {
     // ---- commands -------------------------------------------------------------------------------------------
 
     @Override
-    public void beginSlot(OpenSlot slot) {
+    public void beginSlot(CurrentSlot slot) {
         applier.beginSlot(slot);
         GroupRange range = tables.range;
         if (range != null && range.isNewborn()) {
@@ -78,7 +78,7 @@ public final class GroupRules implements LogRules {
         }
     }
 
-    private void changeRange(OpenSlot slot, GroupRange next) {
+    private void changeRange(CurrentSlot slot, GroupRange next) {
         if (!slot.isReplayed()) {
             ranges.forgetOthers(slot.number(), tables.range, next);
         }
@@ -111,7 +111,7 @@ public final class GroupRules implements LogRules {
             applier.setSession(command.session());
             return applier.apply(position, ExchangeCodec.decode(command));
         }
-        OpenSlot slot = applier.openSlot();
+        CurrentSlot slot = applier.openSlot();
         GroupRange step = GroupRange.decode(command.payload());
         if (command.session().isNone()) { // A backup from the pause of a split must still release the child.
             tables.setRange(slot.number(), RangeKeeper.afterRestore(tables.range, step));

@@ -53,7 +53,7 @@ public final class LogApplier {
     private final AttachedSession ownAttachment;
     private final AttachedSessions attached;
     private final EventRecording events = new EventRecording();
-    private final OpenSlot openSlot;
+    private final CurrentSlot openSlot;
     private final CommandApplier commands;
     private final DigestRecorder digests;
     private final InFlightGuard inFlight;
@@ -93,7 +93,7 @@ public final class LogApplier {
         this.release = application.release();
         this.ownAttachment = new AttachedSession(ownSession, ownBoot, null);
         this.attached = new AttachedSessions(ownAttachment);
-        this.openSlot = new OpenSlot(application, rules, events);
+        this.openSlot = new CurrentSlot(application, rules, events);
         this.commands = new CommandApplier(rules, openSlot, ownAttachment, attached);
         this.digests = new DigestRecorder(application, events, release, digestSlots, isWitness);
     }

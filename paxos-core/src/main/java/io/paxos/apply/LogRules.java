@@ -33,7 +33,7 @@ public interface LogRules {
     // ---- commands -------------------------------------------------------------------------------------------
 
     /** Precedes the commands of a slot. The rules may use the argument until that slot ends. */
-    void beginSlot(OpenSlot slot);
+    void beginSlot(CurrentSlot slot);
 
     /**
      * Decides about an ordinary command that is next in its session. Returns null if it runs, and allocates nothing

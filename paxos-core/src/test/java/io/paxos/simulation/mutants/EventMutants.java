@@ -33,7 +33,7 @@ final class EventMutants {
                                 "record = order > 0 ? record : next();\n            } else")
                         .inRunsWithLogReaders(),
                 Mutant.of("events-not-committed", "C7", "a store loses the events of commands that it does not replay")
-                        .in("apply/OpenSlot", "stored.addEvents(record);", "")
+                        .in("apply/CurrentSlot", "stored.addEvents(record);", "")
                         .caughtBy(
                                 "io.paxos.EventsTest#everyReplicaHasEachEventOnceAcrossSnapshotsAndRestarts",
                                 "the recorded runs with stores have no readers"),

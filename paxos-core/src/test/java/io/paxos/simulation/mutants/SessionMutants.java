@@ -54,7 +54,7 @@ final class SessionMutants {
                                 "the retry still reports correctly that the command took effect"),
                 Mutant.of("thrown-is-skipped", "C1", "a command is skipped if the state machine throws")
                         .in(
-                                "apply/OpenSlot",
+                                "apply/CurrentSlot",
                                 "throw new ApplyFailedException(position, thrown);",
                                 "return new byte[0];")
                         .caughtBy(

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The slot that is being applied. Assigns its positions, and passes its entries to the state machine: the ordinary
  * commands, and those that a command of the {@link LogRules} carries. Used only by the applying thread.
  */
-public final class OpenSlot {
+public final class CurrentSlot {
     private final Application application;
     private final LogRules rules;
     private final EventRecording events;
@@ -37,7 +37,7 @@ public final class OpenSlot {
     /** The commands that the state machine has applied in this process. */
     private long appliedCommands;
 
-    OpenSlot(Application application, LogRules rules, EventRecording events) {
+    CurrentSlot(Application application, LogRules rules, EventRecording events) {
         this.application = application;
         this.rules = rules;
         this.events = events;

@@ -5,4 +5,4 @@ import io.paxos.apply.GroupRules;
 import io.paxos.runtime.NodeRuntime;
 
 /** One start of a log: its runtime, and the rules that make it a group. */
-record StartedNode(NodeRuntime runtime, GroupRules rules) {}
+record StartedLog(NodeRuntime runtime, GroupRules rules) {}
