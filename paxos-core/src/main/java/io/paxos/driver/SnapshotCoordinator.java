@@ -366,7 +366,7 @@ public final class SnapshotCoordinator {
     private void serveWitness(NodeId from, SnapshotRequest request) {
         long slot =
                 request.wanted().isNone() ? request.offset() : request.wanted().slot();
-        SnapshotPiece piece = WitnessPolicy.noSnapshot(request.nonce());
+        SnapshotPiece piece = SnapshotServer.noSnapshot(request.nonce());
         if (founding != null && memberTable != null && slot >= 1 && slot <= feed.applied()) {
             piece = Objects.requireNonNullElse(ports.readWitnessPiece(founding, slot, memberTable, request), piece);
         }

@@ -58,4 +58,9 @@ final class SnapshotServer {
         long offset = Math.min(read.offset(), id.bytes());
         return new Answer(request.requester(), new SnapshotPiece(request.nonce(), id, offset, piece));
     }
+
+    /** Returns the answer of a node that has no snapshot for a request. */
+    static SnapshotPiece noSnapshot(long nonce) {
+        return new SnapshotPiece(nonce, SnapshotId.NONE, 0, Value.of(new byte[0]));
+    }
 }

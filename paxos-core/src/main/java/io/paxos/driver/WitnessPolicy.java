@@ -3,11 +3,8 @@ package io.paxos.driver;
 
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message.SnapshotOrder;
-import io.paxos.message.Message.SnapshotPiece;
 import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
 
 /**
  * The policy of a witness. It takes snapshots like a node with a state in memory, but they hold only the members. So it
@@ -20,11 +17,6 @@ final class WitnessPolicy extends MemoryPolicy {
         super(parts.workers.snapshots(), schedule);
         this.parts = parts;
         fetch.preferOldest();
-    }
-
-    /** Returns the answer of a node that has no snapshot for a request. */
-    static SnapshotPiece noSnapshot(long nonce) {
-        return new SnapshotPiece(nonce, SnapshotId.NONE, 0, Value.of(new byte[0]));
     }
 
     @Override
@@ -40,13 +32,13 @@ final class WitnessPolicy extends MemoryPolicy {
 
     @Override
     public boolean takeRequest(NodeId from, SnapshotRequest request) {
-        parts.outbox.send(from, noSnapshot(request.nonce()));
+        parts.outbox.send(from, SnapshotServer.noSnapshot(request.nonce()));
         return true;
     }
 
     @Override
     public boolean takeOrder(NodeId from, SnapshotOrder order, boolean canServe, long nowMillis) {
-        parts.outbox.send(from, noSnapshot(order.nonce()));
+        parts.outbox.send(from, SnapshotServer.noSnapshot(order.nonce()));
         return true;
     }
 }

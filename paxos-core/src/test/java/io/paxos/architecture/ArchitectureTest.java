@@ -72,7 +72,8 @@ class ArchitectureTest {
     /** Another kind of state must need only a policy, a keeper, and one more case in each of the two classes. */
     @Test
     void twoClassesChooseBetweenMemoryAndStore() {
-        assertEquals(Set.of("StatePolicy"), usersOf("driver.MemoryPolicy"));
+        assertEquals(Set.of("StatePolicy", "WitnessPolicy"), usersOf("driver.MemoryPolicy")); // its subclass
+        assertEquals(Set.of("StatePolicy"), usersOf("driver.WitnessPolicy"));
         assertEquals(Set.of("StatePolicy"), usersOf("driver.StorePolicy"));
         assertEquals(Set.of("NodeWorkers"), usersOf("node.MemoryKeeper"));
         assertEquals(Set.of("NodeWorkers"), usersOf("node.StoreKeeper"));
