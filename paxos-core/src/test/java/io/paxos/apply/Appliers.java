@@ -14,4 +14,10 @@ public final class Appliers {
     public static LogApplier of(Application application, SessionId ownSession, long ownBoot, long digestSlots) {
         return new LogApplier(application, new GroupRules(application), ownSession, ownBoot, digestSlots);
     }
+
+    /** Lets the log continue after a slot with this commit time, without applying anything. */
+    static void skipTo(LogApplier log, long slot, long commitMicros) {
+        log.tables().commitMicros = commitMicros;
+        log.continueAfter(slot, 0);
+    }
 }

@@ -59,8 +59,7 @@ class TimedReadsTest {
     private final TimedReads reads = new TimedReads(new Historic(), tables, new Exchange(false).reads());
 
     private void skip(long slot) {
-        log.tables().commitMicros = 100 * slot;
-        log.continueAfter(slot, 0);
+        Appliers.skipTo(log, slot, 100 * slot);
     }
 
     private void apply(long slot) {
