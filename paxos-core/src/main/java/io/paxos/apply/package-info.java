@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Everything that runs in log order: the session and member tables, the state machine, reads, and
- * snapshots. Start with {@link io.paxos.apply.LogApplier}, which only the applying thread uses.
+ * snapshots. Start with {@link io.paxos.apply.LogApplier}, which only the applying thread uses. A higher layer adds
+ * its rules through {@link io.paxos.apply.LogRules}.
  *
  * <p>In: chosen slots without gaps, and tasks that run between two slots. Out: results, hashes and captured state.
  *
