@@ -5,6 +5,7 @@ import io.paxos.driver.LogStatus;
 import io.paxos.model.HoldName;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.model.Position;
 import io.paxos.placement.GroupRecord;
 import io.paxos.placement.Placement;
 import io.paxos.placement.PlacementPlanner;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks {@code HeldEntriesSurviveMoves} after the faults. A stopped reader has a hold on a bare majority of a group's
- * voters, and an operator moves the group away from them. A majority of the voters must keep the held entries.
+ * voters, and an operator moves the group away from them. A majority of the voters must keep the held entries. The
+ * group's relayed reader sets a hold too, which must reach the new replicas.
  */
 final class HeldMove {
     private static final HoldName NAME = new HoldName("stopped-reader");
@@ -53,6 +55,10 @@ final class HeldMove {
             holders.put(voter, process);
         }
         holders.values().forEach(holder -> holder.enqueue(driver -> driver.log().hold(NAME, slot, answer -> {})));
+        RelayedLogReader reader = group.logReaders().relayed();
+        if (reader != null) {
+            reader.hold(new Position(slot, 0));
+        }
         if (clock.await(REPORT_ELECTION_TIMEOUTS, this::doAllHostsKnowTheHold) && moveAway(voters.size())) {
             boolean isBroken = clock.await(MOVE_ELECTION_TIMEOUTS, () -> !hasMajority());
             if (isBroken && holders.values().stream().allMatch(HeldMove::hasEntries)) {
@@ -62,6 +68,7 @@ final class HeldMove {
                                 "group " + group.group() + " has moved to " + voters() + ", but only "
                                         + holders.keySet() + " hold the entries from slot " + slot);
             }
+            group.requireHoldOnAllReplicas(clock);
         }
         holders.values().forEach(holder -> holder.enqueue(driver -> driver.log().release(NAME, answer -> {})));
     }

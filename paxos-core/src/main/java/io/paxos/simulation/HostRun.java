@@ -153,6 +153,7 @@ final class HostRun<S, I, O> {
             runUntil(scheduler.nowMicros() + 1_000 * config.electionTimeoutMaxMillis());
             if (operator.unfinishedWork() == null && isQuiet()) {
                 checkZonesOfPlacement();
+                activeGroups().forEach(group -> group.requireHoldOnAllReplicas(this::await));
                 return;
             }
         }

@@ -9,7 +9,9 @@ import io.paxos.message.Message;
 import io.paxos.message.Message.SnapshotPiece;
 import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.Entry;
+import io.paxos.model.HoldName;
 import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.Proposal;
 import java.io.IOException;
@@ -43,12 +45,22 @@ final class LogChecks implements LogObserver {
         this.recorder = cluster.recorder();
         this.retention = cluster.driverOptions().retention();
         SplittableRandom random = cluster.scheduler().independentRandom("events");
-        this.emitsOneIn = retention.isLogTheState() || random.nextBoolean() ? 0 : 1 << random.nextInt(4);
+        boolean mayEmit = cluster.config().has(FaultClass.LOG_READERS) && !retention.isLogTheState();
+        this.emitsOneIn = !mayEmit || random.nextBoolean() ? 0 : 1 << random.nextInt(4);
     }
 
     /** Returns the promises of the node's current directory. */
     RetentionPromises promisesOf(SimulatedNode node) {
         return promises.computeIfAbsent(node.member(), member -> new RetentionPromises(node, retention, log));
+    }
+
+    /** Releases a hold at the node, if that runs. */
+    void release(SimulatedNode node, HoldName name) {
+        SimulatedProcess process = node.process();
+        if (process != null) {
+            var unused = promisesOf(node).onHoldRequested(name, Long.MAX_VALUE);
+            process.enqueue(driver -> driver.log().release(name, answer -> {}));
+        }
     }
 
     // ---- answers --------------------------------------------------------------------------------------------
@@ -80,9 +92,7 @@ final class LogChecks implements LogObserver {
         try {
             page = slice.pageFrom(from, events, process.rules());
         } catch (IOException failure) {
-            if (!node.disk().hasEverFailed() && !node.isDamaged()) {
-                recorder.reportViolation(PAGES, node.id() + " cannot read its events, without a fault: " + failure);
-            }
+            onEventsUnreadable(node, failure);
             return null;
         }
         if (page == null) {
@@ -92,15 +102,32 @@ final class LogChecks implements LogObserver {
             }
             return null;
         }
-        recorder.addToFingerprint(page.next().slot());
-        recorder.addToFingerprint(page.entries().size());
-        String difference = page.next().compareTo(from) > 0
-                ? log.findDifference(page.entries(), from, page.next())
-                : "does not advance";
-        if (difference != null) {
-            recorder.reportViolation(PAGES, "the page of " + node.id() + " from " + from + " " + difference);
+        if (page.next().compareTo(from) <= 0) {
+            reportWrongPage("the page of " + node.id() + " from " + from + " does not advance");
+        } else {
+            checkEntries(node.id(), from, page.entries(), page.next());
         }
         return page.next();
+    }
+
+    void onEventsUnreadable(SimulatedNode node, IOException failure) {
+        if (!node.disk().hasEverFailed() && !node.isDamaged()) {
+            reportWrongPage(node.id() + " cannot read its events, without a fault: " + failure);
+        }
+    }
+
+    /** Checks that a page has exactly the entries of its range. */
+    void checkEntries(NodeId source, Position from, List<Entry> entries, Position next) {
+        recorder.addToFingerprint(next.slot());
+        recorder.addToFingerprint(entries.size());
+        String difference = next.compareTo(from) < 0 ? "ends at " + next : log.findDifference(entries, from, next);
+        if (difference != null) {
+            reportWrongPage("the page of " + source + " from " + from + " " + difference);
+        }
+    }
+
+    void reportWrongPage(String text) {
+        recorder.reportViolation(PAGES, text);
     }
 
     // ---- observations ---------------------------------------------------------------------------------------

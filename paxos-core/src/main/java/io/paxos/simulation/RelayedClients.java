@@ -1,16 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.placement.GroupRecord;
+import io.paxos.placement.Placement;
+import io.paxos.relay.CallLevel;
+import io.paxos.relay.QueryRun;
 import io.paxos.relay.RelayCall;
 import io.paxos.relay.RelayedExchange;
+import io.paxos.relay.ReplicaCall;
+import io.paxos.relay.ReplicaCall.QueryAnswer;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.trace.TraceEvent;
-import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,16 +24,17 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Submits some operations of one group through the relay of any host, as {@code PaxosHost.forKey} does. The properties
- * of all clients check these operations too. It also makes calls, and checks {@code CallsAreAnswered}.
+ * of all clients check these operations too. It also relays the calls of queries and readers, and checks
+ * {@code CallsAreAnswered}.
  */
 final class RelayedClients {
 
     private static final String CALLS = "CallsAreAnswered";
-    private static final int CALLS_ONE_IN = 8;
-    private static final int CALL_BYTES_MAX = 2_000;
+    private static final int QUERIES_ONE_IN = 4;
     private static final int REJECTIONS_ONE_IN = 8;
     private static final int OVERLOADS_ONE_IN = 50;
     private static final int LATE_COURIERS_ONE_IN = 6;
@@ -35,6 +42,7 @@ final class RelayedClients {
     private final HostCluster hosts;
     private final SimulatedCluster cluster;
     private final int group;
+    private final FoundingId founding;
     private final boolean isRestored;
     private final SplittableRandom random;
     private final boolean hasRejections;
@@ -42,7 +50,11 @@ final class RelayedClients {
     /** For each session, the commands in the trace. After a refusal, one can be forwarded later than its successor. */
     private final Map<SessionId, Set<Long>> tracedSequences = new TreeMap<>();
 
-    RelayedClients(HostCluster hosts, SimulatedCluster cluster, int group) {
+    /** The highest slot of a result that each process of a host has relayed. */
+    private final IdentityHashMap<SimulatedHostProcess, Long> writtenSlots = new IdentityHashMap<>();
+
+    RelayedClients(HostCluster hosts, SimulatedCluster cluster, int group, FoundingId founding) {
+        this.founding = founding;
         this.hosts = hosts;
         this.cluster = cluster;
         this.group = group;
@@ -56,21 +68,51 @@ final class RelayedClients {
         if (!hosts.usesRelays() || isRestored || random.nextBoolean()) {
             return false;
         }
-        SimulatedHostProcess process =
-                hosts.hosts().get(random.nextInt(hosts.hosts().size())).process();
-        if (process == null || !(hosts.hasFaults() || (knowsVoters(process) && !hasOldHost()))) {
+        SimulatedHostProcess process = drawHost(random);
+        if (process == null) {
             return false;
         }
-        process.relayThread().submit(group, payload, timeoutMillis, completion);
-        if (random.nextInt(CALLS_ONE_IN) == 0) {
-            call(process, timeoutMillis);
-        }
+        process.relayThread().submit(group, payload, timeoutMillis, outcome -> {
+            if (outcome instanceof CommandOutcome.Applied applied) {
+                writtenSlots.merge(process, applied.position().slot(), Math::max);
+            }
+            completion.accept(outcome);
+        });
         return true;
+    }
+
+    /** Returns any host, or null if that one is not {@linkplain #isUsable usable}. */
+    @Nullable
+    SimulatedHostProcess drawHost(SplittableRandom draws) {
+        SimulatedHostProcess process =
+                hosts.hosts().get(draws.nextInt(hosts.hosts().size())).process();
+        return process != null && isUsable(process) ? process : null;
+    }
+
+    boolean isUsable(SimulatedHostProcess process) {
+        return !process.hasEnded() && (hosts.hasFaults() || (knowsVoters(process) && !hasOldHost()));
+    }
+
+    boolean hasUsableHost() {
+        return hosts.processes().stream().anyMatch(this::isUsable);
+    }
+
+    boolean hasFaults() {
+        return hosts.hasFaults();
+    }
+
+    @Nullable
+    GroupRecord recordIn(Placement placement) {
+        return placement.groups().get(group);
+    }
+
+    boolean isOtherLog(GroupRecord.@Nullable Log log) {
+        return log != null && !log.founding().id().equals(founding);
     }
 
     /** After the faults, a timeout on a host with an old placement would prove nothing about the group. */
     private boolean knowsVoters(SimulatedHostProcess process) {
-        GroupRecord known = process.appliedPlacement().groups().get(group);
+        GroupRecord known = recordIn(process.appliedPlacement());
         return known != null && known.voters().equals(cluster.history().voterNodes());
     }
 
@@ -80,31 +122,89 @@ final class RelayedClients {
                 .anyMatch(process -> process.transport().isOld());
     }
 
-    private void call(SimulatedHostProcess process, long timeoutMillis) {
-        byte[] request = new byte[random.nextInt(CALL_BYTES_MAX)];
-        random.nextBytes(request);
-        if (request.length > 0) {
-            request[0] &= Byte.MAX_VALUE; // The relay reserves a higher first byte for itself.
-        }
+    /** Returns the host that relays the next query, or null if the query should go to a replica directly. */
+    @Nullable
+    SimulatedHostProcess drawHostForQuery() {
+        return hosts.usesRelays() && random.nextInt(QUERIES_ONE_IN) == 0 ? drawHost(random) : null;
+    }
+
+    long writtenSlotOf(SimulatedHostProcess process) {
+        return writtenSlots.getOrDefault(process, 0L);
+    }
+
+    void query(
+            SimulatedHostProcess process,
+            CallLevel level,
+            byte[] query,
+            long timeoutMillis,
+            SimulatedReads.Caller.ReadCallback callback) {
+        var port = new QueryRun.Port() {
+            @Override
+            public long nowMillis() {
+                return process.relayThread().nowMillis();
+            }
+
+            @Override
+            public void call(ReplicaCall<QueryAnswer> call, long leftMillis, Consumer<QueryAnswer> onAnswer) {
+                RelayedClients.this.call(
+                        process, NodeId.NONE, call, leftMillis, onAnswer, thrown -> callback.onCompleted(null, 0));
+            }
+
+            @Override
+            public void complete(QueryAnswer answer) {
+                callback.onCompleted(answer.value(), answer.slot());
+            }
+        };
+        QueryRun.start(port, level, query, writtenSlotOf(process), timeoutMillis);
+    }
+
+    /** Calls a replica of this log, and returns the action that cancels the call. */
+    <T> Runnable call(
+            SimulatedHostProcess process,
+            NodeId replica,
+            ReplicaCall<T> call,
+            long timeoutMillis,
+            Consumer<T> onAnswer,
+            Consumer<Throwable> onFailure) {
         SimulatedRelayThread thread = process.relayThread();
+        long id = hosts.nextCallId();
         int[] results = {0};
-        var call = new RelayCall(
-                hosts.nextCallId(),
-                group,
-                FoundingId.NONE,
-                NodeId.NONE,
-                request,
-                0,
-                thread.nowMillis() + timeoutMillis,
-                result -> {
-                    boolean isWrong = result instanceof RelayCall.Answered answered
-                            && !Arrays.equals(answered.answer(), SimulatedRelayTarget.reversed(request));
-                    if (isWrong || ++results[0] > 1) {
-                        cluster.recorder()
-                                .reportViolation(CALLS, "a call to group " + group + " gets a wrong or second result");
+        long deadlineMillis = thread.nowMillis() + call.waitMillis() + timeoutMillis;
+        var relayed = new RelayCall(
+                id, group, founding, replica, call.request(), call.waitMillis(), deadlineMillis, result -> {
+                    thread.endCall(id);
+                    if (++results[0] == 1) {
+                        hosts.scheduler().after(1, () -> complete(call, result, onAnswer, onFailure));
+                    } else {
+                        reportCall("a second result");
                     }
                 });
-        thread.execute(() -> process.core().relay().call(call, thread.nowMillis()));
+        thread.call(relayed);
+        return () -> thread.cancel(relayed);
+    }
+
+    /** The simulated callers make only valid calls, so no replica may refuse one. */
+    private <T> void complete(
+            ReplicaCall<T> call, RelayCall.Result result, Consumer<T> onAnswer, Consumer<Throwable> onFailure) {
+        if (!(result instanceof RelayCall.Answered answered)) {
+            onFailure.accept(new SimulatedCallException("no answer", result instanceof RelayCall.Unanswered));
+            return;
+        }
+        T value;
+        try {
+            value = call.decode(answered, (status, reason, text) -> new IllegalArgumentException(status + ": " + text));
+        } catch (ReplicaCall.TrimmedException trimmed) {
+            onFailure.accept(trimmed);
+            return;
+        } catch (IllegalArgumentException | MalformedFrameException wrong) {
+            reportCall("a wrong result from " + answered.host() + ": " + wrong.getMessage());
+            return;
+        }
+        onAnswer.accept(value);
+    }
+
+    private void reportCall(String result) {
+        cluster.recorder().reportViolation(CALLS, "a call to group " + group + " gets " + result);
     }
 
     /**

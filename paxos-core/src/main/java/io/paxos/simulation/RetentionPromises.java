@@ -4,7 +4,9 @@ package io.paxos.simulation;
 import io.paxos.driver.LogRetention;
 import io.paxos.model.HoldName;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,7 @@ final class RetentionPromises {
     private final AppliedLog log;
     private final TreeMap<HoldName, Long> heldSlots = new TreeMap<>();
     private final TreeMap<HoldName, Long> latestRequests = new TreeMap<>();
+    private final Set<HoldName> acknowledged = new TreeSet<>();
     private long firstSlot = 1;
     private long receivedSlot;
     private boolean hasLostFile;
@@ -33,14 +36,23 @@ final class RetentionPromises {
      * @param slot {@link Long#MAX_VALUE} for a release
      */
     long onHoldRequested(HoldName name, long slot) {
+        if (slot == Long.MAX_VALUE) {
+            acknowledged.remove(name);
+        }
         heldSlots.computeIfPresent(name, (same, held) -> Math.max(held, slot));
         return latestRequests.merge(name, 1L, Long::sum);
     }
 
     void onHoldAcknowledged(long request, HoldName name, long slot) {
+        acknowledged.add(name);
         if (request == latestRequests.getOrDefault(name, 0L) && slot >= firstSlot) {
             heldSlots.put(name, slot);
         }
+    }
+
+    /** Returns whether the directory has acknowledged the hold since its last release. */
+    boolean hasAcknowledged(HoldName name) {
+        return acknowledged.contains(name);
     }
 
     void onSnapshotReceived(long slot) {

@@ -33,6 +33,9 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
     private boolean applying;
     private long stalledUntilMicros;
 
+    /** When the batch in progress has met the stall, or {@code Long.MAX_VALUE}. */
+    private long stalledSinceMicros = Long.MAX_VALUE;
+
     SimulatedApplyWorker(
             SimulatedProcess process,
             SimulatedNode node,
@@ -56,6 +59,10 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
         stalledUntilMicros = cluster.nowMicros() + micros;
     }
 
+    long stalledMillis() {
+        return Math.max(0, cluster.nowMicros() - stalledSinceMicros) / 1_000;
+    }
+
     /** Schedules the next batch, if work is waiting and none is in progress. */
     private void scheduleBatch() {
         if (!applying && !queue.isEmpty()) {
@@ -69,9 +76,11 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
             return;
         }
         if (cluster.nowMicros() < stalledUntilMicros) {
+            stalledSinceMicros = Math.min(stalledSinceMicros, cluster.nowMicros());
             cluster.scheduler().after(stalledUntilMicros - cluster.nowMicros(), this::runBatch);
             return;
         }
+        stalledSinceMicros = Long.MAX_VALUE;
         if (crashesInInstall()) {
             node.crash(node.crashRandom().nextBoolean());
             node.start();

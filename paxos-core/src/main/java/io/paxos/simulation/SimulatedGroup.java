@@ -25,6 +25,7 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
     private static final int BUSY_GROUPS = 2;
 
     private static final int QUIET_OPERATIONS_MAX = 12;
+    private static final int HOLD_ELECTION_TIMEOUTS = 60;
 
     /** The state that a restore has taken from an earlier founding, and the first slot of the new log. */
     record RestoredData(@Nullable RestoreOracle oracle, long firstSlot) {}
@@ -80,13 +81,17 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
             cluster.setFirstSlot(origin.slot() + 1);
         }
         this.clients = new SimulatedClients<>(cluster, workload);
-        this.relayedClients = new RelayedClients(hosts, cluster, number);
+        this.relayedClients = new RelayedClients(hosts, cluster, number, founding.id());
         clients.relayThrough(relayedClients);
         this.reads = new SimulatedReads<>(
                 cluster, workload, clients.historyBuilder(), hosts.scheduler().newRandom());
         boolean isBusy = origin == null
                 && (number <= BUSY_GROUPS || number > hosts.settings().groups());
         this.logReaders = new SimulatedLogReaders(cluster, isBusy && beginsEmpty);
+        reads.relayThrough(relayedClients);
+        if (isBusy && beginsEmpty && hosts.usesRelays()) {
+            logReaders.addRelayed(relayedClients);
+        }
         clients.setSlotListener(reads::onAcknowledged);
         clients.start();
         if (isBusy && !cluster.hasExchange()) {
@@ -200,6 +205,20 @@ final class SimulatedGroup<S, I, O> implements HostNetwork {
                 cluster.liveMembers().stream().map(SimulatedNode::id).toList();
         cluster.recorder().record(new TraceEvent.RunEnded(cluster.nowMicros(), members));
         logReaders.readUpTo(appliedSlot(), new ExtraPhase(cluster, runUntil), waitMillis);
+    }
+
+    /** Checks {@code HoldsReachAllReplicas} after the faults. */
+    void requireHoldOnAllReplicas(HeldMove.Clock clock) {
+        RelayedLogReader reader = logReaders.relayed();
+        if (reader != null
+                && !clock.await(HOLD_ELECTION_TIMEOUTS, () -> reader.replicasWithoutHold()
+                        .isEmpty())) {
+            hosts.checks()
+                    .report(
+                            "HoldsReachAllReplicas",
+                            "group " + number + " has acknowledged the hold of " + reader + ", but "
+                                    + reader.replicasWithoutHold() + " never get it");
+        }
     }
 
     /** Returns the directories from which a restore can take this group's data, and be checked. */

@@ -272,8 +272,7 @@ final class SimulatedHostProcess implements HostPlatform<SimulatedHostedNode> {
         }
         var replica = new SimulatedHostedNode(group.cluster(), node, process);
         transport.setSender(start.group(), process);
-        var target =
-                new SimulatedRelayTarget(group.relayedClients(), replica, newRelayChecks("validations", start.group()));
+        var target = new SimulatedRelayTarget(group, replica, newRelayChecks("validations", start.group()));
         relayTargets.put(replica, target);
         process.setStatusListener(() -> {
             core.agent().onStatus(start.group());

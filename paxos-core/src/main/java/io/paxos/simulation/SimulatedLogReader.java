@@ -142,8 +142,11 @@ final class SimulatedLogReader {
     private void continueFrom(Position next) {
         from = next;
         if (holdOneIn > 0 && random.nextInt(holdOneIn) == 0) {
-            boolean releases = random.nextInt(4) == 0;
-            cluster.nodes().forEach(each -> requestHold(each, releases ? Long.MAX_VALUE : next.slot()));
+            if (random.nextInt(4) == 0) {
+                releaseHold();
+            } else {
+                cluster.nodes().forEach(each -> requestHold(each, next.slot()));
+            }
         }
         readAfter(random.nextLong(1, isFinishing() ? FAST_PAUSE_MICROS_MAX : pauseMicrosMax));
     }
@@ -154,10 +157,9 @@ final class SimulatedLogReader {
     }
 
     void releaseHold() {
-        cluster.nodes().forEach(each -> requestHold(each, Long.MAX_VALUE));
+        cluster.nodes().forEach(each -> checks.release(each, name));
     }
 
-    /** @param slot {@link Long#MAX_VALUE} for a release */
     private void requestHold(SimulatedNode target, long slot) {
         SimulatedProcess process = target.process();
         if (process == null) {
@@ -165,10 +167,6 @@ final class SimulatedLogReader {
         }
         RetentionPromises promises = checks.promisesOf(target);
         long request = promises.onHoldRequested(name, slot);
-        if (slot == Long.MAX_VALUE) {
-            process.enqueue(driver -> driver.log().release(name, answer -> {}));
-            return;
-        }
         process.enqueue(driver -> driver.log().hold(name, slot, answer -> {
             checks.checkAnswer(target, slot, answer, driver.log().firstSlot());
             if (answer instanceof LogAnswer.Done) {

@@ -5,13 +5,16 @@ import io.paxos.model.HoldName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
-/** The readers of the log in a run with {@link FaultClass#LOG_READERS}. Other runs have none. */
+/** The readers of one log: some at its nodes with {@link FaultClass#LOG_READERS}, and one if hosts use relays. */
 final class SimulatedLogReaders {
     private static final int READERS_MAX = 3;
 
     private final SimulatedCluster cluster;
     private final List<SimulatedLogReader> readers = new ArrayList<>();
+    private @Nullable LogChecks checks;
+    private @Nullable RelayedLogReader relayed;
 
     SimulatedLogReaders(SimulatedCluster cluster) {
         this(cluster, true);
@@ -20,29 +23,57 @@ final class SimulatedLogReaders {
     SimulatedLogReaders(SimulatedCluster cluster, boolean mayRead) {
         this.cluster = cluster;
         if (mayRead && cluster.config().has(FaultClass.LOG_READERS)) {
-            LogChecks checks = new LogChecks(cluster);
-            cluster.setLogObserver(checks);
             SplittableRandom random = cluster.scheduler().independentRandom("readers of the log");
             for (int i = random.nextInt(READERS_MAX); i >= 0; i--) {
-                readers.add(new SimulatedLogReader(cluster, checks, new HoldName("reader-" + i), random.split()));
+                readers.add(new SimulatedLogReader(cluster, checks(), new HoldName("reader-" + i), random.split()));
             }
         }
     }
 
+    /** Returns the checks of the log. The first call must precede the first slot. */
+    LogChecks checks() {
+        if (checks == null) {
+            checks = new LogChecks(cluster);
+            cluster.setLogObserver(checks);
+        }
+        return checks;
+    }
+
+    void addRelayed(RelayedClients relays) {
+        relayed = new RelayedLogReader(cluster, relays, checks());
+    }
+
+    @Nullable
+    RelayedLogReader relayed() {
+        return relayed;
+    }
+
     void start() {
         readers.forEach(SimulatedLogReader::start);
+        if (relayed != null) {
+            relayed.start();
+        }
     }
 
     void stop() {
         readers.forEach(SimulatedLogReader::stop);
+        if (relayed != null) {
+            relayed.stop();
+        }
     }
 
     void freezeHolds() {
         readers.forEach(SimulatedLogReader::freezeHold);
+        if (relayed != null) {
+            relayed.freezeHold();
+        }
     }
 
     void releaseHolds() {
         readers.forEach(SimulatedLogReader::releaseHold);
+        if (relayed != null) {
+            relayed.releaseHold();
+        }
     }
 
     /** Returns all readers to the first position. */
@@ -52,13 +83,25 @@ final class SimulatedLogReaders {
 
     /** Runs the cluster until all readers have passed the slot. Reports a violation if they miss the deadline. */
     void readUpTo(long slot, ExtraPhase phase, long waitMillis) {
-        if (readers.isEmpty() || cluster.recorder().hasViolation()) {
+        if (checks == null || cluster.recorder().hasViolation()) {
             return;
         }
         readers.forEach(reader -> reader.readUpTo(slot));
-        if (!phase.await(waitMillis, () -> readers.stream().allMatch(SimulatedLogReader::isDone))) {
-            cluster.recorder()
-                    .reportViolation("ProgressAfterFaults", "the log ends at slot " + slot + ", but has " + readers);
+        if (relayed != null) {
+            relayed.readUpTo(slot);
         }
+        if (!phase.await(waitMillis, this::areDone)) {
+            cluster.recorder()
+                    .reportViolation("ProgressAfterFaults", "the log ends at slot " + slot + ", but has " + this);
+        }
+    }
+
+    private boolean areDone() {
+        return readers.stream().allMatch(SimulatedLogReader::isDone) && (relayed == null || relayed.isDone());
+    }
+
+    @Override
+    public String toString() {
+        return readers + (relayed == null ? "" : " and " + relayed);
     }
 }

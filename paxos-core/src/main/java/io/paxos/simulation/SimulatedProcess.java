@@ -375,6 +375,10 @@ final class SimulatedProcess implements WorkQueues, NodeLoad {
         applyWorker.stall(micros);
     }
 
+    long applyStalledMillis() {
+        return applyWorker.stalledMillis();
+    }
+
     /** Returns the commit index that this process found in its journal. */
     long chosenAtStart() {
         return workers.recovered().knownChosen();

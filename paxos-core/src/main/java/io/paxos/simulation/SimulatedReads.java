@@ -3,6 +3,7 @@ package io.paxos.simulation;
 
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
+import io.paxos.relay.CallLevel;
 import io.paxos.simulation.check.History;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +44,9 @@ final class SimulatedReads<I, O> {
 
     /** Each value of {@link #answeredSlot}, by the virtual time at which it was reached. */
     private final TreeMap<Long, Long> answeredSlotByMicros = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
+
+    /** Null in a run without hosts. */
+    private @Nullable RelayedClients relays;
 
     private int pendingReads;
     private boolean isStarted;
@@ -126,6 +130,11 @@ final class SimulatedReads<I, O> {
         this.highestSlotByReader = new long[cluster.config().readers()];
     }
 
+    /** Lets hosts relay some of the reads. */
+    void relayThrough(RelayedClients hosts) {
+        relays = hosts;
+    }
+
     void start() {
         isStarted = true;
         for (int reader = 0; reader < highestSlotByReader.length; reader++) {
@@ -181,20 +190,25 @@ final class SimulatedReads<I, O> {
         boolean linearizable = !bounded && (kind == ReadTask.Kind.LINEARIZABLE || kind == ReadTask.Kind.LEASED);
         String level = bounded ? "notOlderThan(" + ageMillisMax + " ms)" : kind.name();
         long requestedSlot = kind == ReadTask.Kind.AT_LEAST ? highestSlotByReader[reader] : 0;
-        long slotMin = linearizable || bounded ? answeredSlotBefore(ageMillisMax) : requestedSlot;
+        SimulatedHostProcess host = relays == null || isLeased ? null : relays.drawHostForQuery();
+        boolean seesOwnWrites = bounded || kind == ReadTask.Kind.LOCAL;
+        long slotMin = Math.max(
+                linearizable || bounded ? answeredSlotBefore(ageMillisMax) : requestedSlot,
+                relays != null && host != null && seesOwnWrites ? relays.writtenSlotOf(host) : 0);
+        String read = "a " + level + " read " + (host == null ? "at " + node.id() : "through " + host.id());
         int historyIndex =
                 linearizable ? history.invoke(FIRST_READER_CLIENT_ID + reader, input, scheduler.nowMicros()) : -1;
         byte[] query = workload.encode(input);
         pendingReads++;
-        Caller caller = new Caller(query, (result, slot) -> {
+        Caller.ReadCallback callback = (result, slot) -> {
             pendingReads--;
             if (result == null) {
                 if (linearizable) {
                     history.neverTookEffect(historyIndex);
                 }
             } else {
-                checkAnswer(level, node, slotMin, query, result, slot);
-                checkLoaded(level, node, process, slot);
+                checkAnswer(read, slotMin, query, result, slot);
+                checkLoaded(read, host == null ? process.chosenAtStart() : 0, slot);
                 highestSlotByReader[reader] = Math.max(highestSlotByReader[reader], slot);
                 if (linearizable) {
                     onAcknowledged(slot);
@@ -207,9 +221,15 @@ final class SimulatedReads<I, O> {
                     }
                 }
             }
-        });
+        };
         long timeoutMillis = random.nextLong(50, 8 * cluster.config().electionTimeoutMaxMillis());
-        node.read(new ReadTask(kind, requestedSlot, ageMillisMax, timeoutMillis, caller), caller);
+        if (relays != null && host != null) {
+            relays.query(
+                    host, new CallLevel(kind, requestedSlot, ageMillisMax, 0, false), query, timeoutMillis, callback);
+        } else {
+            Caller caller = new Caller(query, callback);
+            node.read(new ReadTask(kind, requestedSlot, ageMillisMax, timeoutMillis, caller), caller);
+        }
     }
 
     /**
@@ -253,34 +273,32 @@ final class SimulatedReads<I, O> {
         return null;
     }
 
-    private void checkLoaded(String level, SimulatedNode node, SimulatedProcess process, long slot) {
-        if (slot == 0 || slot < process.chosenAtStart()) {
+    private void checkLoaded(String read, long chosenAtStart, long slot) {
+        if (slot == 0 || slot < chosenAtStart) {
             cluster.recorder()
                     .reportViolation(
                             "ReadsAreNotOld",
-                            "a " + level + " read at " + node.id() + " saw slot " + slot
+                            read + " saw slot " + slot
                                     + " before the node had loaded its state; its log held slot "
-                                    + process.chosenAtStart());
+                                    + chosenAtStart);
         }
     }
 
-    private void checkAnswer(String level, SimulatedNode node, long slotMin, byte[] query, byte[] result, long slot) {
+    private void checkAnswer(String read, long slotMin, byte[] query, byte[] result, long slot) {
         cluster.recorder().addToFingerprint(slot);
         cluster.recorder().addToFingerprint(OperationPayload.checksumOf(result));
         if (slot < slotMin) {
             cluster.recorder()
                     .reportViolation(
                             "ReadsAreNotOld",
-                            "a " + level + " read at " + node.id() + " saw slot " + slot + ", but slot " + slotMin
+                            read + " saw slot " + slot + ", but slot " + slotMin
                                     + " was already acknowledged or was requested");
         }
         Integer earlierChecksum = answerChecksums.putIfAbsent(
                 new QueryAtSlot(slot, OperationPayload.checksumOf(query)), OperationPayload.checksumOf(result));
         if (earlierChecksum != null && earlierChecksum != OperationPayload.checksumOf(result)) {
             cluster.recorder()
-                    .reportViolation(
-                            "ReadsSeeOneState",
-                            "a " + level + " read at " + node.id() + " differs from an equal query at slot " + slot);
+                    .reportViolation("ReadsSeeOneState", read + " differs from an equal query at slot " + slot);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
 import io.paxos.model.admission.Objection;
+import io.paxos.relay.CallServer;
 import io.paxos.relay.CheckExecutor;
 import io.paxos.relay.RelayTarget;
 import io.paxos.session.SessionReceiver;
@@ -16,22 +17,22 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the relays of all hosts use one process of a simulated replica. A call returns its request, reversed. */
+/** Lets the relays of all hosts use one process of a simulated replica. */
 final class SimulatedRelayTarget implements RelayTarget {
-
-    private static final long CALL_MICROS = 300;
 
     private final RelayedClients clients;
     private final SimulatedHostedNode replica;
     private final SimulatedProcess process;
     private final CheckExecutor checks;
+    private final SimulatedCallPort calls;
     private final Set<Runnable> leaderWatchers = new LinkedHashSet<>();
     private final Set<SessionReceiver> receivers = new LinkedHashSet<>();
     private Ballot leader = Ballot.NONE;
 
-    SimulatedRelayTarget(RelayedClients clients, SimulatedHostedNode replica, CheckExecutor checks) {
+    SimulatedRelayTarget(SimulatedGroup<?, ?, ?> group, SimulatedHostedNode replica, CheckExecutor checks) {
         this.checks = checks;
-        this.clients = clients;
+        this.clients = group.relayedClients();
+        this.calls = new SimulatedCallPort(replica, group.logReaders());
         this.replica = replica;
         this.process = replica.process();
     }
@@ -146,21 +147,6 @@ final class SimulatedRelayTarget implements RelayTarget {
 
     @Override
     public Runnable call(byte[] request, long timeoutMillis, Reply reply) {
-        replica.cluster().scheduler().after(CALL_MICROS, () -> {
-            if (process.isDead() || process.leader().isNone()) {
-                reply.unavailable("it knows no leader");
-            } else {
-                reply.answer(reversed(request));
-            }
-        });
-        return () -> {};
-    }
-
-    static byte[] reversed(byte[] bytes) {
-        byte[] reversed = new byte[bytes.length];
-        for (int i = 0; i < bytes.length; i++) {
-            reversed[i] = bytes[bytes.length - 1 - i];
-        }
-        return reversed;
+        return CallServer.serve(calls, request, timeoutMillis, reply);
     }
 }

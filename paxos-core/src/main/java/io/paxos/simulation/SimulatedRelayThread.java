@@ -2,12 +2,15 @@
 package io.paxos.simulation;
 
 import io.paxos.relay.Relay;
+import io.paxos.relay.RelayCall;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.PendingCommand;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -20,6 +23,7 @@ final class SimulatedRelayThread {
     private final VirtualTimeScheduler scheduler;
     private final ArrayDeque<Runnable> inputs = new ArrayDeque<>();
     private final Set<PendingCommand> openCommands = new LinkedHashSet<>();
+    private final Map<Long, RelayCall> openCalls = new TreeMap<>();
     private long dueMicros = Long.MAX_VALUE;
 
     SimulatedRelayThread(SimulatedHostProcess process, VirtualTimeScheduler scheduler) {
@@ -60,6 +64,23 @@ final class SimulatedRelayThread {
         return command[0];
     }
 
+    /** Begins a call. Its completion must call {@link #endCall}. */
+    void call(RelayCall call) {
+        openCalls.put(call.id(), call);
+        execute(() -> process.core().relay().call(call, nowMillis()));
+    }
+
+    void endCall(long id) {
+        openCalls.remove(id);
+    }
+
+    /** The call may still get a result. */
+    void cancel(RelayCall call) {
+        if (openCalls.remove(call.id()) != null) {
+            execute(() -> process.core().relay().cancel(call));
+        }
+    }
+
     private void runAfter(long micros) {
         long atMicros = scheduler.nowMicros() + micros;
         if (atMicros < dueMicros) {
@@ -77,6 +98,7 @@ final class SimulatedRelayThread {
         if (process.hasEnded()) {
             var ended = new CommandOutcome.Failed("the host has stopped", null);
             List.copyOf(openCommands).forEach(command -> command.complete(ended));
+            List.copyOf(openCalls.values()).forEach(call -> call.completion().accept(new RelayCall.Closed()));
         } else if (!process.isRunning()) {
             runAfter(1_000); // The process is paused.
         } else {

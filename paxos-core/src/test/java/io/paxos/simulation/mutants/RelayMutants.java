@@ -35,6 +35,12 @@ final class RelayMutants {
                         .caughtBy(
                                 "io.paxos.relay.ServedLinkTest#aMessageForALaterReleaseIsRejectedAsAWholeSoThatItWaits",
                                 "all simulated releases apply a message alike"),
+                Mutant.of("hold-misses-new-replica", "R9", "a replica that a move adds never gets a reader's hold")
+                        .in("relay/RelayedHolds", "holds.forEach(this::spread);", "")
+                        .inRunsWithHosts(),
+                Mutant.of("reader-skips-a-page", "R9", "a reader that may still wait drops a page with one entry")
+                        .in("relay/ReaderSession", "read.entries().isEmpty() &&", "read.entries().size() <= 1 &&")
+                        .inRunsWithHosts(),
                 Mutant.of("relay-accepts-duplicates", "C7", "a repeated chunk of a stream counts as new bytes")
                         .in("relay/RelayStream", "frame.offset() >= receivedOffset && ", "")
                         .in(
