@@ -69,6 +69,12 @@ final class HostChecks {
         return List.copyOf(groups.values());
     }
 
+    /** Returns null if the record has no log. */
+    @Nullable
+    SimulatedGroup<?, ?, ?> logOf(GroupRecord record) {
+        return record.log() == null ? null : groups.get(foundingOf(record).id());
+    }
+
     /** Adds what receives the previous and the next placement, when the first host applies the next one. */
     void addPlacementListener(BiConsumer<Placement, Placement> listener) {
         placementListener = placementListener.andThen(listener);

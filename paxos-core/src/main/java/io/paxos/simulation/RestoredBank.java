@@ -67,8 +67,18 @@ final class RestoredBank implements CourierPorts {
     private final ArrayDeque<Runnable> pending = new ArrayDeque<>();
     private long nowMillis;
 
-    RestoredBank(Placement placement, SplittableRandom random) {
-        this.placement = placement;
+    /** The new cluster has none of the old hosts. One without a reported release would restrict the couriers. */
+    RestoredBank(Placement old, SplittableRandom random) {
+        this.placement = new Placement(
+                old.revision(),
+                old.planVersion(),
+                old.settings(),
+                new TreeMap<>(),
+                old.groups(),
+                old.formerHosts(),
+                old.deletedGroups(),
+                old.hasExchange(),
+                0);
         this.random = random;
     }
 
