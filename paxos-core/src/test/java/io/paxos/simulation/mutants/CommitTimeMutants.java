@@ -72,6 +72,16 @@ final class CommitTimeMutants {
                 Mutant.of("timed-read-runs-late", "M14", "a read shows a state after its time")
                         .in("apply/TimedReads", "commitMicros <= micros && stateSlot", "stateSlot"),
                 Mutant.of("backup-ignores-its-slot", "M14", "each group's backup ends at another moment")
-                        .in("backup/BackupWriter", "lastSlotMax = slot;", ""));
+                        .in("backup/BackupWriter", "lastSlotMax = slot;", ""),
+                Mutant.of("backup-mixes-two-times", "M14", "a backup asks all groups but the first for a later time")
+                        .in("backup/BackupRun", ".read(port.slotQueries(all));", """
+                                .read((time, left, onEnded) -> port.slotQueries(all).send(time, left, early -> {
+                                    var later = new io.paxos.time.ReadTime(time.micros() + 200_000, false);
+                                    port.slotQueries(all).send(later, left, late -> {
+                                        var mixed = new ArrayList<>(late);
+                                        mixed.set(0, early.get(0));
+                                        onEnded.accept(mixed);
+                                    });
+                                }));"""));
     }
 }
