@@ -5,6 +5,7 @@ import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.check.History;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Answer;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -48,6 +49,11 @@ final class SimulatedClients<I, O> {
     private final AnswerCounts counts = new AnswerCounts();
     private final Map<Integer, SimulatedSession> remoteSessions = new TreeMap<>();
     private final Map<Integer, @Nullable O> lastAnswers = new TreeMap<>();
+
+    /** The number of each client's current pause. A later pause replaces it. */
+    private final Map<Integer, Long> pauses = new TreeMap<>();
+
+    private long lastPause;
     private @Nullable RelayedClients relayed;
     private LongConsumer slotListener = slot -> {};
     private long pauseMicrosMax;
@@ -75,8 +81,7 @@ final class SimulatedClients<I, O> {
 
     void start() {
         for (int client = 1; client <= config.clients(); client++) {
-            int clientNumber = client;
-            scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> submitNext(clientNumber));
+            scheduleNext(client);
         }
     }
 
@@ -86,6 +91,13 @@ final class SimulatedClients<I, O> {
         silenceIdleSessions();
         pauseMicrosMax = Math.min(pauseMicrosMax, PAUSE_AFTER_FAULTS_MICROS_MAX);
         operationsLeft = Math.max(operationsLeft, config.clients());
+        long earlierOperation = lastOperation;
+        // All clients may be in a long pause, which would count as a lack of progress.
+        scheduler.after(1_000 * config.electionTimeoutMaxMillis(), () -> {
+            if (lastOperation == earlierOperation) {
+                List.copyOf(pauses.keySet()).forEach(this::scheduleNext);
+            }
+        });
     }
 
     /** Ends the keep-alives and the faults of the remote sessions, which would keep extending the log. */
@@ -161,7 +173,13 @@ final class SimulatedClients<I, O> {
     }
 
     private void scheduleNext(int client) {
-        scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> submitNext(client));
+        long pause = ++lastPause;
+        pauses.put(client, pause);
+        scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> {
+            if (pauses.remove(client, pause)) {
+                submitNext(client);
+            }
+        });
     }
 
     private void submit(
