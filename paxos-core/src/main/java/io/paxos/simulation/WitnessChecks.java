@@ -81,7 +81,9 @@ final class WitnessChecks {
         }
         ExchangeCommand payload = ExchangeCodec.decode(command);
         return payload instanceof ExchangeCommand.Requests all
-                ? all.requests().stream().anyMatch(request -> request.step() == ExchangeCommand.Step.PREPARE)
+                ? all.requests().stream()
+                        .anyMatch(request ->
+                                request.step() == ExchangeCommand.Step.PREPARE && request.rejection() == null)
                 : payload instanceof ExchangeCommand.Delivery delivery
                         && delivery.messages().stream().anyMatch(message -> message.command().length > 0);
     }
