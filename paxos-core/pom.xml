@@ -31,8 +31,9 @@
       **/cost/Costs*,
       **/cost/CountedStorage*,
       **/cost/ThreadCosts*</test.shared>
-    <test.slow>io/paxos/*Test.java, **/Planted*Test.java, **/ExploredBugsTest.java, **/*CheckTest.java,
-      **/CheckFindingsTest.java, **/TestHostClusterTest.java, **/SaturatedPromotionTest.java</test.slow>
+    <test.slow>io/paxos/*Test.java, **/facade/**/*Test.java, **/Planted*Test.java, **/ExploredBugsTest.java,
+      **/*CheckTest.java, **/CheckFindingsTest.java, **/TestHostClusterTest.java,
+      **/SaturatedPromotionTest.java</test.slow>
     <test.simulations>**/*SimulationTest.java, **/*InRunsTest.java, **/explore/*Test.java,
       **/RecordedSeedsTest.java</test.simulations>
   </properties>

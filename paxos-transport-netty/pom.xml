@@ -17,7 +17,7 @@
   <properties>
     <!-- Netty tracks every buffer and its origin. LeakGate fails a test class that leaks one. -->
     <test.jvm.arguments>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</test.jvm.arguments>
-    <test.slow>**/client/*Test.java, **/TlsOperationsTest.java, **/ForgedHelloTest.java</test.slow>
+    <test.slow>**/client/**/*Test.java, **/TlsOperationsTest.java, **/ForgedHelloTest.java</test.slow>
     <test.shared>**/Ports*,**/HttpAnswer*,**/leaks/LeakGate.*,**/leaks/LeakLog*,**/tls/SampleCa*</test.shared>
   </properties>
 

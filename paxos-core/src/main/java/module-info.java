@@ -43,25 +43,24 @@ module io.paxos {
     exports io.paxos.transaction;
     exports io.paxos.transport;
     exports io.paxos.typed;
-    exports io.paxos.callback to
+    exports io.paxos.internal.base to
             io.paxos.transport.netty;
-    exports io.paxos.commit to
+    exports io.paxos.internal.base.admission to
             io.paxos.transport.netty;
-    exports io.paxos.commit.run to
+    exports io.paxos.internal.base.health to
             io.paxos.transport.netty;
-    exports io.paxos.exchange to
+    exports io.paxos.internal.base.jvm to
             io.paxos.transport.netty;
-    exports io.paxos.health to
+    exports io.paxos.internal.facade to
             io.paxos.transport.netty;
-    // The signatures of io.paxos.exchange name its records, and Javadoc 17 fails on a link to a hidden record.
-    exports io.paxos.model.admission to
+    exports io.paxos.internal.group.exchange to
             io.paxos.transport.netty;
-    exports io.paxos.pass to
+    exports io.paxos.internal.group.sender to
             io.paxos.transport.netty;
-    exports io.paxos.placement to
+    exports io.paxos.internal.host.placement to
             io.paxos.transport.netty;
-    exports io.paxos.session.client to
+    exports io.paxos.internal.node.callback to
             io.paxos.transport.netty;
-    exports io.paxos.split to
+    exports io.paxos.internal.node.client to
             io.paxos.transport.netty;
 }

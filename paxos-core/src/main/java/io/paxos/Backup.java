@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.backup.BackupFile;
+import io.paxos.internal.facade.backup.DirectoryBackups;
+import io.paxos.internal.facade.backup.GroupBackups;
+import io.paxos.internal.facade.backup.ListenerObserver;
+import io.paxos.internal.node.backup.BackupFile;
+import io.paxos.internal.node.runtime.WallClock;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
-import io.paxos.runtime.WallClock;
 import io.paxos.snapshot.SnapshotMeta;
 import java.io.IOException;
 import java.io.OutputStream;

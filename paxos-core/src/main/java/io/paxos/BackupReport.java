@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.backup.BackupCollection;
+import io.paxos.internal.host.backup.BackupCollection;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,22 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.apply.MemberTable;
-import io.paxos.host.PlacementMembers;
+import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.facade.host.GroupSplits;
+import io.paxos.internal.facade.host.HostHealth;
+import io.paxos.internal.host.agent.PlacementMembers;
+import io.paxos.internal.host.placement.Capacities;
+import io.paxos.internal.host.placement.FailedReplicas;
+import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.placement.HostRecord;
+import io.paxos.internal.host.placement.KeyRanges;
+import io.paxos.internal.host.placement.Lineage;
+import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.host.placement.PlacementSettings;
+import io.paxos.internal.host.placement.ZoneWarnings;
+import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HashSlots;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
-import io.paxos.model.range.AllowedRange;
-import io.paxos.placement.Capacities;
-import io.paxos.placement.FailedReplicas;
-import io.paxos.placement.GroupRecord;
-import io.paxos.placement.HostRecord;
-import io.paxos.placement.KeyRanges;
-import io.paxos.placement.Lineage;
-import io.paxos.placement.Placement;
-import io.paxos.placement.PlacementSettings;
-import io.paxos.placement.ZoneWarnings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

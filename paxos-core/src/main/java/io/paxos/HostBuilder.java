@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.host.HostRuntime;
+import io.paxos.internal.facade.host.RunningHost;
+import io.paxos.internal.facade.node.CommitTimeOptions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.host.HostMetricSet;
+import io.paxos.internal.facade.node.ScopedMetric;
 import java.util.List;
 import java.util.OptionalLong;
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.Timeouts;
+import io.paxos.internal.facade.routed.JointReadPort;
+import io.paxos.internal.group.sender.JointReadRun;
 import io.paxos.model.CommitTimes;
-import io.paxos.time.JointReadRun;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

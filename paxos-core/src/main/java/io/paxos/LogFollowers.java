@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.node.FollowerReads;
+import io.paxos.internal.facade.node.LogSubscription;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import java.time.Duration;

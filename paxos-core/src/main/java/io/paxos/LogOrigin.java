@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.model.Position;
-import io.paxos.model.range.AllowedRange;
-import io.paxos.placement.PlacementSettings;
 
 /**
  * The split at which a group's log began. The earlier entries of its keys are in the parent's log.

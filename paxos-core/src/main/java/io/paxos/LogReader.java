@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.node.LogSubscription;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;

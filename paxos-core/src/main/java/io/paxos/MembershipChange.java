@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.apply.NodeAddress;
-import io.paxos.driver.MembershipEdits;
-import io.paxos.driver.MembershipEdits.Edit;
-import io.paxos.driver.MembershipEdits.EditKind;
+import io.paxos.internal.node.apply.NodeAddress;
+import io.paxos.internal.node.driver.member.MembershipEdits;
+import io.paxos.internal.node.driver.member.MembershipEdits.Edit;
+import io.paxos.internal.node.driver.member.MembershipEdits.EditKind;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.transport.Transport;

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.callback.CallbackDispatcher;
-import io.paxos.driver.PreferredLeaders;
-import io.paxos.driver.SnapshotOptions;
+import io.paxos.internal.facade.node.CommitTimeOptions;
+import io.paxos.internal.facade.node.ListenerPair;
+import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.node.driver.member.PreferredLeaders;
+import io.paxos.internal.node.driver.state.SnapshotOptions;
+import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.internal.protocol.Timing;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
-import io.paxos.protocol.ProtocolLimits;
-import io.paxos.protocol.Timing;
 import io.paxos.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.driver.NodeOutcomes;
+import io.paxos.internal.node.driver.command.NodeOutcomes;
 
 /** The node or client was closed before it sent the command or answered the read. */
 public final class NodeClosedException extends PaxosException {

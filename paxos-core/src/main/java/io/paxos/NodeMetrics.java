@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.NodeMetricSet;
+import io.paxos.internal.facade.node.ScopedMetric;
 import java.util.List;
 
 /**

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.driver.DriverStatus;
-import io.paxos.driver.SnapshotStatus;
+import io.paxos.internal.facade.node.MembershipViews;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.state.SnapshotStatus;
+import io.paxos.internal.node.runtime.report.StallReport;
+import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.journal.JournalDamage;
 import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
@@ -11,8 +14,6 @@ import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SlotRange;
-import io.paxos.protocol.ReplicaStatus;
-import io.paxos.runtime.StallReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.node.OutcomeMapper;
 import io.paxos.model.BytesPreview;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.driver.DriverStatus;
-import io.paxos.driver.MembershipEdits;
+import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.node.CheckedConfiguration;
+import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.member.MembershipEdits;
+import io.paxos.internal.node.runtime.report.StallReport;
 import io.paxos.journal.JournalDamage;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
-import io.paxos.placement.Placement;
-import io.paxos.runtime.StallReport;
 import io.paxos.transport.Transport;
 import java.util.List;
 import java.util.Map;

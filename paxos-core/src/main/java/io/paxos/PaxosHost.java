@@ -1,11 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.commit.TransactionBuilder;
+import io.paxos.internal.facade.TransactionBuilder;
+import io.paxos.internal.facade.backup.ConsistentBackup;
+import io.paxos.internal.facade.backup.GroupBackups;
+import io.paxos.internal.facade.backup.HostRestores;
+import io.paxos.internal.facade.host.HostAddressCheck;
+import io.paxos.internal.facade.host.HostClientGateway;
+import io.paxos.internal.facade.host.HostMetricSet;
+import io.paxos.internal.facade.host.HostRuntime;
+import io.paxos.internal.facade.host.NodeHandle;
+import io.paxos.internal.facade.host.RunningHost;
+import io.paxos.internal.facade.routed.LockResolution;
+import io.paxos.internal.facade.routed.TransactionSurvey;
+import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.model.ClusterId;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
-import io.paxos.runtime.HostFiles;
 import io.paxos.transaction.Transaction;
 import io.paxos.transaction.TransactionListing;
 import io.paxos.transport.RestartHazard;

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.NodeBackup;
+import io.paxos.internal.facade.node.NodeMBean;
+import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.RestartHazard;

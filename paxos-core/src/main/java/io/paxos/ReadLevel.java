@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.Position;
 import io.paxos.model.Slots;
-import io.paxos.model.range.AllowedRange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;

@@ -21,8 +21,8 @@
  *       the future on the {@link io.paxos.NodeBuilder#completionExecutor}.
  * </ol>
  *
- * <p>The package {@code protocol} makes the decisions of steps 3 to 5. The package {@code driver} orders their writes
- * and messages, and {@code runtime} provides the threads.
+ * <p>The implementation lies in {@code io.paxos.internal}. Its layer {@code protocol} makes the decisions of steps 3
+ * to 5. The layer {@code node} orders their writes and messages, and provides the threads.
  *
  * <p>In: commands and reads, from any thread. Out: entries in log order, completed futures, and events for a listener.
  *

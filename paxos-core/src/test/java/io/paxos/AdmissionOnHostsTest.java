@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.exchange.ExchangeCodec;
-import io.paxos.exchange.ExchangeCommand.Part;
-import io.paxos.exchange.ExchangeCommand.Submission;
+import io.paxos.internal.group.exchange.ExchangeCodec;
+import io.paxos.internal.group.exchange.ExchangeCommand.Part;
+import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.model.Command;
 import io.paxos.model.Entry;
 import io.paxos.model.GroupMessage;

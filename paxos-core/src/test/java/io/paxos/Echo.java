@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Counts its commands, and emits each word of a command as an event. It refuses the command "invalid" and the query
  * "throw". The answer to any other query is the count.
  */
-final class Echo implements StateMachine {
+public final class Echo implements StateMachine {
 
     private long count;
 
@@ -30,7 +30,7 @@ final class Echo implements StateMachine {
     }
 
     /** Returns the events from the position to the end of the log. */
-    static List<String> eventsFrom(Position first, LogReader reader) {
+    public static List<String> eventsFrom(Position first, LogReader reader) {
         List<String> events = new ArrayList<>();
         Position end = reader.end().join();
         for (Position from = first; from.compareTo(end) < 0; ) {
@@ -47,7 +47,7 @@ final class Echo implements StateMachine {
                 .forEach(word -> entry.emit(word.getBytes(UTF_8)));
     }
 
-    static long countOf(byte[] result) {
+    public static long countOf(byte[] result) {
         return ByteBuffer.wrap(result).getLong();
     }
 

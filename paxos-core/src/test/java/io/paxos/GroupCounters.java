@@ -17,15 +17,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A counter for each group of a {@link TestHostCluster}. Close it before the cluster, to end a {@link #HANG}. */
-final class GroupCounters implements AutoCloseable {
-    static final byte[] INCREMENT = {0};
-    static final byte[] THROW = {1};
-    static final byte[] HANG = {2};
-    static final byte[] EXHAUST = {3};
+public final class GroupCounters implements AutoCloseable {
+    public static final byte[] INCREMENT = {0};
+    public static final byte[] THROW = {1};
+    public static final byte[] HANG = {2};
+    public static final byte[] EXHAUST = {3};
 
     /** Counts the increments. Other commands make it throw or hang. */
-    final class Counter implements StateMachine {
-        long value;
+    public final class Counter implements StateMachine {
+        public long value;
 
         @Override
         public byte[] apply(Entry entry) {
@@ -58,14 +58,14 @@ final class GroupCounters implements AutoCloseable {
         }
     }
 
-    final CompletableFuture<Void> release = new CompletableFuture<>();
+    public final CompletableFuture<Void> release = new CompletableFuture<>();
 
-    static List<NodeId> nodes(int... numbers) {
+    public static List<NodeId> nodes(int... numbers) {
         return Arrays.stream(numbers).mapToObj(NodeId::new).toList();
     }
 
     /** Returns the builder of a cluster with short timeouts. */
-    TestHostClusterBuilder<Counter> on(Path root, int hosts, int groups) {
+    public TestHostClusterBuilder<Counter> on(Path root, int hosts, int groups) {
         return TestHostCluster.builder(group -> new Counter())
                 .hosts(hosts)
                 .groups(groups)
@@ -76,7 +76,7 @@ final class GroupCounters implements AutoCloseable {
     }
 
     /** Increments the counter exactly once, and returns its value. */
-    static long increment(TestHostCluster<?> hosts, int group) {
+    public static long increment(TestHostCluster<?> hosts, int group) {
         while (true) {
             try {
                 return ByteBuffer.wrap(hosts.replica(group).node().submitAndWait(INCREMENT, TIMEOUT))
@@ -89,7 +89,7 @@ final class GroupCounters implements AutoCloseable {
         }
     }
 
-    static List<String> replicaDirectories(TestHostCluster<?> hosts, int host) {
+    public static List<String> replicaDirectories(TestHostCluster<?> hosts, int host) {
         String[] names = hosts.directory(host).resolve("groups").toFile().list();
         return names == null
                 ? List.of()
@@ -99,7 +99,7 @@ final class GroupCounters implements AutoCloseable {
                         .toList();
     }
 
-    static Path replicaDirectory(TestHostCluster<?> hosts, int host, int group) {
+    public static Path replicaDirectory(TestHostCluster<?> hosts, int host, int group) {
         return hosts.host(host)
                 .group(group)
                 .orElseThrow()

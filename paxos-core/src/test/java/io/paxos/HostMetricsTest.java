@@ -68,7 +68,8 @@ class HostMetricsTest {
             assertEachNameHasOneSetOfTags(host.metrics().all());
             assertEquals(
                     "availability.pct certificate.expiry clock.problem consensus.latency consensus.latency.ms disk.free"
-                            + " frames.dropped health.reasons hostlog.paused live member.reachable proposal.rejection.rate"
+                            + " frames.dropped health.reasons hostlog.paused live member.reachable"
+                            + " proposal.rejection.rate"
                             + " ready relay.commands relay.reads tasks.failing throughput.rps witness.problem",
                     host.metrics().all().stream()
                             .filter(metric -> !metric.tags().containsKey("group"))

@@ -1,26 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.apply.GroupRules;
-import io.paxos.runtime.NodeRuntime;
+import io.paxos.internal.facade.host.HostRuntime;
+import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.group.GroupRules;
+import io.paxos.internal.node.runtime.NodeRuntime;
 
 /** Gives the tests of any package the objects behind the API types. */
-final class Internals {
+public final class Internals {
     private Internals() {}
 
-    static LocalNode localOf(PaxosNode node) {
+    public static LocalNode localOf(PaxosNode node) {
         return node.local();
     }
 
-    static NodeRuntime runtimeOf(PaxosNode node) {
+    public static NodeRuntime runtimeOf(PaxosNode node) {
         return node.local().runtime();
     }
 
-    static GroupRules rulesOf(PaxosNode node) {
+    public static GroupRules rulesOf(PaxosNode node) {
         return node.local().rules();
     }
 
-    static HostRuntime<?> runtimeOf(PaxosHost<?> host) {
+    public static HostRuntime<?> runtimeOf(PaxosHost<?> host) {
         return host.runtime();
     }
 }

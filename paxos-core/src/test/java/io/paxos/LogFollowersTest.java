@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import static io.paxos.ApiAccess.api;
 import static io.paxos.LogReaders.TIMEOUT;
+import static io.paxos.internal.facade.ApiAccess.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.LogReaders.Forgetful;
+import io.paxos.internal.facade.node.FollowerReads;
+import io.paxos.internal.facade.node.NodeLogReader;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.testing.TestCluster;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import static io.paxos.ApiAccess.api;
 import static io.paxos.LogReaders.TIMEOUT;
 import static io.paxos.LogReaders.failureOf;
 import static io.paxos.LogReaders.numbers;
@@ -9,12 +8,14 @@ import static io.paxos.LogReaders.read;
 import static io.paxos.LogReaders.texts;
 import static io.paxos.LogReaders.write;
 import static io.paxos.LogReaders.writeWithSnapshots;
+import static io.paxos.internal.facade.ApiAccess.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.LogReaders.Forgetful;
+import io.paxos.internal.facade.node.NodeLogReader;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.node.MemberChecks;
 import io.paxos.message.Frame;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.Incarnation;

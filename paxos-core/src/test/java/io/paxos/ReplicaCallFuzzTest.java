@@ -5,13 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.paxos.internal.facade.routed.CallValues;
+import io.paxos.internal.facade.routed.NodeRelayTarget;
+import io.paxos.internal.host.relay.RelayCall;
+import io.paxos.internal.host.relay.RelayTarget;
+import io.paxos.internal.host.relay.ReplicaCall;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.relay.RelayCall;
-import io.paxos.relay.RelayTarget;
-import io.paxos.relay.ReplicaCall;
 import io.paxos.testing.TestCluster;
 import java.time.Duration;
 import java.util.List;

@@ -14,18 +14,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** A reader whose reads a test answers, either one by one or with a function. */
-final class ScriptedLogReader implements LogReader {
+public final class ScriptedLogReader implements LogReader {
     private record OpenRead(Position from, CompletableFuture<LogPage> page) {}
 
     private final BlockingQueue<OpenRead> reads = new LinkedBlockingQueue<>();
     private volatile Function<Position, CompletableFuture<LogPage>> script = this::enqueue;
 
-    void answerWith(Function<Position, CompletableFuture<LogPage>> answers) {
+    public void answerWith(Function<Position, CompletableFuture<LogPage>> answers) {
         script = answers;
     }
 
     /** Waits for the next read, checks its position, and returns its future. */
-    CompletableFuture<LogPage> awaitRead(Position from) throws InterruptedException {
+    public CompletableFuture<LogPage> awaitRead(Position from) throws InterruptedException {
         OpenRead read = reads.poll(Eventually.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         assertNotNull(read, "no read from " + from);
         assertEquals(from, read.from());
@@ -33,7 +33,7 @@ final class ScriptedLogReader implements LogReader {
     }
 
     /** Returns the number of reads that {@link #awaitRead} has not returned. */
-    int newReads() {
+    public int newReads() {
         return reads.size();
     }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.backup.RestoreWriter;
+import io.paxos.internal.facade.backup.DirectoryBackups;
+import io.paxos.internal.node.backup.RestoreWriter;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.storage.Storage;

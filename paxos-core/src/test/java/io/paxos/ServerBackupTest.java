@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.host.placement.PlacementCodec;
+import io.paxos.internal.host.placement.Plan;
 import io.paxos.journal.JournalInspection;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
-import io.paxos.placement.PlacementCodec;
-import io.paxos.placement.Plan;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
 import java.io.IOException;

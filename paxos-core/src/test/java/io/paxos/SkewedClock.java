@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.runtime.WallClock;
-import io.paxos.time.TimeSource;
+import io.paxos.internal.node.runtime.WallClock;
+import io.paxos.internal.node.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 

@@ -8,7 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.backup.RestoreSource;
+import io.paxos.internal.facade.host.HostDirectory;
+import io.paxos.internal.host.backup.RestoreSource;
 import io.paxos.model.HashSlotRange;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;

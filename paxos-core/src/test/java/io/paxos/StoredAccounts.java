@@ -21,21 +21,21 @@ import java.util.Map;
  *   ACCOUNT AMOUNT TARGET COUNT    pays the amount to the target in each of COUNT large messages
  * </pre>
  */
-enum StoredAccounts {
+public enum StoredAccounts {
     ROCKS,
     SQLITE;
 
-    static final Codecs<String, Long, String, Long> CODECS = Codecs.of(Codec.STRING, Codec.LONG);
+    public static final Codecs<String, Long, String, Long> CODECS = Codecs.of(Codec.STRING, Codec.LONG);
 
     /** Fourteen commands with five messages each fill an outbox. */
     private static final String PADDING = " ".repeat(240_000);
 
     /** @param beforeTrial runs whenever a check tries a command */
-    StateMachine create(Runnable beforeTrial) {
+    public StateMachine create(Runnable beforeTrial) {
         return this == ROCKS ? new InRocks(beforeTrial) : new InSqlite(beforeTrial);
     }
 
-    static String accountOf(String command) {
+    public static String accountOf(String command) {
         return command.substring(0, command.indexOf(' '));
     }
 

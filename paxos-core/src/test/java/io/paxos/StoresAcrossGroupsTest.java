@@ -4,7 +4,7 @@ package io.paxos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.paxos.exchange.ExchangeStatus;
+import io.paxos.internal.group.exchange.ExchangeStatus;
 import io.paxos.model.HashSlotRange;
 import io.paxos.simulation.StateMachineCheck;
 import io.paxos.testing.TestHostCluster;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.apply.Application;
+import io.paxos.internal.facade.node.StateMachineAdapter;
+import io.paxos.internal.node.apply.Application;
 import io.paxos.model.Entry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

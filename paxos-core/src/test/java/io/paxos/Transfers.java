@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /** Fills some {@link Accounts}, and moves money between them until it is closed. */
-final class Transfers implements AutoCloseable {
+public final class Transfers implements AutoCloseable {
     static final List<String> ACCOUNTS =
             IntStream.range(0, 24).mapToObj(number -> "account" + number).toList();
-    static final long TOTAL = 1_000_000L * ACCOUNTS.size();
+    public static final long TOTAL = 1_000_000L * ACCOUNTS.size();
 
     private static final int LANES = 4;
 
@@ -26,7 +26,7 @@ final class Transfers implements AutoCloseable {
     private final CountDownLatch lanes = new CountDownLatch(LANES);
     private volatile boolean isClosed;
 
-    Transfers(PaxosHost<?> host, boolean hasMessages) {
+    public Transfers(PaxosHost<?> host, boolean hasMessages) {
         this.host = host;
         this.hasMessages = hasMessages;
         Transaction opening = host.transaction();
@@ -55,7 +55,7 @@ final class Transfers implements AutoCloseable {
     }
 
     /** Returns how many transfers have ended. */
-    int count() {
+    public int count() {
         return begun.get() - LANES;
     }
 

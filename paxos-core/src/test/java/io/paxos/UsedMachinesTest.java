@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.instance.UsedMachines;
+import io.paxos.internal.base.jvm.UsedMachines;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.CounterWorkload;

@@ -61,7 +61,7 @@ class WitnessHostTest {
 
     /** Returns the warnings of the replicas of groups 3 and 4 on n3. Other tests may run at the same time. */
     private static List<String> warningsOfStartsDuring(Executable action) {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.paxos.runtime.StartupReporter");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.paxos.internal.node.runtime.report.StartupReporter");
         ListAppender<ILoggingEvent> events = new ListAppender<>();
         events.start();
         logger.addAppender(events);

@@ -2,7 +2,7 @@
 package io.paxos.consumer;
 
 import io.paxos.LogPage;
-import io.paxos.callback.ConsumerThreads;
+import io.paxos.internal.node.callback.ConsumerThreads;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

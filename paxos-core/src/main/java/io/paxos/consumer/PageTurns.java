@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.consumer;
 
-import io.paxos.callback.ConsumerThreads;
+import io.paxos.internal.node.callback.ConsumerThreads;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

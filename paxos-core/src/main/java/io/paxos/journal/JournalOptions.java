@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.Internal;
-import io.paxos.model.range.AllowedRange;
 
 /**
  * Settings of a journal. Internal: applications must not depend on this class.

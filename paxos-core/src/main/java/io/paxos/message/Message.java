@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.message;
 
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.Ballot;
 import io.paxos.model.Command;
 import io.paxos.model.CommitTimes;
@@ -16,7 +17,6 @@ import io.paxos.model.SlotRange;
 import io.paxos.model.Slots;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
-import io.paxos.model.range.AllowedRange;
 import java.util.List;
 import java.util.OptionalLong;
 

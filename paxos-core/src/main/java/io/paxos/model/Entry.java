@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
-import io.paxos.model.emitted.EmittedEvents;
+import io.paxos.internal.base.EmittedEvents;
 import java.time.Instant;
 import java.util.List;
 

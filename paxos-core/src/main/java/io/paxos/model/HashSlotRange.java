@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
-import io.paxos.model.range.AllowedRange;
+import io.paxos.internal.base.AllowedRange;
 
 /**
  * Consecutive {@link HashSlots}.

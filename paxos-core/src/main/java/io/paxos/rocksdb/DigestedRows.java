@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.rocksdb;
 
+import io.paxos.internal.store.RowHash;
+import io.paxos.internal.store.UnusableMark;
+import io.paxos.internal.store.rocksdb.HashSlotSums;
+import io.paxos.internal.store.rocksdb.RetainedRange;
+import io.paxos.internal.store.rocksdb.RocksNative;
+import io.paxos.internal.store.rocksdb.RocksStore;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
-import io.paxos.rocksdb.engine.HashSlotSums;
-import io.paxos.rocksdb.engine.RetainedRange;
-import io.paxos.rocksdb.engine.RocksNative;
-import io.paxos.rocksdb.engine.RocksStore;
-import io.paxos.store.RowHash;
-import io.paxos.store.UnusableMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -2,12 +2,12 @@
 package io.paxos.rocksdb;
 
 import io.paxos.DiskStateMachine;
+import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.store.RunningCommand;
+import io.paxos.internal.store.rocksdb.RocksMemory;
+import io.paxos.internal.store.rocksdb.RocksStore;
 import io.paxos.model.Entry;
-import io.paxos.model.emitted.EmittedEvents;
-import io.paxos.model.range.AllowedRange;
-import io.paxos.rocksdb.engine.RocksMemory;
-import io.paxos.rocksdb.engine.RocksStore;
-import io.paxos.store.RunningCommand;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
 import io.paxos.typed.TypedStateMachine;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.rocksdb;
 
+import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.base.EventOverflow;
+import io.paxos.internal.store.RunningCommand;
 import io.paxos.model.HashSlots;
-import io.paxos.model.emitted.EmittedEvents;
-import io.paxos.model.emitted.EventOverflow;
-import io.paxos.store.RunningCommand;
 import io.paxos.typed.Codec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

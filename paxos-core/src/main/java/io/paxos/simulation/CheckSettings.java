@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.wallclock.RealTime;
+import io.paxos.internal.simulation.wallclock.RealTime;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.internal.simulation.machine.CheckSubject;
+import io.paxos.internal.simulation.machine.CheckedWorkload;
+import io.paxos.internal.simulation.machine.GeneratedWorkload;
+import io.paxos.internal.simulation.machine.MachineCallException;
+import io.paxos.internal.simulation.world.SearchBudget;
 import io.paxos.simulation.report.Recording;
 import io.paxos.simulation.report.RunReport;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.model.range.AllowedRange;
+import io.paxos.internal.base.AllowedRange;
 
 /**
  * The commands of {@link PaxosVariant#EPAXOS} in a {@link ProtocolComparison}. The other variants order all commands,

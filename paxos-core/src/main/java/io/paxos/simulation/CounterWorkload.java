@@ -2,6 +2,7 @@
 package io.paxos.simulation;
 
 import io.paxos.StateMachine;
+import io.paxos.internal.simulation.client.NumberStateMachine;
 import io.paxos.simulation.check.Counter;
 import io.paxos.simulation.check.Model;
 import java.nio.ByteBuffer;

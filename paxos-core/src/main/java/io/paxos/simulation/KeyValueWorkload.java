@@ -3,8 +3,8 @@ package io.paxos.simulation;
 
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.Entry;
-import io.paxos.model.range.AllowedRange;
 import io.paxos.simulation.check.CasRegister;
 import io.paxos.simulation.check.KeyValue;
 import io.paxos.simulation.check.Model;

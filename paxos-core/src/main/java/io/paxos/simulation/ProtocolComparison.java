@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.figures.FigureWindows;
+import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.node.figures.FigureWindows;
+import io.paxos.internal.simulation.comparison.ComparisonRun;
+import io.paxos.internal.simulation.epaxos.Quorums;
+import io.paxos.internal.simulation.synod.FastVotes;
 import io.paxos.model.QuorumSystem;
-import io.paxos.model.range.AllowedRange;
-import io.paxos.simulation.epaxos.Quorums;
 import io.paxos.simulation.property.Property;
-import io.paxos.synod.FastVotes;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

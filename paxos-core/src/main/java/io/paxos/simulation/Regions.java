@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.internal.simulation.world.RegionMap;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,6 +2,7 @@
 package io.paxos.simulation;
 
 import io.paxos.StateMachine;
+import io.paxos.internal.simulation.client.NumberStateMachine;
 import io.paxos.simulation.check.Model;
 import io.paxos.simulation.check.Register;
 import java.nio.ByteBuffer;

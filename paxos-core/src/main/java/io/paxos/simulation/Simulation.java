@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.internal.simulation.client.AdaptedWorkload;
+import io.paxos.internal.simulation.client.TemporaryStores;
+import io.paxos.internal.simulation.host.HostRun;
+import io.paxos.internal.simulation.node.LogRun;
+import io.paxos.internal.simulation.world.RunOverrides;
+import io.paxos.internal.simulation.world.SearchBudget;
 import io.paxos.model.QuorumSystem;
 import io.paxos.simulation.property.ClientsSeeOneOrder;
 import io.paxos.simulation.property.Properties;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.model.range.AllowedRange;
+import io.paxos.internal.base.AllowedRange;
 
 /**
  * The ranges for a run's random settings. The run's seed decides the cluster size, quorums, limits and faults. A value

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.SnapshotId;
-import io.paxos.model.range.AllowedRange;
 import io.paxos.storage.DirectoryTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;

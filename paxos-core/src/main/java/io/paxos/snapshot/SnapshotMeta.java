@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Internal;
 import io.paxos.model.Membership;
 import io.paxos.model.Slots;
-import io.paxos.model.range.AllowedRange;
 import org.jspecify.annotations.Nullable;
 
 /**

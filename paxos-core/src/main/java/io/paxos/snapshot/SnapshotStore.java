@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.Internal;
 import io.paxos.model.SnapshotId;
-import io.paxos.model.range.AllowedRange;
 import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
 import java.io.IOException;

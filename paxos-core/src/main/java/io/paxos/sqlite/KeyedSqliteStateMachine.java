@@ -3,11 +3,11 @@ package io.paxos.sqlite;
 
 import io.paxos.KeyedDiskStateMachine;
 import io.paxos.KeyedStateMachine;
+import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.base.EventOverflow;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import io.paxos.model.RevisedSplit;
-import io.paxos.model.emitted.EmittedEvents;
-import io.paxos.model.emitted.EventOverflow;
 import io.paxos.typed.Codecs;
 import java.io.IOException;
 import java.nio.file.Path;

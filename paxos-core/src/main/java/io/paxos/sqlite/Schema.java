@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
-import io.paxos.store.RowHash;
+import io.paxos.internal.store.RowHash;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

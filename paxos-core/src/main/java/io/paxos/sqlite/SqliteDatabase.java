@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
+import io.paxos.internal.store.UnusableMark;
 import io.paxos.model.HashSlotRange;
-import io.paxos.store.UnusableMark;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

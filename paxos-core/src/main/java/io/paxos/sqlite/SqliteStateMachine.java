@@ -2,9 +2,9 @@
 package io.paxos.sqlite;
 
 import io.paxos.DiskStateMachine;
+import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.store.RunningCommand;
 import io.paxos.model.Entry;
-import io.paxos.model.emitted.EmittedEvents;
-import io.paxos.store.RunningCommand;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
 import io.paxos.typed.TypedStateMachine;

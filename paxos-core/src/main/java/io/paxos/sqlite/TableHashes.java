@@ -4,7 +4,7 @@ package io.paxos.sqlite;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import io.paxos.store.RowHash;
+import io.paxos.internal.store.RowHash;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -7,7 +7,7 @@ import io.paxos.MembershipStatus;
 import io.paxos.NodeBuilder;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
-import io.paxos.instance.UsedMachines;
+import io.paxos.internal.base.jvm.UsedMachines;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import java.nio.file.Path;

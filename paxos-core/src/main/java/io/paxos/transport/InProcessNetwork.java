@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport;
 
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.NodeId;
-import io.paxos.model.range.AllowedRange;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;

@@ -2,9 +2,9 @@
 package io.paxos.typed;
 
 import io.paxos.Snapshot;
+import io.paxos.internal.store.RowHash;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
-import io.paxos.store.RowHash;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

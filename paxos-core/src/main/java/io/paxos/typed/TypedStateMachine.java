@@ -2,8 +2,8 @@
 package io.paxos.typed;
 
 import io.paxos.StateMachine;
+import io.paxos.internal.base.EmittedEvents;
 import io.paxos.model.Entry;
-import io.paxos.model.emitted.EmittedEvents;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.paxos.typed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paxos.model.emitted.EmittedEvents;
+import io.paxos.internal.base.EmittedEvents;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

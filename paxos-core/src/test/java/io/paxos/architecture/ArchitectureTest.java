@@ -10,10 +10,11 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.paxos.driver.Driver;
-import io.paxos.host.HostCore;
+import io.paxos.internal.host.HostCore;
+import io.paxos.internal.node.driver.Driver;
 import io.paxos.model.Ballot;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,22 +49,64 @@ class ArchitectureTest {
         rules.dependenciesPointDownwards().check(library);
     }
 
+    @Test
+    void eachOfTheFiveLayersUsesOnlyThoseBeforeIt() {
+        rules.eachLayerUsesOnlyThoseBeforeIt().check(library);
+    }
+
+    @Test
+    void onlyTheProtocolUsesTheProposerTheAcceptorAndTheLearner() {
+        rules.onlyTheProtocolUsesItsRoles().check(library);
+    }
+
+    @Test
+    void theRootPackageHoldsOnlyTheApi() {
+        assertEquals(
+                Set.of("HostSetup", "PackageAccess"),
+                topLevelTypes()
+                        .filter(type -> type.getPackageName().equals("io.paxos"))
+                        .filter(type -> !type.getModifiers().contains(JavaModifier.PUBLIC))
+                        .map(JavaClass::getSimpleName)
+                        .collect(Collectors.toSet()));
+    }
+
+    /** The two exceptions hold released types, which cannot move. */
+    @Test
+    void noOtherPackageHasMoreThanFortyFiles() {
+        Map<String, Long> sizes =
+                topLevelTypes().collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
+        sizes.values().removeIf(size -> size <= 40);
+        assertEquals(Set.of("io.paxos", "io.paxos.journal"), sizes.keySet());
+    }
+
+    private static Stream<JavaClass> topLevelTypes() {
+        return library.stream()
+                .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"));
+    }
+
     /** A second assembly would let the simulator run other code than users do. */
     @Test
     void oneClassAssemblesTheDriver() {
-        assertEquals(List.of("NodeCore"), creatorsOf(Driver.class.getName()));
+        assertEquals(List.of("NodeCore"), creatorsOf(Driver.class.getSimpleName()));
     }
 
     @Test
     void oneClassAssemblesAHost() {
         for (String part : List.of("HostAgent", "HostLinks", "HostTicks", "HostLimits", "HostJournals", "TickGate")) {
-            assertEquals(List.of("HostCore"), creatorsOf("io.paxos.host." + part), part);
+            assertEquals(List.of("HostCore"), creatorsOf(part), part);
         }
-        assertEquals(List.of("HostRuntime", "SimulatedHostProcess"), creatorsOf(HostCore.class.getName()));
+        assertEquals(List.of("HostRuntime", "SimulatedHostProcess"), creatorsOf(HostCore.class.getSimpleName()));
+    }
+
+    private static JavaClass named(String simpleName) {
+        return topLevelTypes()
+                .filter(type -> type.getSimpleName().equals(simpleName))
+                .findAny()
+                .orElseThrow();
     }
 
     private static List<String> creatorsOf(String type) {
-        return library.get(type).getConstructorCallsToSelf().stream()
+        return named(type).getConstructorCallsToSelf().stream()
                 .map(call -> call.getOriginOwner().getSimpleName())
                 .sorted()
                 .toList();
@@ -72,30 +115,29 @@ class ArchitectureTest {
     /** Another kind of state must need only a policy, a keeper, and one more case in each of the two classes. */
     @Test
     void twoClassesChooseBetweenMemoryAndStore() {
-        assertEquals(Set.of("StatePolicy", "WitnessPolicy"), usersOf("driver.MemoryPolicy")); // its subclass
-        assertEquals(Set.of("StatePolicy"), usersOf("driver.WitnessPolicy"));
-        assertEquals(Set.of("StatePolicy"), usersOf("driver.StorePolicy"));
-        assertEquals(Set.of("NodeWorkers"), usersOf("node.MemoryKeeper"));
-        assertEquals(Set.of("NodeWorkers"), usersOf("node.StoreKeeper"));
-        assertEquals(Set.of("NodeWorkers", "StoreKeeper"), usersOf("apply.DiskApplication"));
-        assertEquals(Set.of("StatePolicy"), callersOf("driver.SnapshotPorts", "stateKind"));
-        assertEquals(Set.of("IterationOutput"), callersOf("node.StateKeeper", "kind"));
-        assertEquals(Set.of("TaskApplier"), callersOf("node.StateKeeper", "diskState"));
-        assertEquals(Set.of(), callersOf("node.TaskApplier", "diskState"));
+        assertEquals(Set.of("StatePolicy", "WitnessPolicy"), usersOf("MemoryPolicy")); // its subclass
+        assertEquals(Set.of("StatePolicy"), usersOf("WitnessPolicy"));
+        assertEquals(Set.of("StatePolicy"), usersOf("StorePolicy"));
+        assertEquals(Set.of("NodeWorkers"), usersOf("MemoryKeeper"));
+        assertEquals(Set.of("NodeWorkers"), usersOf("StoreKeeper"));
+        assertEquals(Set.of("NodeWorkers", "StoreKeeper"), usersOf("DiskApplication"));
+        assertEquals(Set.of("StatePolicy"), callersOf("SnapshotPorts", "stateKind"));
+        assertEquals(Set.of("IterationOutput"), callersOf("StateKeeper", "kind"));
+        assertEquals(Set.of("TaskApplier"), callersOf("StateKeeper", "diskState"));
+        assertEquals(Set.of(), callersOf("TaskApplier", "diskState"));
     }
 
     private static Set<String> usersOf(String type) {
-        return inDriverOrNode(library.get("io.paxos." + type).getDirectDependenciesToSelf().stream()
-                .map(Dependency::getOriginClass));
+        return inDriverOrNode(named(type).getDirectDependenciesToSelf().stream().map(Dependency::getOriginClass));
     }
 
     private static Set<String> callersOf(String type, String method) {
-        return inDriverOrNode(library.get("io.paxos." + type).getMethod(method).getAccessesToSelf().stream()
-                .map(JavaAccess::getOriginOwner));
+        return inDriverOrNode(
+                named(type).getMethod(method).getAccessesToSelf().stream().map(JavaAccess::getOriginOwner));
     }
 
     private static Set<String> inDriverOrNode(Stream<JavaClass> classes) {
-        return classes.filter(JavaClass.Predicates.resideInAnyPackage("io.paxos.driver", "io.paxos.node"))
+        return classes.filter(JavaClass.Predicates.resideInAnyPackage("..node.driver..", "..node.work"))
                 .map(JavaClass::getSimpleName)
                 .collect(Collectors.toSet());
     }
@@ -110,7 +152,7 @@ class ArchitectureTest {
                         "org.sqlite..",
                         "sqlite",
                         "org.rocksdb..",
-                        "rocksdb.engine")
+                        "internal.store.rocksdb")
                 .forEach((dependency, layer) -> noClasses()
                         .that()
                         .resideOutsideOfPackage("io.paxos." + layer)

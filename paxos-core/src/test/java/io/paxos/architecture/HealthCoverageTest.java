@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.architecture.SourceSites.Site;
-import io.paxos.health.MonitoredTask;
+import io.paxos.internal.base.health.MonitoredTask;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
  * appears once for each of its occurrences in the code.
  */
 class HealthCoverageTest {
-    private static final Pattern WARNING = Pattern.compile(
-            "(\\.|::)(warn|atWarn|atError)\\b|(?i:log|logger|logger\\(\\)|\\.class\\)|  )(\\.|::)error\\b|Level\\.(WARN|ERROR)");
+    private static final Pattern WARNING = Pattern.compile("(\\.|::)(warn|atWarn|atError)\\b"
+            + "|(?i:log|logger|logger\\(\\)|\\.class\\)|  )(\\.|::)error\\b|Level\\.(WARN|ERROR)");
 
     private static final Pattern BACKGROUND_TASK = Pattern.compile(String.join(
             "|",

@@ -33,6 +33,14 @@ final class LayerRules {
                 .allowEmptyShould(true);
     }
 
+    ArchRule eachLayerUsesOnlyThoseBeforeIt() {
+        return classes().that(areIn("the library", Set.of())).should(layers.useNoHigherLayer());
+    }
+
+    ArchRule onlyTheProtocolUsesItsRoles() {
+        return classes().that(areIn("the library", Set.of())).should(layers.leaveTheRolesToTheProtocol());
+    }
+
     ArchRule pureLayersArePure() {
         return classes()
                 .that(areIn("a pure layer", LayerTable.PURE))
@@ -50,7 +58,9 @@ final class LayerRules {
 
     ArchRule driverUsesNoThreadClockOrIo() {
         return classes()
-                .that(areIn("node, driver, apply or host", Set.of("node", "driver", "apply", "host")))
+                .that(areIn(
+                        "a node or host without threads",
+                        LayerTable.names("node.work node.driver node.apply group host host.link")))
                 .should(BannedApis.useNone(
                         BannedApis.THREADS_BUT_FUTURES,
                         BannedApis.CLOCKS,
@@ -63,7 +73,9 @@ final class LayerRules {
 
     ArchRule onlyTheRuntimeHasThreadsAndAClock() {
         return classes()
-                .that(areOutside("the runtime", Set.of("runtime", "callback", "wallclock", "testing")))
+                .that(areOutside(
+                        "the runtime",
+                        LayerTable.names("node.runtime host.runtime node.callback simulation.wallclock testing")))
                 .should(BannedApis.useNone(BannedApis.NEW_THREADS, BannedApis.CLOCKS))
                 .allowEmptyShould(true);
     }
@@ -71,12 +83,12 @@ final class LayerRules {
     /** Only the parts of {@code StateMachineCheck} that are outside a simulated run may use real time. */
     ArchRule simulatedRunsUseNoRealTime() {
         return noClasses()
-                .that(areOutside("wallclock", Set.of("wallclock")))
+                .that(areOutside("wallclock", Set.of("simulation.wallclock")))
                 .and()
                 .haveNameNotMatching(
                         ".*\\.(StateMachineCheck|Check(Settings|Progress)|ClockShiftAgent|OtherJvm(s|Main))(\\$.*)?")
                 .should()
-                .dependOnClassesThat(areIn("wallclock", Set.of("wallclock")));
+                .dependOnClassesThat(areIn("wallclock", Set.of("simulation.wallclock")));
     }
 
     /** Only the check of a store's {@code flush} and {@code checkpoint} has a second thread. */
@@ -86,18 +98,18 @@ final class LayerRules {
                 .and()
                 .doNotHaveSimpleName("StoreUnderTest")
                 .should()
-                .dependOnClassesThat(areIn("callback", Set.of("callback")));
+                .dependOnClassesThat(areIn("callback", Set.of("node.callback")));
     }
 
     ArchRule realTimeNeedsNoThread() {
         return classes()
-                .that(areIn("wallclock", Set.of("wallclock")))
+                .that(areIn("wallclock", Set.of("simulation.wallclock")))
                 .should(BannedApis.useNone(BannedApis.NEW_THREADS));
     }
 
     ArchRule hostApplicationsSeeNoTypeOfOurDependencies() {
         return classes()
-                .that(areIn("the root package", Set.of(LayerTable.HOST)))
+                .that(areIn("the root package", Set.of(LayerTable.API)))
                 .should(mentionNoDependencyInSignatures())
                 .allowEmptyShould(true);
     }

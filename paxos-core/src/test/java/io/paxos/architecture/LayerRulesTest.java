@@ -10,7 +10,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.EvaluationResult;
 import io.paxos.architecture.fixture.ShowsALogger;
 import io.paxos.architecture.fixture.ValidClass;
-import io.paxos.architecture.fixture.runtime.Engine;
+import io.paxos.architecture.fixture.node.driver.KnowsTooMuch;
+import io.paxos.architecture.fixture.node.runtime.Engine;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
@@ -26,16 +27,31 @@ class LayerRulesTest {
     @Test
     void nothingButTheRootTouchesTheRuntime() {
         assertEquals(
-                List.of("protocol must not use runtime"),
+                List.of("protocol must not use node.runtime"),
                 reasons(
                         rules.dependenciesPointDownwards(),
                         io.paxos.architecture.fixture.protocol.TouchesTheRuntime.class));
         assertEquals(
-                List.of("simulation must not use runtime"),
+                List.of("simulation must not use node.runtime"),
                 reasons(
                         rules.dependenciesPointDownwards(),
                         io.paxos.architecture.fixture.simulation.TouchesTheRuntime.class));
         assertEquals(List.of(), reasons(rules.dependenciesPointDownwards(), ValidClass.class));
+    }
+
+    @Test
+    void oneLogMustUseNeitherItsGroupNorTheApi() {
+        assertEquals(
+                Set.of("node must not use group", "node must not use (root)"),
+                Set.copyOf(reasons(rules.eachLayerUsesOnlyThoseBeforeIt(), KnowsTooMuch.class)));
+        assertEquals(List.of(), reasons(rules.eachLayerUsesOnlyThoseBeforeIt(), ValidClass.class));
+    }
+
+    @Test
+    void theDriverMustNotReachIntoARoleOfTheProtocol() {
+        assertEquals(
+                List.of("node.driver must not use protocol.acceptor"),
+                reasons(rules.onlyTheProtocolUsesItsRoles(), KnowsTooMuch.class));
     }
 
     @Test
@@ -59,14 +75,14 @@ class LayerRulesTest {
         EvaluationResult result =
                 evaluate(rules.dependenciesPointDownwards(), io.paxos.architecture.fixture.elsewhere.InNoLayer.class);
         assertEquals(
-                List.of(FIXTURE + ".elsewhere.InNoLayer is in the layer elsewhere, which is not in the table"),
+                List.of(FIXTURE + ".elsewhere.InNoLayer is in the package elsewhere, which is not in the table"),
                 result.getFailureReport().getDetails());
     }
 
     @Test
     void everyBannedApiIsDetectedInPureLayers() throws ClassNotFoundException {
         assertEachMethodIsRefused(rules.pureLayersArePure(), FIXTURE + ".protocol.EveryBannedWord");
-        assertEachMethodIsRefused(rules.pureLayersArePure(), FIXTURE + ".session.client.ReadsTheClock");
+        assertEachMethodIsRefused(rules.pureLayersArePure(), FIXTURE + ".node.client.ReadsTheClock");
     }
 
     @Test
@@ -76,12 +92,12 @@ class LayerRulesTest {
 
     @Test
     void everyBannedApiIsDetectedInTheDriver() throws ClassNotFoundException {
-        assertEachMethodIsRefused(rules.driverUsesNoThreadClockOrIo(), FIXTURE + ".driver.EveryBannedWord");
+        assertEachMethodIsRefused(rules.driverUsesNoThreadClockOrIo(), FIXTURE + ".node.driver.EveryBannedWord");
     }
 
     @Test
     void theDriverMayHandOutFutures() throws ClassNotFoundException {
-        assertAccepted(rules.driverUsesNoThreadClockOrIo(), Class.forName(FIXTURE + ".driver.HandsOutFutures"));
+        assertAccepted(rules.driverUsesNoThreadClockOrIo(), Class.forName(FIXTURE + ".node.driver.HandsOutFutures"));
     }
 
     @Test

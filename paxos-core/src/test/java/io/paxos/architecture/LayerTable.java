@@ -11,131 +11,129 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The allowed dependencies between layers. A layer is a package below the root, with its subpackages. Give the reason
- * for a new dependency here:
+ * The allowed dependencies between packages. Names omit {@code io.paxos} and {@code internal}. A package belongs to the
+ * <em>row</em> with the longest matching name. Give the reason for a new dependency here:
  *
  * <ul>
  *   <li>{@code simulation} uses {@code typed}, because the default model needs only the codec of the commands.
- *   <li>{@code consumer} uses {@code callback} for its own threads, so that a blocked store delays no node or client.
+ *   <li>{@code consumer} uses {@code node.callback} for its threads, so that a blocked store delays no node or client.
  *   <li>{@code typed} uses {@code store} for the hash of a row.
- *   <li>{@code rocksdb} uses {@code callback} for the thread that frees disk space after a split.
+ *   <li>{@code store.rocksdb} uses {@code node.callback} for the thread that frees disk space after a split.
  *   <li>{@code journal} uses {@code hostlog}. Groups share forces, but repair and retention stay per replica.
- *   <li>{@code host} uses {@code node} and {@code transport}, so that the simulator runs the parts that groups share.
- *   <li>{@code backup} uses {@code time} to read all groups at one time.
- *   <li>{@code beat} uses {@code driver} to read the state of each replica.
- *   <li>{@code relay} uses {@code apply} and {@code node} for the levels and the pages that it carries.
+ *   <li>{@code host} uses {@code node.work} and {@code transport}, so that the simulator runs what groups share.
+ *   <li>{@code host.link} uses {@code node.driver} to read the state of each replica.
+ *   <li>{@code host.relay} uses {@code node.apply} and {@code node.work} for the values of reads and pages.
+ *   <li>{@code testing} uses {@code facade} for the hidden members of the API types.
  * </ul>
  */
 final class LayerTable {
     /** The root package, which is the API for applications. */
-    static final String HOST = "(root)";
+    static final String API = "(root)";
 
-    /** The packages that use no clock, thread, file, socket, logger, global randomness or hash order. */
-    static final Set<String> PURE = Set.of(
-            "model",
-            "message",
-            "protocol",
-            "synod",
-            "session.client",
-            "figures",
-            "placement",
-            "relay",
-            "split",
-            "exchange",
-            "courier",
-            "time",
-            "commit.run");
+    /** The five layers. Each uses only those before it. The API types count as part of the last one. */
+    static final List<String> LAYERS = List.of("protocol", "node", "group", "host", "facade");
+
+    /** The values, formats and files below the first layer. */
+    static final Set<String> BELOW_THE_LAYERS =
+            names("base model message session journal snapshot storage hostlog transport transaction");
+
+    /** The rows that use no clock, thread, file, socket, logger, global randomness or hash order. */
+    static final Set<String> PURE = names(
+            "base model message protocol node.client node.figures node.time",
+            "group.exchange group.sender host.placement host.relay host.courier simulation.synod");
 
     private static final Map<String, Set<String>> MAY_USE = new LinkedHashMap<>();
 
     static {
-        MAY_USE.put("model", Set.of());
-        MAY_USE.put("pass", Set.of());
-        MAY_USE.put("message", Set.of("model"));
-        MAY_USE.put("protocol", Set.of("model", "message"));
-        MAY_USE.put("synod", Set.of("model"));
-        MAY_USE.put("time", Set.of("model", "message"));
-        MAY_USE.put("figures", Set.of("message"));
-        MAY_USE.put("storage", Set.of());
-        MAY_USE.put("hostlog", Set.of("model", "storage"));
-        MAY_USE.put("journal", Set.of("model", "storage", "hostlog"));
-        MAY_USE.put("snapshot", Set.of("model", "storage"));
-        MAY_USE.put("split", Set.of("model"));
-        MAY_USE.put("backup", Set.of("model", "storage", "journal", "snapshot", "split", "placement", "time"));
-        MAY_USE.put("session", Set.of("model", "split"));
-        MAY_USE.put("transport", Set.of("model", "message"));
-        MAY_USE.put("event", Set.of("model", "storage"));
-        MAY_USE.put("exchange", Set.of("model", "message", "split"));
-        MAY_USE.put("transaction", Set.of());
-        MAY_USE.put("commit", Set.of("model", "session", "exchange", "transaction"));
-        MAY_USE.put(
-                "apply",
-                Set.of("model", "message", "session", "storage", "snapshot", "event", "split", "exchange", "time"));
-        MAY_USE.put("driver", Set.of("model", "message", "protocol", "session", "transport", "apply", "split", "time"));
-        MAY_USE.put(
-                "node",
-                Set.of(
-                        "model",
-                        "message",
-                        "protocol",
-                        "session",
-                        "storage",
-                        "hostlog",
-                        "journal",
-                        "snapshot",
-                        "event",
-                        "apply",
-                        "time",
-                        "driver"));
-        // The simulator and the runtime both run the node, and do not know each other.
-        MAY_USE.put("beat", Set.of("model", "message", "protocol", "transport", "driver", "node"));
-        MAY_USE.put("placement", Set.of("model", "message", "split"));
-        MAY_USE.put("courier", Set.of("model", "session", "placement", "exchange"));
-        MAY_USE.put(
-                "relay",
-                Set.of("model", "message", "session", "apply", "node", "placement", "exchange", "courier", "commit"));
-        MAY_USE.put(
+        row("model", "base");
+        row("base", "model message");
+        row("base.jvm");
+        row("base.health");
+        row("message", "base model");
+        row("transport", "base model message");
+        row("session", "base model");
+        row("transaction");
+        row("storage");
+        row("hostlog", "base model storage");
+        row("journal", "base model storage hostlog");
+        row("snapshot", "base model storage");
+
+        row("protocol", "base model message");
+
+        row("node.time", "base model message");
+        row("node.figures", "message");
+        row("node.event", "base model storage");
+        row("node.client", "base model session");
+        row("node.backup", "base model storage journal snapshot");
+        row("node.apply", "base model message session storage snapshot node.event node.time");
+        row("node.driver", "base model message session transport protocol node.apply node.client node.time");
+        row(
+                "node.work",
+                "base model message session storage hostlog journal snapshot protocol",
+                "node.apply node.driver node.event node.time");
+        row("node.callback");
+        rowForAllAbove("node.runtime");
+
+        row("group.exchange", "base model message node.apply");
+        row("group.sender", "base model session transaction node.client node.time group.exchange");
+        row("group", "base model message storage node.apply node.time node.work group.exchange");
+
+        row("host.placement", "base model");
+        row("host.courier", "base model session node.client group.exchange host.placement");
+        row(
+                "host.relay",
+                "base model message session node.apply node.client node.work",
+                "group.exchange group.sender host.placement host.courier");
+        row("host.link", "base base.jvm model message transport protocol node.driver node.work host");
+        row(
                 "host",
-                Set.of(
-                        "model",
-                        "message",
-                        "protocol",
-                        "storage",
-                        "hostlog",
-                        "journal",
-                        "transport",
-                        "apply",
-                        "driver",
-                        "node",
-                        "pass",
-                        "beat",
-                        "relay",
-                        "split",
-                        "time",
-                        "placement"));
-        MAY_USE.put("instance", Set.of());
-        MAY_USE.put("health", Set.of());
-        Set<String> simulated = new HashSet<>(MAY_USE.keySet());
-        simulated.add(HOST);
-        MAY_USE.put("callback", Set.of());
-        simulated.add("callback"); // LayerRules keeps it out of simulated runs.
-        MAY_USE.put("runtime", Set.copyOf(MAY_USE.keySet()));
-        MAY_USE.put(HOST, Set.copyOf(MAY_USE.keySet()));
-        MAY_USE.put("wallclock", Set.of());
-        simulated.add("wallclock");
-        MAY_USE.put("store", Set.of("model", "storage"));
-        MAY_USE.put("typed", Set.of(HOST, "model", "store", "transaction"));
-        simulated.add("typed");
-        MAY_USE.put("consumer", Set.of(HOST, "model", "callback"));
-        MAY_USE.put("testing", Set.of(HOST, "model", "transport", "instance"));
-        MAY_USE.put("simulation", Set.copyOf(simulated));
-        // No layer may use this one, because Micrometer can be absent at run time.
-        MAY_USE.put("micrometer", Set.of(HOST, "model"));
-        // The same holds for java.sql and RocksDB.
-        MAY_USE.put("sqlite", Set.of(HOST, "model", "typed", "store"));
-        MAY_USE.put("rocksdb", Set.of(HOST, "model", "typed", "store", "storage", "callback"));
+                "base model message storage hostlog journal transport protocol",
+                "node.apply node.driver node.time node.work group host.placement host.relay host.link");
+        row("host.backup", "base model storage journal snapshot node.backup group.sender host.placement");
+        rowForAllAbove("host.runtime");
+
+        rowForAllAbove("facade", API);
+        rowForAllAbove(API);
+
+        // The simulator and the runtimes both run nodes and hosts, and do not know each other.
+        row("simulation.synod", "base model");
+        row("simulation.wallclock");
+        rowForAllAbove("simulation", "typed");
+        MAY_USE.get("simulation").removeAll(names("node.runtime host.runtime facade"));
+
+        row("store", "base model storage");
+        row("typed", API, "base model store transaction");
+        row("consumer", API, "base model node.callback");
+        row("testing", API, "base base.jvm model transport facade");
+
+        // No other row may use these, because Micrometer, java.sql and RocksDB can be absent at run time.
+        row("micrometer", API, "model");
+        row("sqlite", API, "base model typed store");
+        row("store.rocksdb", "base model storage store node.callback");
+        row("rocksdb", API, "base model typed store store.rocksdb");
+    }
+
+    private static void row(String name, String... mayUse) {
+        MAY_USE.put(name, names(mayUse));
+    }
+
+    private static void rowForAllAbove(String name, String... more) {
+        Set<String> mayUse = names(more);
+        mayUse.addAll(MAY_USE.keySet());
+        MAY_USE.put(name, mayUse);
+    }
+
+    /** Splits each text at its spaces. */
+    static Set<String> names(String... texts) {
+        return Stream.of(texts)
+                .flatMap(text -> Stream.of(text.split(" ", -1)))
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     private final String root;
@@ -154,46 +152,86 @@ final class LayerTable {
         return name.equals(root) || name.startsWith(root + ".");
     }
 
-    boolean isIn(JavaClass type, Set<String> layers) {
-        return contains(type)
-                && (layers.contains(layerOf(type))
-                        || layers.stream()
-                                .anyMatch(name -> type.getPackageName().equals(root + "." + name)));
+    boolean isIn(JavaClass type, Set<String> rows) {
+        return contains(type) && rows.contains(rowOf(type));
     }
 
-    String layerOf(JavaClass type) {
+    /** Returns the package of the type, in the form of the table. */
+    String packageOf(JavaClass type) {
         if (type.getName().equals(root + ".journal.Storage")) {
             return "storage"; // the released name of storage.Storage
         }
         String name = type.getPackageName();
-        return name.equals(root)
-                ? HOST
-                : List.of(name.substring(root.length() + 1).split("\\.", -1)).get(0);
+        return name.equals(root) ? API : name.substring(root.length() + 1).replaceFirst("^internal\\.", "");
     }
 
-    /** Requires that the table contains every layer, and every dependency between layers. */
+    /** Returns the type's package itself if no row matches. */
+    private String rowOf(JavaClass type) {
+        String name = packageOf(type);
+        String row = name;
+        while (!MAY_USE.containsKey(row) && row.contains(".")) {
+            row = row.substring(0, row.lastIndexOf('.'));
+        }
+        return MAY_USE.containsKey(row) ? row : name;
+    }
+
+    /** Returns the first part of the package's name, such as {@code node}. */
+    private String layerOf(JavaClass type) {
+        return packageOf(type).replaceFirst("\\..*", "");
+    }
+
+    /** Anything that is built on the API has the highest rank. */
+    private static int rankOf(String layer) {
+        int index = LAYERS.indexOf(layer.equals(API) ? "facade" : layer);
+        return index >= 0 || BELOW_THE_LAYERS.contains(layer) ? index : LAYERS.size();
+    }
+
+    /** Requires that the table has a row for every package, and allows every dependency between rows. */
     ArchCondition<JavaClass> followTheTable() {
-        return new ArchCondition<>("use only the layers that the table allows") {
+        ArchCondition<JavaClass> haveARow = new ArchCondition<>("be in the table") {
             @Override
             public void check(JavaClass type, ConditionEvents events) {
-                String from = layerOf(type);
-                Set<String> allowed = MAY_USE.get(from);
-                if (allowed == null) {
-                    events.add(SimpleConditionEvent.violated(
-                            type, type.getName() + " is in the layer " + from + ", which is not in the table"));
-                    return;
+                // A layer's own package may hold just its documentation.
+                if (!MAY_USE.containsKey(rowOf(type)) && !type.getSimpleName().equals("package-info")) {
+                    String text = type.getName() + " is in the package " + rowOf(type) + ", which is not in the table";
+                    events.add(SimpleConditionEvent.violated(type, text));
                 }
+            }
+        };
+        return haveARow.and(useOnly(
+                "the rows that the table allows", this::rowOf, (from, to) -> MAY_USE.getOrDefault(from, Set.of())
+                        .contains(to)));
+    }
+
+    /** Holds whatever the table allows, so that a new entry there cannot tie a layer to a higher one. */
+    ArchCondition<JavaClass> useNoHigherLayer() {
+        return useOnly("lower layers", this::layerOf, (from, to) -> rankOf(to) <= rankOf(from));
+    }
+
+    ArchCondition<JavaClass> leaveTheRolesToTheProtocol() {
+        return useOnly(
+                "the protocol's own package",
+                this::packageOf,
+                (from, to) -> from.startsWith("protocol") || !to.startsWith("protocol."));
+    }
+
+    private ArchCondition<JavaClass> useOnly(
+            String description, Function<JavaClass, String> nameOf, BiPredicate<String, String> mayUse) {
+        return new ArchCondition<>("use only " + description) {
+            @Override
+            public void check(JavaClass type, ConditionEvents events) {
+                String from = nameOf.apply(type);
+                Map<JavaClass, Dependency> byTarget = new LinkedHashMap<>();
                 for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
-                    JavaClass target = dependency.getTargetClass().getBaseComponentType();
-                    if (!contains(target)) {
-                        continue;
-                    }
-                    String to = layerOf(target);
-                    if (!to.equals(from) && !allowed.contains(to)) {
+                    byTarget.putIfAbsent(dependency.getTargetClass().getBaseComponentType(), dependency);
+                }
+                byTarget.forEach((target, dependency) -> {
+                    String to = contains(target) ? nameOf.apply(target) : from;
+                    if (!to.equals(from) && !mayUse.test(from, to)) {
                         events.add(SimpleConditionEvent.violated(
                                 type, from + " must not use " + to + ": " + dependency.getDescription()));
                     }
-                }
+                });
             }
         };
     }

@@ -17,9 +17,11 @@ final class SourceSites {
             "src/main/java/io",
             "../paxos-transport-netty/src/main/java/io",
             "../paxos-examples/src/main/java/io/paxos/examples/kv",
-            "../paxos-examples/src/main/java/io/paxos/examples/login");
+            "../paxos-examples/src/main/java/io/paxos/examples/login",
+            "../paxos-examples/src/main/java/io/paxos/examples/consumer",
+            "../paxos-examples/src/main/java/io/paxos/examples/demo");
 
-    private static final Pattern SKIPPED_FILE = Pattern.compile("io.paxos.(simulation|testing).");
+    private static final Pattern SKIPPED_FILE = Pattern.compile("io.paxos.(internal.)?(simulation|testing).");
     private static final Pattern NO_CODE = Pattern.compile("^\\s*($|/?\\*|//|import )");
     private static final Pattern TYPE = Pattern.compile("\\b(class|record|enum|interface) [A-Z]");
     private static final Pattern NAME = Pattern.compile("(\\w+)(\\(| =)");

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.cost;
 
-import io.paxos.driver.SubmittedCommand;
+import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.driver.command.SubmittedCommand;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
-import io.paxos.session.client.CommandOutcome;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

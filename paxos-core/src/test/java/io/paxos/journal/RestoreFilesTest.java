@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.RestoreReport;
 import io.paxos.SeededRestore;
-import io.paxos.backup.BackupWriter;
+import io.paxos.internal.node.backup.BackupWriter;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;

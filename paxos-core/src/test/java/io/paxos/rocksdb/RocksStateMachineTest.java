@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.store.rocksdb.RocksStore;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.rocksdb.engine.RocksStore;
 import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.StateMachineCheck;
 import io.paxos.typed.Codec;

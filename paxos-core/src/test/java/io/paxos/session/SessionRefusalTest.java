@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.build.GoldenFile;
+import io.paxos.internal.base.GroupRange;
 import io.paxos.model.Command;
 import io.paxos.model.Decline;
 import io.paxos.model.HashSlotRange;
@@ -13,7 +14,6 @@ import io.paxos.model.SessionId;
 import io.paxos.session.SessionResult.Status;
 import io.paxos.session.SessionTable.Fate;
 import io.paxos.session.SessionTable.Verdict;
-import io.paxos.split.GroupRange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -7,8 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
+import io.paxos.internal.simulation.client.TemporaryStores;
+import io.paxos.internal.simulation.machine.CheckProgress;
+import io.paxos.internal.simulation.machine.CheckSubject;
+import io.paxos.internal.simulation.machine.CheckedWorkload;
+import io.paxos.internal.simulation.wallclock.RealTime;
 import io.paxos.model.Entry;
-import io.paxos.wallclock.RealTime;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -26,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Each test gives {@link StateMachineCheck} a counter with one deviation, and checks the finding. */
-class CheckFindingsTest {
+public class CheckFindingsTest {
 
     private static final SimulationOptions SMALL =
             SimulationOptions.DEFAULT.withNodes(1, 3).withLoad(40, 1_500).withFaults(FaultPlan.none());
@@ -522,7 +526,7 @@ class CheckFindingsTest {
                 .warningsTo(warnings::add);
     }
 
-    static AssertionError assertFails(Executable check, String... parts) {
+    public static AssertionError assertFails(Executable check, String... parts) {
         AssertionError error = assertThrows(AssertionError.class, check);
         for (String part : parts) {
             assertTrue(error.getMessage().contains(part), error.getMessage());

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs one log with skewed and jumping clocks. {@link TransactionSimulationTest} does that for groups. */
+/** Runs one log with skewed and jumping clocks. {@code TransactionSimulationTest} does that for groups. */
 class CommitTimeSimulationTest {
     private static final Simulation<?, ?, ?> TIMED =
             Simulation.of(new KeyValueWorkload(4)).withCommitTime();

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.StateMachine;
+import io.paxos.internal.simulation.client.TemporaryStores;
+import io.paxos.internal.simulation.machine.GuardedMachine;
+import io.paxos.internal.simulation.machine.ScriptedCommand;
 import io.paxos.model.Entry;
 import io.paxos.simulation.check.Counter;
 import io.paxos.simulation.check.Model;

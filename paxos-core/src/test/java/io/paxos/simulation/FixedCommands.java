@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** Sends the given commands in turn, with one byte per character. Its model accepts every answer. */
-record FixedCommands(List<String> commands) implements Workload<String, String, String>, Model<String, String, String> {
+public record FixedCommands(List<String> commands)
+        implements Workload<String, String, String>, Model<String, String, String> {
 
     @Override
     public StateMachine newStateMachine() {

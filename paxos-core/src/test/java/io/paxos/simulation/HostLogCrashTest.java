@@ -2,6 +2,7 @@
 package io.paxos.simulation;
 
 import io.paxos.hostlog.HostLogOptions;
+import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.journal.JournalException;
 import io.paxos.journal.JournalOptions;
 import java.io.IOException;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.hostlog.HostLog;
 import io.paxos.hostlog.HostLogOptions;
+import io.paxos.internal.node.work.NodeStart;
+import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SharingJournals;
@@ -22,7 +24,6 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.Value;
-import io.paxos.node.NodeStart;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

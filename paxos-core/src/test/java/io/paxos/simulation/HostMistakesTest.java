@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import static io.paxos.placement.Placements.n;
-import static io.paxos.placement.Placements.nodes;
+import static io.paxos.internal.host.placement.Placements.n;
+import static io.paxos.internal.host.placement.Placements.nodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.host.placement.PlacementPlanner;
+import io.paxos.internal.host.placement.Plan;
+import io.paxos.internal.simulation.host.HostCluster;
+import io.paxos.internal.simulation.host.SimulatedGroup;
+import io.paxos.internal.simulation.host.SimulatedHostStorage;
+import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.model.NodeId;
-import io.paxos.placement.GroupRecord;
-import io.paxos.placement.Placement;
-import io.paxos.placement.PlacementPlanner;
-import io.paxos.placement.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -8,11 +8,11 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 
 /** Records the calls of a tree and of its files. It shows faults that have no effect on a simulated disk. */
-final class RecordingTree {
+public final class RecordingTree {
     private RecordingTree() {}
 
     /** @param calls receives the name and the first path of each call, such as {@code rename new} */
-    static DirectoryTree of(DirectoryTree tree, List<String> calls) {
+    public static DirectoryTree of(DirectoryTree tree, List<String> calls) {
         return recording(DirectoryTree.class, tree, "", calls);
     }
 

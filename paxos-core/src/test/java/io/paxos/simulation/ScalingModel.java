@@ -1,7 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.host.PlacementMembers;
+import io.paxos.internal.host.agent.PlacementMembers;
+import io.paxos.internal.host.placement.PlacementPlanner;
+import io.paxos.internal.host.placement.PlacementSettings;
+import io.paxos.internal.host.placement.Plan;
+import io.paxos.internal.host.placement.PlannedHost;
+import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.work.NodeStart;
+import io.paxos.internal.simulation.client.OperationPayload;
+import io.paxos.internal.simulation.host.HostNetwork;
+import io.paxos.internal.simulation.node.SimulatedNode;
+import io.paxos.internal.simulation.world.EventRecorder;
+import io.paxos.internal.simulation.world.RunConfig;
+import io.paxos.internal.simulation.world.RunOverrides;
+import io.paxos.internal.simulation.world.SharedHardware;
+import io.paxos.internal.simulation.world.SimulatedCluster;
+import io.paxos.internal.simulation.world.SimulatedDisk;
+import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.message.Frame;
 import io.paxos.model.Founding;
@@ -11,12 +27,6 @@ import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import io.paxos.node.NodeStart;
-import io.paxos.placement.PlacementPlanner;
-import io.paxos.placement.PlacementSettings;
-import io.paxos.placement.Plan;
-import io.paxos.placement.PlannedHost;
-import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.internal.simulation.client.SimulatedClients;
+import io.paxos.internal.simulation.node.SimulatedNode;
+import io.paxos.internal.simulation.node.SimulatedProcess;
+import io.paxos.internal.simulation.world.EventRecorder;
+import io.paxos.internal.simulation.world.RunConfig;
+import io.paxos.internal.simulation.world.RunOverrides;
+import io.paxos.internal.simulation.world.SimulatedCluster;
+import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.property.Properties;
@@ -15,17 +23,17 @@ import java.util.stream.Stream;
 /**
  * A cluster with clients whose faults a test scripts. It checks all properties, like any other run.
  */
-final class Scene {
+public final class Scene {
 
     private static final long SLICE_MICROS = 5_000;
 
-    final VirtualTimeScheduler scheduler;
+    public final VirtualTimeScheduler scheduler;
     final RunConfig config;
-    final EventRecorder recorder;
-    final SimulatedCluster cluster;
-    final SimulatedClients<?, ?> clients;
+    public final EventRecorder recorder;
+    public final SimulatedCluster cluster;
+    public final SimulatedClients<?, ?> clients;
 
-    Scene(long seed, SimulationOptions options, Workload<?, ?, ?> workload, Property... more) {
+    public Scene(long seed, SimulationOptions options, Workload<?, ?, ?> workload, Property... more) {
         this(
                 seed,
                 options,
@@ -34,7 +42,7 @@ final class Scene {
     }
 
     /** Checks only the given properties. */
-    Scene(long seed, SimulationOptions options, Workload<?, ?, ?> workload, List<Property> properties) {
+    public Scene(long seed, SimulationOptions options, Workload<?, ?, ?> workload, List<Property> properties) {
         scheduler = new VirtualTimeScheduler(seed);
         config =
                 new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"), RunOverrides.NONE);
@@ -45,16 +53,16 @@ final class Scene {
         clients.start();
     }
 
-    SimulatedNode node(int number) {
+    public SimulatedNode node(int number) {
         return cluster.node(new NodeId(number));
     }
 
-    void runMillis(long millis) {
+    public void runMillis(long millis) {
         runUntil(() -> false, millis);
     }
 
     /** Runs until the condition holds or the time has passed. Returns whether it holds. */
-    boolean runUntil(BooleanSupplier condition, long millisMax) {
+    public boolean runUntil(BooleanSupplier condition, long millisMax) {
         long deadline = scheduler.nowMicros() + 1_000 * millisMax;
         while (scheduler.nowMicros() < deadline && !recorder.hasViolation() && !condition.getAsBoolean()) {
             long slice = scheduler.nowMicros() + SLICE_MICROS;
@@ -70,7 +78,7 @@ final class Scene {
     }
 
     /** Returns whether all members are up and have applied the same slots. */
-    boolean isEqual() {
+    public boolean isEqual() {
         SimulatedProcess first = cluster.liveMembers().get(0).process();
         return first != null
                 && cluster.liveMembers().stream().allMatch(each -> {
@@ -82,7 +90,7 @@ final class Scene {
     /**
      * Ends the faults and waits until the members converge. Returns the first violation, or an empty string.
      */
-    String endedBy(long millisMax) {
+    public String endedBy(long millisMax) {
         recorder.record(new TraceEvent.FaultsEnded(scheduler.nowMicros()));
         clients.endFaults();
         cluster.nodes().forEach(SimulatedNode::start);

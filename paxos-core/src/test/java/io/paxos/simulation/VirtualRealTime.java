@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.wallclock.RealTime;
+import io.paxos.internal.simulation.wallclock.RealTime;
 
 /** A clock that advances only when the caller sleeps. */
 final class VirtualRealTime implements RealTime {

@@ -176,7 +176,8 @@ class SqliteSplitTest {
                 "CREATE VIRTUAL TABLE extra USING fts5(owner, content = '')",
                 "CREATE VIRTUAL TABLE undeclared USING fts5(text, content = missing)",
                 "CREATE VIRTUAL TABLE undeclared USING fts5(text, content = ''); CREATE TRIGGER t AFTER DELETE ON post"
-                        + " BEGIN INSERT INTO undeclared(undeclared, rowid, text) VALUES('delete', OLD.id, OLD.text); END"
+                        + " BEGIN INSERT INTO undeclared(undeclared, rowid, text) VALUES('delete',"
+                        + " OLD.id, OLD.text); END"
             })
     void obstacleCancelsTheForkButCannotFailALaterRetain(String obstacle) throws IOException {
         String message =

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.report;
 
-import io.paxos.figures.FigureValues;
-import io.paxos.figures.FigureWindows;
+import io.paxos.internal.node.figures.FigureValues;
+import io.paxos.internal.node.figures.FigureWindows;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Answer;
 import java.util.ArrayList;

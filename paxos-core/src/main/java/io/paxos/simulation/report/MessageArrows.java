@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.report;
 
-import io.paxos.figures.Markup;
+import io.paxos.internal.base.Markup;
 import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;

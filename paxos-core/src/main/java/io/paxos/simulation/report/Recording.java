@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.report;
 
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.NodeId;
-import io.paxos.model.range.AllowedRange;
 import io.paxos.simulation.property.Property;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayDeque;

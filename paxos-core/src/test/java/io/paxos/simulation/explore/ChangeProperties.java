@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.protocol.Effects;
+import io.paxos.internal.protocol.Effects.Envelope;
+import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.message.Message.Accept;
 import io.paxos.model.Ballot;
 import io.paxos.model.Command;
@@ -10,9 +13,6 @@ import io.paxos.model.Membership;
 import io.paxos.model.MembershipCommands;
 import io.paxos.model.Proposal;
 import io.paxos.model.Value;
-import io.paxos.protocol.Effects;
-import io.paxos.protocol.Effects.Envelope;
-import io.paxos.protocol.ReplicaStatus;
 import io.paxos.simulation.explore.ReplicaFact.Learnt;
 import io.paxos.simulation.explore.ReplicaFact.Prepared;
 import io.paxos.simulation.explore.ReplicaFact.Proposed;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.message.Message;
 import io.paxos.message.Message.Accept;
 import io.paxos.message.Message.CatchUpPage;
@@ -17,8 +19,6 @@ import io.paxos.model.MembershipCommands;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
-import io.paxos.protocol.Event;
-import io.paxos.protocol.ReplicaStatus;
 import io.paxos.simulation.explore.ChangePlan.Option;
 import java.util.ArrayList;
 import java.util.List;

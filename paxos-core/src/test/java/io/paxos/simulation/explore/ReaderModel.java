@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.protocol.Effects;
+import io.paxos.internal.protocol.Effects.Envelope;
+import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.LeaseTerms;
+import io.paxos.internal.protocol.Notice;
+import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.internal.protocol.Replica;
+import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Message;
 import io.paxos.model.Command;
 import io.paxos.model.Founding;
@@ -11,14 +19,6 @@ import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
-import io.paxos.protocol.Effects;
-import io.paxos.protocol.Effects.Envelope;
-import io.paxos.protocol.Event;
-import io.paxos.protocol.LeaseTerms;
-import io.paxos.protocol.Notice;
-import io.paxos.protocol.ProtocolLimits;
-import io.paxos.protocol.Replica;
-import io.paxos.protocol.Timing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

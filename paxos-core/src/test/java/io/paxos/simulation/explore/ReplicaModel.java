@@ -1,6 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.protocol.Effects;
+import io.paxos.internal.protocol.Effects.Envelope;
+import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.Event.CommandsSubmitted;
+import io.paxos.internal.protocol.Event.MessageArrived;
+import io.paxos.internal.protocol.Event.TimeIsNow;
+import io.paxos.internal.protocol.Notice;
+import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.internal.protocol.Replica;
+import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Message;
 import io.paxos.message.Message.Accept;
 import io.paxos.message.Message.Accepted;
@@ -24,17 +35,6 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
-import io.paxos.protocol.Effects;
-import io.paxos.protocol.Effects.Envelope;
-import io.paxos.protocol.Event;
-import io.paxos.protocol.Event.CommandsSubmitted;
-import io.paxos.protocol.Event.MessageArrived;
-import io.paxos.protocol.Event.TimeIsNow;
-import io.paxos.protocol.Notice;
-import io.paxos.protocol.ProtocolLimits;
-import io.paxos.protocol.Replica;
-import io.paxos.protocol.ReplicaStatus;
-import io.paxos.protocol.Timing;
 import io.paxos.simulation.explore.Move.Sent;
 import io.paxos.simulation.explore.ReplicaNode.History;
 import io.paxos.simulation.explore.ReplicaNode.Unforced;

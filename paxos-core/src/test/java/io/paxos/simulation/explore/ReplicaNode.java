@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.protocol.Effects.Envelope;
+import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.Replica;
+import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.message.Message;
 import io.paxos.message.Message.Accept;
 import io.paxos.message.Message.Accepted;
@@ -11,10 +15,6 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
-import io.paxos.protocol.Effects.Envelope;
-import io.paxos.protocol.Event;
-import io.paxos.protocol.Replica;
-import io.paxos.protocol.ReplicaStatus;
 import java.util.Arrays;
 import java.util.List;
 

@@ -35,11 +35,11 @@ import java.util.SplittableRandom;
 final class StateBytes {
     /** The qualified names of the omitted fields. */
     static final Set<String> LEFT_OUT = Set.of(
-            "io.paxos.protocol.CatchUp.otherBytes",
-            "io.paxos.protocol.Election.dueMillis",
-            "io.paxos.protocol.Election.failuresSeen",
-            "io.paxos.protocol.Proposer.failures",
-            "io.paxos.protocol.ElectionBackoff.failures");
+            "io.paxos.internal.protocol.learner.CatchUp.otherBytes",
+            "io.paxos.internal.protocol.Election.dueMillis",
+            "io.paxos.internal.protocol.Election.failuresSeen",
+            "io.paxos.internal.protocol.proposer.Proposer.failures",
+            "io.paxos.internal.protocol.ElectionBackoff.failures");
 
     private static final Map<Class<?>, Field[]> FIELDS = new HashMap<>();
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.simulation.synod.Vote;
 import io.paxos.model.MemberId;
-import io.paxos.synod.Vote;
 
 /**
  * Records permanently that a member of single-decree Paxos forced a vote to its disk.

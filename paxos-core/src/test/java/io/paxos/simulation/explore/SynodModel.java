@@ -1,34 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.simulation.synod.Effects;
+import io.paxos.internal.simulation.synod.Effects.Envelope;
+import io.paxos.internal.simulation.synod.Learner;
+import io.paxos.internal.simulation.synod.Member;
+import io.paxos.internal.simulation.synod.Memory;
+import io.paxos.internal.simulation.synod.Proposer;
+import io.paxos.internal.simulation.synod.Proposer.Phase;
+import io.paxos.internal.simulation.synod.Step;
+import io.paxos.internal.simulation.synod.SynodMessage;
+import io.paxos.internal.simulation.synod.SynodMessage.Accept;
+import io.paxos.internal.simulation.synod.SynodMessage.Accepted;
+import io.paxos.internal.simulation.synod.SynodMessage.Chosen;
+import io.paxos.internal.simulation.synod.SynodMessage.Prepare;
+import io.paxos.internal.simulation.synod.SynodMessage.Promise;
+import io.paxos.internal.simulation.synod.SynodMessage.Rejected;
+import io.paxos.internal.simulation.synod.Vote;
 import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.Value;
 import io.paxos.simulation.explore.Move.Sent;
 import io.paxos.simulation.explore.SynodNode.Unforced;
-import io.paxos.synod.Effects;
-import io.paxos.synod.Effects.Envelope;
-import io.paxos.synod.Learner;
-import io.paxos.synod.Member;
-import io.paxos.synod.Memory;
-import io.paxos.synod.Proposer;
-import io.paxos.synod.Proposer.Phase;
-import io.paxos.synod.Step;
-import io.paxos.synod.SynodMessage;
-import io.paxos.synod.SynodMessage.Accept;
-import io.paxos.synod.SynodMessage.Accepted;
-import io.paxos.synod.SynodMessage.Chosen;
-import io.paxos.synod.SynodMessage.Prepare;
-import io.paxos.synod.SynodMessage.Promise;
-import io.paxos.synod.SynodMessage.Rejected;
-import io.paxos.synod.Vote;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of single-decree Paxos. The members are the real classes of {@code io.paxos.synod}, and the explorer controls
+ * A model of single-decree Paxos. The members are the real classes of {@code synod}, and the explorer controls
  * the disks and the network.
  *
  * <p>A member has three moves. It can begin an attempt with a new value at any time. Its disk can force the oldest

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.simulation.synod.SynodMessage;
+import io.paxos.internal.simulation.synod.SynodMessage.Accept;
+import io.paxos.internal.simulation.synod.SynodMessage.Accepted;
+import io.paxos.internal.simulation.synod.SynodMessage.Chosen;
+import io.paxos.internal.simulation.synod.SynodMessage.Prepare;
+import io.paxos.internal.simulation.synod.SynodMessage.Promise;
+import io.paxos.internal.simulation.synod.SynodMessage.Rejected;
+import io.paxos.internal.simulation.synod.Vote;
 import io.paxos.model.Value;
-import io.paxos.synod.SynodMessage;
-import io.paxos.synod.SynodMessage.Accept;
-import io.paxos.synod.SynodMessage.Accepted;
-import io.paxos.synod.SynodMessage.Chosen;
-import io.paxos.synod.SynodMessage.Prepare;
-import io.paxos.synod.SynodMessage.Promise;
-import io.paxos.synod.SynodMessage.Rejected;
-import io.paxos.synod.Vote;
 import java.nio.charset.StandardCharsets;
 
 /** Formats messages for counterexamples. */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
-import io.paxos.driver.TrimLimits;
+import io.paxos.internal.node.driver.member.TrimLimits;
+import io.paxos.internal.protocol.Event;
 import io.paxos.message.Message;
 import io.paxos.message.Message.CatchUpPage;
 import io.paxos.message.Message.DurableProgress;
@@ -11,7 +12,6 @@ import io.paxos.model.MemberId;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
-import io.paxos.protocol.Event;
 import io.paxos.simulation.explore.Move.Sent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -6,8 +6,8 @@ import java.util.List;
 /** Bugs of the acceptor and of the learner. */
 final class AcceptorMutants {
 
-    private static final String ACCEPTOR = "protocol/Acceptor";
-    private static final String LEARNER = "protocol/Learner";
+    private static final String ACCEPTOR = "acceptor/Acceptor";
+    private static final String LEARNER = "learner/Learner";
     private static final String ONLY_ONE_KNEW =
             "the only member that knows a chosen value must lose it and then lead: one run in thousands";
 
@@ -41,57 +41,52 @@ final class AcceptorMutants {
                                 "ballot.equals(promised) && (attempt == 0 || attempt == prepare.attempt());",
                                 "ballot.equals(promised);")
                         .caughtBy(
-                                "io.paxos.protocol.AcceptorTest#anotherAttemptAtTheSameBallotIsRefused",
+                                "acceptor/AcceptorTest#anotherAttemptAtTheSameBallotIsRefused",
                                 "a correct proposer never reuses a ballot; ballot-reused-after-restart covers one"
                                         + " that does"),
                 Mutant.of("forgotten-vote-counted", "S20", "a proposer counts a promise that omits a known vote")
-                        .in("protocol/RollbackDetector", "return !forgot;", "return true;")
+                        .in("RollbackDetector", "return !forgot;", "return true;")
                         .caughtBy(
-                                "io.paxos.protocol.RollbackDetectorTest#aPromiseWithoutAVoteThatWasSeenDoesNotCount",
+                                "RollbackDetectorTest#aPromiseWithoutAVoteThatWasSeenDoesNotCount",
                                 "by default, no run restores a directory from a backup"),
                 Mutant.of(
                                 "founded-by-a-majority",
                                 "S18",
                                 "a majority suffices to activate a founding, so two can be activated")
                         .in(
-                                "protocol/FoundingAgreement",
+                                "FoundingAgreement",
                                 "if (confirmed.size() == mine.membership().voters().size() && !activated) {",
                                 "if (2 * confirmed.size() > mine.membership().voters().size() && !activated) {")
                         .caughtBy(
-                                "io.paxos.protocol.FoundingCounterExampleTest#"
-                                        + "aFounderThatIsWipedDoesNotFoundASecondMajority",
+                                "FoundingCounterExampleTest#aFounderThatIsWipedDoesNotFoundASecondMajority",
                                 "no run loses a directory before the founding is complete"),
                 Mutant.of("late-comer-believed", "S18", "a member confirms the activation to a wiped member")
-                        .in(
-                                "protocol/FoundingAgreement",
-                                "if (ofThisFounding) {",
-                                "if (plan.voters().contains(from.node())) {")
+                        .in("FoundingAgreement", "if (ofThisFounding) {", "if (plan.voters().contains(from.node())) {")
                         .caughtBy(
-                                "io.paxos.protocol.FoundingAgreementTest#aWipedMemberIsRefusedByTheActivated",
+                                "FoundingAgreementTest#aWipedMemberIsRefusedByTheActivated",
                                 "the wiped member lacks the founding, so it ignores the confirmation"),
                 Mutant.of("vote-without-membership", "S18", "messages of a non-voter count like those of a voter")
-                        .in("protocol/VotingReplica", "if (memberships.isVoter(from)) {", "if (!from.isNone()) {")
+                        .in("VotingReplica", "if (memberships.isVoter(from)) {", "if (!from.isNone()) {")
                         .caughtBy(
-                                "io.paxos.protocol.NonVotingReplicaTest#"
-                                        + "voterIgnoresConsensusMessagesFromANonVotingReplica",
+                                "NonVotingReplicaTest#voterIgnoresConsensusMessagesFromANonVotingReplica",
                                 "a non-voter sends no such messages while the members are fixed"),
                 Mutant.of(
                                 "activation-of-a-follower-lost",
                                 "S18",
                                 "a non-voter that crashed before its activation never activates")
                         .in(
-                                "protocol/NonVotingReplica",
+                                "NonVotingReplica",
                                 "if (!activated) { // a crash may have left only the adoption on disk",
                                 "if (!activated && remembersNothing) {")
                         .in(
-                                "protocol/NonVotingReplica",
+                                "NonVotingReplica",
                                 "if (founding == null) { founding = theirs;",
                                 "boolean remembersNothing = founding == null; if (founding == null) { founding ="
                                         + " theirs;")
                         .thatStalls(),
                 Mutant.of("vote-kept-by-rejoining", "S18", "a rejoining node continues as a voter")
                         .in(
-                                "protocol/Replica",
+                                "Replica",
                                 "if (!startsAsVoter(remembered, plan)) {",
                                 "if (plan.isLearner(remembered.self().node())) {")
                         .thatStalls(),
@@ -106,30 +101,22 @@ final class AcceptorMutants {
                                 "(chosen != null ? reportedChosen : reportedVotes).add(reported);",
                                 "if (chosen == null) { reportedVotes.add(reported); }")
                         .caughtBy(
-                                "io.paxos.protocol.AcceptorTest#theChosenValueIsReportedAndNotTheVote",
+                                "acceptor/AcceptorTest#theChosenValueIsReportedAndNotTheVote",
                                 "only one seed in hundreds shows it"),
                 Mutant.of("lost-values-reported-free", "S9", "a promise reports slots with lost values as empty")
                         .in(ACCEPTOR, "clipped.add(new SlotRange(firstUnservable,", "new SlotRange(firstUnservable,")
                         .in(ACCEPTOR, "Math.min(learner.knownChosen(), covered.last())));", "covered.last());")
-                        .caughtBy(
-                                "io.paxos.protocol.LostValueRepairTest#promisedPrefixEndsBeforeTheFirstLostValue",
-                                ONLY_ONE_KNEW),
+                        .caughtBy("LostValueRepairTest#promisedPrefixEndsBeforeTheFirstLostValue", ONLY_ONE_KNEW),
                 Mutant.of("lost-values-vouched-for", "S10", "the chosen prefix of a promise includes lost values")
-                        .in(
-                                "protocol/LostValues",
-                                "return firstLost == 0 ? knownChosen : firstLost - 1;",
-                                "return knownChosen;")
-                        .caughtBy(
-                                "io.paxos.protocol.LostValueRepairTest#promisedPrefixEndsBeforeTheFirstLostValue",
-                                ONLY_ONE_KNEW),
+                        .in("LostValues", "return firstLost == 0 ? knownChosen : firstLost - 1;", "return knownChosen;")
+                        .caughtBy("LostValueRepairTest#promisedPrefixEndsBeforeTheFirstLostValue", ONLY_ONE_KNEW),
                 Mutant.of(
                                 "leads-without-what-others-need",
                                 "S10",
                                 "a leader keeps leading although it lost a value that others need")
-                        .in("protocol/LostValueRepair", "health.setBlocksOthers(true);", "")
+                        .in("LostValueRepair", "health.setBlocksOthers(true);", "")
                         .caughtBy(
-                                "io.paxos.protocol.LostValueRepairTest#"
-                                        + "leaderTransfersLeadershipWhenALaggingMemberNeedsItsLostValue",
+                                "LostValueRepairTest#leaderTransfersLeadershipWhenALaggingMemberNeedsItsLostValue",
                                 ONLY_ONE_KNEW),
                 Mutant.of("page-says-nothing-above", "P6", "the first page of a promise claims to cover all slots")
                         .in(ACCEPTOR, "last = lastReported;", "last = Slots.MAX;"),
@@ -145,11 +132,11 @@ final class AcceptorMutants {
                                 "P5",
                                 "the known-chosen mark reaches the disk before the value it covers")
                         .in(
-                                "protocol/EffectsBuilder",
+                                "EffectsBuilder",
                                 "writes.add(write);",
                                 "writes.add(write instanceof DurableRecord.KnownChosen ? 0 : writes.size(), write);")
                         .caughtBy(
-                                "io.paxos.protocol.CatchUpTest#aPageIsLearntWrittenAndFollowedByTheNextRequest",
+                                "CatchUpTest#aPageIsLearntWrittenAndFollowedByTheNextRequest",
                                 "a node repairs a missing value, and older votes are rare"),
                 Mutant.of("mark-runs-ahead", "P5", "the known-chosen mark covers one slot more than is known")
                         .in(
@@ -164,16 +151,16 @@ final class AcceptorMutants {
                                 """),
                 Mutant.of("catch-up-serves-votes", "P5", "catch-up is answered with votes that are not known chosen")
                         .in(
-                                "protocol/CatchUp",
+                                "CatchUp",
                                 "long last = Math.min(slots.last(), learner.knownChosen());",
                                 "long last = slots.last();")
                         .in(
-                                "protocol/CatchUp",
+                                "CatchUp",
                                 "long last = Math.min(first + limits.pageSlotsMax() - 1,"
                                         + " peerPrefixes.getOrDefault(from, first));",
                                 "long last = first + limits.pageSlotsMax() - 1;")
                         .in(
-                                "journal/JournalReadView",
+                                "JournalReadView",
                                 "long last = Math.min(slots.last(), now.knownChosen);",
                                 "long last = slots.last();"));
     }

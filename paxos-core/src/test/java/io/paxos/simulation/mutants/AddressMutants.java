@@ -6,9 +6,9 @@ import java.util.List;
 /** Bugs that keep members from finding or admitting each other. */
 final class AddressMutants {
 
-    private static final String MEMBERS = "driver/KnownMembers";
+    private static final String MEMBERS = "KnownMembers";
     private static final String MOVE_TEST =
-            "io.paxos.driver.PendingChangesTest#addressesEnterTheLogOnlyAfterTheFirstChangeAndFollowAMove";
+            "PendingChangesTest#addressesEnterTheLogOnlyAfterTheFirstChangeAndFollowAMove";
     private static final String EXCHANGED = "the members also exchange their addresses directly";
 
     private AddressMutants() {}
@@ -29,9 +29,9 @@ final class AddressMutants {
                         .in(MEMBERS, "session.submitAddress(self.node(), ownAddress);", "")
                         .caughtBy(MOVE_TEST, EXCHANGED),
                 Mutant.of("reported-address-ignored", "M7", "a node ignores the addresses that other members report")
-                        .in("driver/KnownAddresses", "known.put(reported.node(), reported);", "")
+                        .in("KnownAddresses", "known.put(reported.node(), reported);", "")
                         .caughtBy(
-                                "io.paxos.driver.KnownAddressesTest#aLateReportDoesNotReplaceANewerAddress",
+                                "KnownAddressesTest#aLateReportDoesNotReplaceANewerAddress",
                                 "in most runs the leader reaches both moved nodes"));
     }
 }

@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 /** Bugs in the session logic of the remote client. */
 final class ClientSessionMutants {
 
-    private static final String SESSION = "session/client/ClientSession";
-    private static final String COMMANDS = "session/client/OpenCommands";
-    private static final String TEST = "io.paxos.session.client.ClientSessionTest#";
+    private static final String SESSION = "ClientSession";
+    private static final String COMMANDS = "OpenCommands";
+    private static final String TEST = "ClientSessionTest#";
     private static final String ONLY_SLOWER = "the answer timeout resends the commands too, only later";
 
     private ClientSessionMutants() {}
@@ -41,10 +41,7 @@ final class ClientSessionMutants {
                                 "client-reuses-session-id",
                                 "C3",
                                 "after an expiry, the same session id and sequences are used again")
-                        .in(
-                                "session/client/SessionOpener",
-                                "long tag = random.getAsLong();",
-                                "long tag = timeoutMillis;"),
+                        .in("SessionOpener", "long tag = random.getAsLong();", "long tag = timeoutMillis;"),
                 Mutant.of(
                                 "client-reuses-forwarded-sequence",
                                 "C5",
@@ -68,9 +65,9 @@ final class ClientSessionMutants {
                                 TEST + "resultOfAnEarlierSessionIsIgnored",
                                 "a connection delivers such results before the new session has commands"),
                 Mutant.of("client-fence-leaks", "C3", "a node forwards the commands after a rejected one")
-                        .in("session/client/RejectionFence", "sequence >= blockedFrom", "sequence == blockedFrom")
+                        .in("RejectionFence", "sequence >= blockedFrom", "sequence == blockedFrom")
                         .caughtBy(
-                                "io.paxos.session.client.RejectionFenceTest#rejectionBlocksAllLaterSequences",
+                                "RejectionFenceTest#rejectionBlocksAllLaterSequences",
                                 "the log skips them, unless a copy arrives just when its sequence is due"),
                 Mutant.of("client-ignores-gap", "C3", "commands that the log skipped are not resent")
                         .in(SESSION, "cursor.onGap(due, nowMillis);", "")

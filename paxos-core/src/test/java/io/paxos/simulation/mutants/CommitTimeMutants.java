@@ -7,10 +7,10 @@ import java.util.stream.Stream;
 /** Planted bugs in commit time, and in reads at a time. */
 final class CommitTimeMutants {
 
-    private static final String CLOCK = "time/CommitClock";
-    private static final String TIMELINE = "driver/CommitTimeline";
-    private static final String TABLES = "apply/ReplicatedTables";
-    private static final String APPLIER_TEST = "io.paxos.apply.CommitTimeApplierTest#";
+    private static final String CLOCK = "CommitClock";
+    private static final String TIMELINE = "CommitTimeline";
+    private static final String TABLES = "ReplicatedTables";
+    private static final String APPLIER_TEST = "CommitTimeApplierTest#";
 
     private CommitTimeMutants() {}
 
@@ -41,42 +41,43 @@ final class CommitTimeMutants {
                 Mutant.of("wrong-time-of-day", "M13", "a clock that the majority refuses sets the time of day")
                         .in(CLOCK, "if (isOwnConfirmed(ownMicros)) {", "if (ownMicros > 0) {")
                         .caughtBy(
-                                "io.paxos.time.ClockComparisonTest#aClockThatIsAheadDoesNotSetTheTimeOfDay",
+                                "ClockComparisonTest#aClockThatIsAheadDoesNotSetTheTimeOfDay",
                                 "only applications use the time of day"),
                 Mutant.of("restore-loses-time", "M13", "a restore revives what has expired since the backup")
-                        .in("backup/RestoreTiming", "if (ageMillis > 0) {", "if (ageMillis < 0) {")
+                        .in("RestoreTiming", "if (ageMillis > 0) {", "if (ageMillis < 0) {")
                         .caughtBy(
-                                "io.paxos.backup.RestoreTimingTest#aBackupDateFromASlowClockEndsNothingEarly",
+                                "RestoreTimingTest#aBackupDateFromASlowClockEndsNothingEarly",
                                 "simulated backups have no date"),
                 Mutant.of("readings-outlive-a-jump", "M13", "a jump of the monotonic clock shortens the commit wait")
-                        .in("time/ClockComparison", "readings.clear();", "")
+                        .in("ClockComparison", "readings.clear();", "")
                         .caughtBy(
-                                "io.paxos.time.ClockComparisonTest#aJumpOfTheMonotonicClockShortensNoCommitWait",
+                                "ClockComparisonTest#aJumpOfTheMonotonicClockShortensNoCommitWait",
                                 "it needs a jump of about a second, just before a commit"));
     }
 
     private static List<Mutant> ofGroups() {
         return List.of(
                 Mutant.of("message-without-time", "M13", "a message reaches another host without its sender's time")
-                        .in("host/HostCore", "commitClock.observe(frame.seenMicros());", "")
-                        .in("driver/DriverTime", "if (seenMicros == 0) {", "if (seenMicros >= 0) {"),
+                        .in("HostCore", "commitClock.observe(frame.seenMicros());", "")
+                        .in("DriverTime", "if (seenMicros == 0) {", "if (seenMicros >= 0) {"),
                 Mutant.of("timestamp-ignores-causes", "M13", "a leader with a slow clock dates an effect too early")
                         .in(CLOCK, "Math.max(confirmedMicros(), seen + 1);", "Math.max(confirmedMicros(), 1);"),
                 Mutant.of("timed-read-passes-lock", "M14", "a read at a time shows half a transaction")
-                        .in("exchange/ReadGuard", "(locks != null && locks.oldestOn(hashSlots) != null)", "false")
+                        .in("ReadGuard", "(locks != null && locks.oldestOn(hashSlots) != null)", "false")
                         .caughtBy(
-                                "io.paxos.JointReadTest#aLockAtTheTimeFailsAPlainReadAndDelaysAJointOne",
+                                "JointReadTest#aLockAtTheTimeFailsAPlainReadAndDelaysAJointOne",
                                 "few reads fall between the two commits of a transfer"),
                 Mutant.of("timed-read-runs-early", "M14", "a read runs before the log has reached its time")
                         .in(TIMELINE, "reads.dispatchUpTo(fedMicros);", "reads.dispatchUpTo(fedMicros + 50_000);"),
                 Mutant.of("timed-read-runs-late", "M14", "a read shows a state after its time")
-                        .in("apply/TimedReads", "commitMicros <= micros && stateSlot", "stateSlot"),
+                        .in("TimedReads", "commitMicros <= micros && stateSlot", "stateSlot"),
                 Mutant.of("backup-ignores-its-slot", "M14", "each group's backup ends at another moment")
-                        .in("backup/BackupWriter", "lastSlotMax = slot;", ""),
+                        .in("BackupWriter", "lastSlotMax = slot;", ""),
                 Mutant.of("backup-mixes-two-times", "M14", "a backup asks all groups but the first for a later time")
-                        .in("backup/BackupRun", ".read(port.slotQueries(all));", """
+                        .in("BackupRun", ".read(port.slotQueries(all));", """
                                 .read((time, left, onEnded) -> port.slotQueries(all).send(time, left, early -> {
-                                    var later = new io.paxos.time.ReadTime(time.micros() + 200_000, false);
+                                    var later = new io.paxos.internal.node.time.ReadTime(
+                                        time.micros() + 200_000, false);
                                     port.slotQueries(all).send(later, left, late -> {
                                         var mixed = new ArrayList<>(late);
                                         mixed.set(0, early.get(0));

@@ -6,10 +6,10 @@ import java.util.List;
 /** Bugs of the driver, of apply, and of sessions. */
 final class DriverMutants {
 
-    private static final String STEPS = "driver/EffectExecutor";
-    private static final String RELEASE = "driver/ReleaseQueue";
-    private static final String TABLE = "session/SessionTable";
-    private static final String CHANGES = "io.paxos.driver.PendingChangesTest#";
+    private static final String STEPS = "EffectExecutor";
+    private static final String RELEASE = "ReleaseQueue";
+    private static final String TABLE = "SessionTable";
+    private static final String CHANGES = "PendingChangesTest#";
     private static final String NO_SEED = "that test needs no seed";
 
     private DriverMutants() {}
@@ -21,45 +21,44 @@ final class DriverMutants {
                                 "C2",
                                 "a learner is not notified that its state differs from the voters'")
                         .in(
-                                "driver/DivergenceDetector",
+                                "DivergenceDetector",
                                 "here != null && message.wantsReply()",
                                 "here != null && members.history().hasVoter(from) && message.wantsReply()")
                         .caughtBy(
-                                "io.paxos.driver.DivergenceDetectorTest#onlyTheVotersOfASlotJudgeItsHashes",
+                                "DivergenceDetectorTest#onlyTheVotersOfASlotJudgeItsHashes",
                                 "simulated members do not diverge"),
                 Mutant.of("refusal-taken-for-final", "C4", "a change that still waits is reported as refused")
                         .in(
-                                "driver/PendingChanges",
+                                "PendingChanges",
                                 "if (removed) {",
                                 "outcome = new ChangeOutcome.Refused(open.reason(), \"\"); if (removed) {")
                         .caughtBy(CHANGES + "changeBetweenTheTwoStepsLeavesALearner", NO_SEED),
                 Mutant.of("done-before-complete", "M4", "a change is done as soon as it is chosen")
-                        .in("driver/PendingChanges", "current.version() > plan.finalVersion() ||", "true ||")
+                        .in("PendingChanges", "current.version() > plan.finalVersion() ||", "true ||")
                         .caughtBy(CHANGES + "forcedChangeWithoutAQuorumNamesTheMissingVoterAndIsNotDone", NO_SEED),
                 Mutant.of("other-change-taken-for-own", "C5", "any change of the version counts as success")
-                        .in("driver/PendingChanges", "!plan.isResult(result.membership())", "false")
+                        .in("PendingChanges", "!plan.isResult(result.membership())", "false")
                         .caughtBy(CHANGES + "onlyOneOfTwoChangesOfAVersionIsDone", NO_SEED),
                 Mutant.of("digest-majority-of-founding", "C2", "the founding voters judge all hashes")
-                        .in("driver/DivergenceDetector", "members.forSlot(slot)", "members.forSlot(1)")
-                        .caughtBy("io.paxos.driver.DivergenceDetectorTest#onlyTheVotersOfASlotJudgeItsHashes", NO_SEED),
+                        .in("DivergenceDetector", "members.forSlot(slot)", "members.forSlot(1)")
+                        .caughtBy("DivergenceDetectorTest#onlyTheVotersOfASlotJudgeItsHashes", NO_SEED),
                 Mutant.of("old-version-accepted", "M8", "a version without membership changes may lead")
-                        .in("driver/FrameFilter", "= history.allowsChanges();", "= false;")
+                        .in("FrameFilter", "= history.allowsChanges();", "= false;")
                         .caughtBy(
-                                "io.paxos.driver.FrameFilterTest#"
-                                        + "versionWithoutMembershipChangesCannotLeadFromFeatureLevelOne",
+                                "FrameFilterTest#versionWithoutMembershipChangesCannotLeadFromFeatureLevelOne",
                                 NO_SEED),
                 Mutant.of("pending-taken-for-in-force", "R6", "a snapshot loses the first slot of a change")
                         .in(
-                                "apply/MemberTableCodec",
+                                "MemberTableCodec",
                                 "return new MemberTable(history,",
                                 "return new MemberTable(new MembershipHistory(1, history.lastChangeSlot(),"
                                         + " history.current(), 1, history.previous()),")
-                        .caughtBy("io.paxos.apply.MemberTableTest#snapshotKeepsAChangeThatIsNotInForceYet", NO_SEED),
+                        .caughtBy("MemberTableTest#snapshotKeepsAChangeThatIsNotInForceYet", NO_SEED),
                 Mutant.of("read-age-ignores-pause", "P10", "only the driver checks the age of a read point")
-                        .in("driver/ReadScheduler", "point.expiryMillis(ageMillisMax)", "Long.MAX_VALUE")
-                        .caughtBy("io.paxos.driver.BoundedReadTest#pauseWithinAnIterationForcesANewReadPoint", NO_SEED),
+                        .in("ReadScheduler", "point.expiryMillis(ageMillisMax)", "Long.MAX_VALUE")
+                        .caughtBy("BoundedReadTest#pauseWithinAnIterationForcesANewReadPoint", NO_SEED),
                 Mutant.of("second-founding-serves", "S18", "a wiped founder keeps serving an empty cluster")
-                        .in("driver/FrameFilter", "&& !changesEnabled", "&& false")
+                        .in("FrameFilter", "&& !changesEnabled", "&& false")
                         .caughtBy(CHANGES + "wipedFounderStopsWhenItsGrownClusterContactsIt", NO_SEED),
                 Mutant.of("reply-before-force", "S1", "answers leave before the writes they reveal are forced")
                         .in(RELEASE, "if (first == null || first.writeSequence > forced) {", "if (first == null) {"),
@@ -110,15 +109,12 @@ final class DriverMutants {
                                 "held.addLast(new Held(submitted, messages));",
                                 "held.addLast(new Held(submitted == 0 ? 0 : submitted - 1, messages));"),
                 Mutant.of("older-boot-heard", "P10", "a node accepts frames from an earlier boot of a member")
-                        .in(
-                                "driver/FrameFilter",
-                                "if (known != null && frame.boot() < known) {",
-                                "if (frame.boot() < 0) {")
+                        .in("FrameFilter", "if (known != null && frame.boot() < known) {", "if (frame.boot() < 0) {")
                         .caughtBy(
-                                "io.paxos.driver.DriverTest#framesThatMustNotReachTheCoreAreDroppedAndCounted",
+                                "DriverTest#framesThatMustNotReachTheCoreAreDroppedAndCounted",
                                 "such frames reveal only durable state, so they are as harmless as any late frame"),
                 Mutant.of("apply-skips", "S23", "the apply feed skips a slot that exceeded its capacity")
-                        .in("driver/ApplyFeed", "if (proposal.slot() == nextMissing() && !reading", "if (!reading"),
+                        .in("ApplyFeed", "if (proposal.slot() == nextMissing() && !reading", "if (!reading"),
                 Mutant.of("duplicate-applied", "C3", "a duplicate command is applied again")
                         .in(
                                 TABLE,
@@ -141,33 +137,33 @@ final class DriverMutants {
                                 "if (command.boot() < session.boot) {\n            return Verdict.APPLY;\n        }\n "
                                         + "       session.activeMillis = agreedMillis;")
                         .caughtBy(
-                                "io.paxos.session.SessionTableTest#aCommandOfAnEarlierBootIsRefused",
+                                "SessionTableTest#aCommandOfAnEarlierBootIsRefused",
                                 "a command rarely stays in flight until its node has restarted"),
                 Mutant.of("digests-shared", "V7", "later slots modify a report that was already published")
                         .in(
-                                "apply/DigestRecorder",
+                                "DigestRecorder",
                                 "        if (digests.isEmpty()) {\n            return List.of();\n        }\n",
                                 "        if (digests.isEmpty()) {\n            return digests;\n        }\n")
                         .caughtBy(
-                                "io.paxos.apply.LogApplierTest#returnedReportIsNotModified",
+                                "LogApplierTest#returnedReportIsNotModified",
                                 "the race needs two threads, and the simulator has one"),
                 Mutant.of("results-of-another-boot", "C5", "callers receive the results of an earlier boot's commands")
                         .in(
-                                "apply/CommandApplier",
+                                "CommandApplier",
                                 "local != null && local.boot() == command.boot() ? local : null",
                                 "local"),
                 Mutant.of("unknown-called-refused", "C4", "a sent command is reported as refused at its deadline")
                         .in(
-                                "driver/OwnCommands",
+                                "OwnCommands",
                                 "finish(pending, NodeOutcomes.timedOut(id, boot, pending.sequence));",
                                 "finish(pending, NodeOutcomes.NO_LEADER);"),
                 Mutant.of("refused-elsewhere-forgotten", "C4", "commands that another node refused are not resent")
                         .in(
-                                "driver/NodeSession",
+                                "NodeSession",
                                 "sendAgainFrom(firstSequence);\n            pause(reason, nowMillis);",
                                 "commands.forgetSent(); cursor = commands.nextSequence();")
                         .in(
-                                "driver/OwnCommands",
+                                "OwnCommands",
                                 "boolean hasSent() {",
                                 "void forgetSent() { sent.clear(); } boolean hasSent() {")
                         .thatStalls());

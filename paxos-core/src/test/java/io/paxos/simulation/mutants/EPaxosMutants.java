@@ -7,7 +7,7 @@ import java.util.List;
 final class EPaxosMutants {
 
     private static final String RECOVERY = "RecoveryRound";
-    private static final String STEP_TEST = "io.paxos.simulation.epaxos.RecoveryRoundTest#";
+    private static final String STEP_TEST = "RecoveryRoundTest#";
     private static final String RARE = "it needs two recoveries at once, with particular majorities";
 
     private EPaxosMutants() {}
@@ -87,9 +87,7 @@ final class EPaxosMutants {
 
     private static Mutant bug(String id, String story, String file, String original, String replacement) {
         return Mutant.of(id, "M15", story)
-                .in("simulation/epaxos/" + file, original, replacement)
-                .caughtBy(
-                        "io.paxos.simulation.epaxos.EPaxosTest#randomSchedulesKeepOneOrderAndEnd",
-                        "only comparisons run it");
+                .in(file, original, replacement)
+                .caughtBy("EPaxosTest#randomSchedulesKeepOneOrderAndEnd", "only comparisons run it");
     }
 }

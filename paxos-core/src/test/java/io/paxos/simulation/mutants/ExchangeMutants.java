@@ -7,12 +7,12 @@ import java.util.stream.Stream;
 /** Bugs in messages and transactions. The package's comment states the main rules that they break. */
 final class ExchangeMutants {
 
-    private static final String TABLES = "exchange/ExchangeTables";
-    private static final String OPEN = "exchange/OpenTransaction";
-    private static final String PARTICIPANT = "exchange/Participant";
-    private static final String OUTBOX = "exchange/Outbox";
-    private static final String MESSAGE_TEST = "io.paxos.exchange.MessageTablesTest#";
-    private static final String PROGRESS_TEST = "io.paxos.exchange.ExchangeProgressTest#";
+    private static final String TABLES = "ExchangeTables";
+    private static final String OPEN = "OpenTransaction";
+    private static final String PARTICIPANT = "Participant";
+    private static final String OUTBOX = "Outbox";
+    private static final String MESSAGE_TEST = "MessageTablesTest#";
+    private static final String PROGRESS_TEST = "ExchangeProgressTest#";
 
     private ExchangeMutants() {}
 
@@ -39,10 +39,10 @@ final class ExchangeMutants {
                                 "if (!locks.isHeldBy(id)) {",
                                 "if (!locks.isHeldBy(id) && id.coordinator() != 0) {")
                         .caughtBy(
-                                "io.paxos.exchange.TransactionTablesTest#aLockOutlastsTheDecisionUntilItsPartIsApplied",
+                                "TransactionTablesTest#aLockOutlastsTheDecisionUntilItsPartIsApplied",
                                 "the commit usually shares a slot with the decision"),
                 Mutant.of("read-passes-lock", "M11", "a linearizable read shows half a transaction")
-                        .in("exchange/ReadGuard", "lock != null && lock.slot() <= firstSlot", "false"),
+                        .in("ReadGuard", "lock != null && lock.slot() <= firstSlot", "false"),
                 Mutant.of("command-passes-lock", "M11", "a command changes a key between its check and the commit")
                         .in(TABLES, "if (locks.isIdle(nowMillis)) {", "if (true) {"),
                 Mutant.of("timeout-after-commit", "M11", "a late timeout aborts a transaction that is committed")
@@ -53,7 +53,7 @@ final class ExchangeMutants {
                                         + " step = Step.PREPARE; replies.set(part, NO_VOTE); }"
                                         + " if (answered != step ||")
                         .caughtBy(
-                                "io.paxos.exchange.TransactionTablesTest#aTimeoutAfterTheDecisionToCommitIsVoid",
+                                "TransactionTablesTest#aTimeoutAfterTheDecisionToCommitIsVoid",
                                 "it needs a second courier whose timeout arrives within one round trip"),
                 Mutant.of("late-prepare-locks", "M11", "a late copy of a request locks the keys again")
                         .in(
@@ -61,19 +61,18 @@ final class ExchangeMutants {
                                 "return raiseFirstPreparable(coordinator, new",
                                 "return true | raiseFirstPreparable(coordinator, new"),
                 Mutant.of("snapshot-without-locks", "M11", "a replica that has installed a snapshot knows no lock")
-                        .in("exchange/SlotLocks", "locks.forEach(table::lock);", ""),
+                        .in("SlotLocks", "locks.forEach(table::lock);", ""),
                 Mutant.of("store-without-tape", "M11", "a store's replay loses the messages of ordinary commands")
-                        .in("apply/GroupRules", "applier.sendRecorded(position);", ""),
+                        .in("GroupRules", "applier.sendRecorded(position);", ""),
                 Mutant.of("split-ignores-locks", "M11", "a child begins without the locks of its keys")
                         .in(TABLES, "locks.oldestIn(step.ofChild().owned());", "null;"),
                 Mutant.of(
                                 "evicted-refusal",
                                 "M11",
                                 "a declined command whose result is evicted seems to have taken effect")
-                        .in("session/client/ClientSession", "first > lastDeclined", "true")
+                        .in("ClientSession", "first > lastDeclined", "true")
                         .caughtBy(
-                                "io.paxos.session.client.ClientSessionTest"
-                                        + "#aMissingResultBeforeADeclinedCommandIsUnknown",
+                                "ClientSessionTest" + "#aMissingResultBeforeADeclinedCommandIsUnknown",
                                 "no run fills the cache of results"));
     }
 
@@ -83,7 +82,7 @@ final class ExchangeMutants {
                         .in(OUTBOX, " || load() <= pressure;", ";")
                         .thatStalls(),
                 Mutant.of("failed-group-fills-table", "V15", "refused attempts for a failed group keep all others out")
-                        .in("exchange/Coordinator", "if (!isUpgraded) {", "if (true) {")
+                        .in("Coordinator", "if (!isUpgraded) {", "if (true) {")
                         .thatStalls(),
                 Mutant.of("hold-covers-all-targets", "V15", "one undeliverable message stops all messages of a child")
                         .in(TABLES, "outbox.narrowHold(hold.targets());", "")
@@ -94,7 +93,7 @@ final class ExchangeMutants {
                                 PROGRESS_TEST + "theChildOfAHeldChildWaitsOnlyForTheTargetsOfBothAncestors",
                                 "a message rarely stays unconfirmed for two splits"),
                 Mutant.of("only-the-leader-carries", "V15", "a lock stays while the leader cannot reach its group")
-                        .in("courier/Courier", "hasOverdueTargets() && !waitsUntil(nextTakeoverMillis)", "false")
+                        .in("Courier", "hasOverdueTargets() && !waitsUntil(nextTakeoverMillis)", "false")
                         .caughtBy(
                                 PROGRESS_TEST + "aFollowerEndsTheTransactionsAndMessagesOfALeaderThatIsCutOff",
                                 "every cut ends before a run demands progress"));
@@ -107,10 +106,10 @@ final class ExchangeMutants {
                 Mutant.of("message-passes-lock", "M12", "a message changes a key that a transaction has locked")
                         .in(TABLES, "locks.passOrReserve(hashSlots, machine.agreedTimeMillis()) != null", "false")
                         .caughtBy(
-                                "io.paxos.exchange.TransactionTablesTest#aMessageWaitsForTheLockOfItsKey",
+                                "TransactionTablesTest#aMessageWaitsForTheLockOfItsKey",
                                 "few messages arrive during a lock and change its outcome"),
                 Mutant.of("child-forgets-senders", "M12", "a child applies a message that its parent has applied")
-                        .in("exchange/Inbox", "child.lastToKeys.putAll(lastToKeys);", ""),
+                        .in("Inbox", "child.lastToKeys.putAll(lastToKeys);", ""),
                 Mutant.of("child-inherits-outbox", "M12", "parent and child both deliver a message")
                         .in(OUTBOX, "child.isHeld = holdsChild;", "messages.values().forEach(child::put);"),
                 Mutant.of("child-sends-early", "M12", "a key's later message overtakes one that waits in the parent")
@@ -127,7 +126,7 @@ final class ExchangeMutants {
                                 MESSAGE_TEST + "aDeliveryForOtherHashSlotsIsNotTaken",
                                 "it needs a courier that knows of a split's end before the parent does"),
                 Mutant.of("sender-without-identity", "M12", "a new group's messages look like those of an old one")
-                        .in("exchange/ExchangeCommand", "Long.compare(identity, other.identity)", "0")
+                        .in("ExchangeCommand", "Long.compare(identity, other.identity)", "0")
                         .caughtBy(
                                 MESSAGE_TEST + "aNewGroupWithTheNumberOfARestoredClustersOldGroupIsAnotherSender",
                                 "a run with transactions has no restores"),

@@ -29,7 +29,7 @@ class ExploredBugsTest {
 
     private static final Mutant OWN_VOTE = Mutant.of(
                     "own-vote-counted-at-once", "S6", "a leader counts its own vote when it casts it")
-            .in("protocol/SlotWindow", "acceptor.onAccept(acceptor.self(), accept, out);", """
+            .in("internal/protocol/proposer/SlotWindow", "acceptor.onAccept(acceptor.self(), accept, out);", """
                     acceptor.onAccept(acceptor.self(), accept, out);
                     SlotRange mine = new SlotRange(proposal.slot(), proposal.slot());
                     onAccepted(acceptor.self(), new Accepted(proposal.ballot(), mine, proposal.ballot(), 0), out);
@@ -40,21 +40,27 @@ class ExploredBugsTest {
     /** Several guards prevent this bug, so it removes them all. */
     private static final Mutant OUTLIVES_REVERSAL = Mutant.of(
                     "ballot-outlives-reversal", "M1", "a leader that skips a change and its reversal keeps its ballot")
-            .in("protocol/BallotScope", SAME_EPOCH, "&& memberships.forSlot(slot).votesLike(membership);")
-            .in("protocol/BallotScope", "!covers(knownChosen + 1);", "!covers(knownChosen + 1) || !covers(firstSlot);")
-            .in("protocol/VotingReplica", "proposer.resignIfOvertaken(out);", "")
-            .in("protocol/VotingReplica", "proposer.onSlotsSkipped();", "")
-            .in("protocol/SlotWindow", "return !learner.knows(slot) &&", "return")
-            .in("protocol/SlotWindow", "proposal.slot() > learner.knownChosen(),", "true,");
+            .in(
+                    "internal/protocol/proposer/BallotScope",
+                    SAME_EPOCH,
+                    "&& memberships.forSlot(slot).votesLike(membership);")
+            .in(
+                    "internal/protocol/proposer/BallotScope",
+                    "!covers(knownChosen + 1);",
+                    "!covers(knownChosen + 1) || !covers(firstSlot);")
+            .in("internal/protocol/VotingReplica", "proposer.resignIfOvertaken(out);", "")
+            .in("internal/protocol/VotingReplica", "proposer.onSlotsSkipped();", "")
+            .in("internal/protocol/proposer/SlotWindow", "return !learner.knows(slot) &&", "return")
+            .in("internal/protocol/proposer/SlotWindow", "proposal.slot() > learner.knownChosen(),", "true,");
 
     private static final Mutant IGNORES_VOTERS = Mutant.of(
                     "ballot-ignores-voters", "M1", "a leader keeps its ballot when other voters take over")
-            .in("protocol/BallotScope", SAME_EPOCH, ";");
+            .in("internal/protocol/proposer/BallotScope", SAME_EPOCH, ";");
 
     private static final Mutant EARLY_REPORT = Mutant.of(
                     "progress-reported-before-force", "M4", "a member reports slots that it has not forced")
             .in(
-                    "protocol/SharedState",
+                    "internal/protocol/SharedState",
                     "out.sendAfterWrites(from.node(), new DurableProgress(",
                     "out.sendNow(from.node(), new DurableProgress(");
 

@@ -6,7 +6,7 @@ import java.util.List;
 /** Planted bugs of Fast Paxos. The explorer finds two chosen values for each. */
 final class FastPaxosMutants {
 
-    private static final String EXPLORATION = "io.paxos.simulation.explore.FastExplorationTest#";
+    private static final String EXPLORATION = "FastExplorationTest#";
     private static final String REASON = "the log does not use Fast Paxos";
 
     private FastPaxosMutants() {}
@@ -14,20 +14,20 @@ final class FastPaxosMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("majority-as-fast-quorum", "P26", "a majority chooses a value in the fast ballot")
-                        .in("synod/FastVotes", "return (2 * voters - phase1) / 2 + 1;", "return voters / 2 + 1;")
+                        .in("FastVotes", "return (2 * voters - phase1) / 2 + 1;", "return voters / 2 + 1;")
                         .caughtBy(EXPLORATION + "threeAcceptorsAgree", REASON),
                 // Within one ballot, the most frequent value is safe. The bug needs votes of two ballots.
                 Mutant.of("most-votes-recovered", "P26", "recovery takes the value with the most votes of any ballot")
-                        .in("synod/FastMember", "if (vote != null && !isFast(vote.ballot())) {", "if (false) {")
+                        .in("FastMember", "if (vote != null && !isFast(vote.ballot())) {", "if (false) {")
                         .in(
-                                "synod/FastMember",
+                                "FastMember",
                                 "votes.possiblyChosen(promisers.size())",
                                 "votes.values().values().stream().max(java.util.Comparator.comparingInt("
                                         + "v -> java.util.Collections.frequency(votes.values().values(), v)))"
                                         + ".orElse(null)")
                         .caughtBy(EXPLORATION + "secondRecoveryKeepsTheValueOfTheFirst", REASON),
                 Mutant.of("two-votes-in-a-fast-ballot", "P26", "an acceptor also votes for the second fast value")
-                        .in("synod/FastMember", "earlier == null ? accept.value() : earlier.value()", "accept.value()")
+                        .in("FastMember", "earlier == null ? accept.value() : earlier.value()", "accept.value()")
                         .caughtBy(EXPLORATION + "threeAcceptorsAgree", REASON));
     }
 }

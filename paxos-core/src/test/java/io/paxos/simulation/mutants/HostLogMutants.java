@@ -6,16 +6,15 @@ import java.util.stream.Stream;
 
 /** Bugs in the host log and its replay. */
 final class HostLogMutants {
-    private static final String LOG = "hostlog/HostLog";
-    private static final String FILES = "hostlog/HostLogFiles";
-    private static final String SCAN = "hostlog/HostLogScan";
-    private static final String JOURNAL = "journal/SharingJournal";
-    private static final String JOURNALS = "journal/SharingJournals";
-    private static final String CHECKS = "journal/EntryChecks";
-    private static final String SCENES = "io.paxos.simulation.HostLogScenesTest#";
-    private static final String CRASHES =
-            "io.paxos.simulation.HostLogCrashTest#acknowledgedVotesSurviveCrashesAndFailures";
-    private static final String EQUAL = "io.paxos.simulation.EqualIncarnationsTest#";
+    private static final String LOG = "HostLog";
+    private static final String FILES = "HostLogFiles";
+    private static final String SCAN = "HostLogScan";
+    private static final String JOURNAL = "SharingJournal";
+    private static final String JOURNALS = "SharingJournals";
+    private static final String CHECKS = "EntryChecks";
+    private static final String SCENES = "HostLogScenesTest#";
+    private static final String CRASHES = "HostLogCrashTest#acknowledgedVotesSurviveCrashesAndFailures";
+    private static final String EQUAL = "EqualIncarnationsTest#";
     private static final String COLLISION = "random bits do not collide in a run";
     private static final String DAMAGE = "few runs damage the batch with a replica's last vote";
 
@@ -70,7 +69,7 @@ final class HostLogMutants {
                                 "pause(); waiting.forEach(Waiter::onForced);"),
                 Mutant.of("segment-begun-before-pieces", "S24", "a segment begins before its predecessor is forced")
                         .in(
-                                "journal/SegmentAppender",
+                                "SegmentAppender",
                                 "flushAndForce(); SegmentWriter newWriter",
                                 "unforced.forced(lastSegment); SegmentWriter newWriter"),
                 Mutant.of("replay-not-forced", "S16", "the flag is cleared before the replay is durable")
@@ -104,7 +103,7 @@ final class HostLogMutants {
                                 SCENES + "replicaThatAnEarlierReleaseKeptFlaggedInANewSegmentOpens",
                                 "a new segment clears the flag"),
                 Mutant.of("flag-outlives-segment", "S20", "a new segment hides the record of the last join")
-                        .in("journal/SegmentAppender", ".withHostLog(false, forcedRecord)", "")
+                        .in("SegmentAppender", ".withHostLog(false, forcedRecord)", "")
                         .caughtBy(SCENES + "logFromBeforeANewSegmentIsRefused", "runs copy a log only at a restart"),
                 Mutant.of("incarnation-drawn-twice", "S18", "two replicas of a witness get the same incarnation")
                         .in(JOURNALS, "|| !incarnations.tryReserve(drawn, group)", "")
@@ -118,7 +117,7 @@ final class HostLogMutants {
                 Mutant.of("unread-host-log-deleted", "S24", "a stop deletes a log that arrived after the start")
                         .in(LOG, "isEmpty() && !files.hasUnknownFile()", "isEmpty()")
                         .caughtBy(
-                                "io.paxos.host.HostLogSettlementTest#aStopKeepsALogThatWasMountedAfterTheStart",
+                                "HostLogSettlementTest#aStopKeepsALogThatWasMountedAfterTheStart",
                                 "no run mounts a disk late"),
                 Mutant.of("roll-ignored", "S9", "a damaged batch counts as empty")
                         .in(SCAN, "batch.roll().forEach(this::apply);", "")
@@ -135,7 +134,7 @@ final class HostLogMutants {
                                 SCENES + "readSeesStagedRecords",
                                 "the read is repeated, and succeeds after the next force"),
                 Mutant.of("backup-misses-pieces", "S9", "a backup misses the records in the host log")
-                        .in("journal/SettledView", "pieces = entry.pieces();", "")
+                        .in("SettledView", "pieces = entry.pieces();", "")
                         .caughtBy(
                                 SCENES + "toolsSeeStagedRecordsOrReportTheirLoss",
                                 "runs mostly restore from settled replicas"));

@@ -6,15 +6,15 @@ import java.util.List;
 
 /** Bugs in the placement and the hosts. The first six each remove one safety rule of {@code docs/protocol.md}. */
 final class HostMutants {
-    private static final String UPDATE = "placement/PlacementUpdate";
-    private static final String STEP = "host/ReplicaStep";
+    private static final String UPDATE = "PlacementUpdate";
+    private static final String STEP = "ReplicaStep";
 
     /** The demand for proof is a second defence, which hides the removal of some rules. Their bugs remove it too. */
     private static final String PROOF = "return stepIfUnlisted(placement, directory);";
 
     private static final String NO_PROOF = "return DELETE;";
-    private static final String ROUTER = "host/FrameRouter";
-    private static final String ROUTER_TEST = "io.paxos.host.FrameRouterTest#";
+    private static final String ROUTER = "FrameRouter";
+    private static final String ROUTER_TEST = "FrameRouterTest#";
 
     private HostMutants() {}
 
@@ -35,14 +35,12 @@ final class HostMutants {
                         .in(UPDATE, "group.phase() == Phase.FOUNDING && isComplete", "isComplete"),
                 Mutant.of("replica-reuses-incarnation", "S18", "a new replica has the identity of a deleted one")
                         .in(
-                                "host/LocalReplica",
-                                "work.directories().drawIncarnation(group, hashSlotGroups, random, placement.isWitness(self))",
+                                "LocalReplica",
+                                "work.directories().drawIncarnation(group, hashSlotGroups, random,"
+                                        + " placement.isWitness(self))",
                                 "new Incarnation(1_000L * group + self.number())"),
                 Mutant.of("move-based-on-own-version", "M10", "a leader with an old target promotes a dropped replica")
-                        .in(
-                                "host/MoveSteps",
-                                "Objects.requireNonNull(group.log()).settled()",
-                                "leader.history().current()")
+                        .in("MoveSteps", "Objects.requireNonNull(group.log()).settled()", "leader.history().current()")
                         .in(STEP, PROOF, NO_PROOF),
                 Mutant.of("plan-drops-a-learner", "M10", "a cancelled move drops a replica whose promotion is open")
                         .in(
@@ -54,7 +52,7 @@ final class HostMutants {
                         .in(STEP, "directory.assignment() > placement.revision()", "placement.revision() == 0"),
                 Mutant.of("older-replica-reported", "M10", "a host reports its old directory, and deletes it later")
                         .in(
-                                "host/HostReports",
+                                "HostReports",
                                 "directory != null && directory.isListedIn(group, self)",
                                 "directory != null")
                         .in(
@@ -62,28 +60,25 @@ final class HostMutants {
                                 "group == null || !directory.isListedIn(group, self)",
                                 "group == null || !group.replicas().containsKey(self)"
                                         + " || (!directory.isListedIn(group, self) && group.isAtTarget())")
-                        .in("host/ReplicaDirectory", "return votes || assignment", "return assignment")
+                        .in("ReplicaDirectory", "return votes || assignment", "return assignment")
                         .in(STEP, PROOF, NO_PROOF));
     }
 
     private static List<Mutant> sharedParts() {
         return List.of(
                 Mutant.of("sleep-outlasts-timeout", "V8", "an idle follower sleeps through its election timeout")
-                        .in("protocol/Sleep", "? election.millisUntilDue(nowMillis)", "? 60_000"),
+                        .in("Sleep", "? election.millisUntilDue(nowMillis)", "? 60_000"),
                 Mutant.of("deferred-flush-lost", "V14", "the answers to a batch of frames wait for a later flush")
-                        .in("pass/Pass", "actions.add(action);", "if (depth == 1) actions.add(action);"),
+                        .in("Pass", "actions.add(action);", "if (depth == 1) actions.add(action);"),
                 Mutant.of("bundle-mixes-groups", "S20", "a bundle delivers a message to the group of its neighbour")
                         .in(
-                                "message/BundleFields",
+                                "BundleFields",
                                 "return one.group() == other.group()",
                                 "return true || one.group() == other.group()"),
                 Mutant.of("shared-backlog-hides-leader", "V14", "the data of other groups hides a dead leader")
-                        .in("host/ReplicaTransport", "return excused;", "return peers;"),
+                        .in("ReplicaTransport", "return excused;", "return peers;"),
                 Mutant.of("copy-leaves-host-running", "S20", "a replica stops as a copy, but its host continues")
-                        .in(
-                                "host/HostCore",
-                                "ended != null && replica.hasStoppedAsCopy()",
-                                "ended != null && group < 0"));
+                        .in("HostCore", "ended != null && replica.hasStoppedAsCopy()", "ended != null && group < 0"));
     }
 
     private static List<Mutant> others() {
@@ -91,18 +86,17 @@ final class HostMutants {
                 Mutant.of("deletion-without-proof", "M10", "a host deletes every replica that its placement lacks")
                         .in(STEP, PROOF, NO_PROOF)
                         .caughtBy(
-                                "io.paxos.simulation.HostMistakesTest#"
-                                        + "abandonedHostThatStillRunsKeepsItsReplicaOfARestoredGroup",
+                                "HostMistakesTest#abandonedHostThatStillRunsKeepsItsReplicaOfARestoredGroup",
                                 "drawn restores abandon no running host, so a simulated scene does"),
                 Mutant.of("unmounted-replicas-replaced", "S18", "a host takes an empty mount point for its disk")
-                        .in("host/StartupGuard", "replica != null && replica.isReported()", "replica == null")
+                        .in("StartupGuard", "replica != null && replica.isReported()", "replica == null")
                         .caughtBy(
-                                "io.paxos.host.StartupGuardTest#hostThatHasReportedDirectoriesIsRefused",
+                                "StartupGuardTest#hostThatHasReportedDirectoriesIsRefused",
                                 "simulated hosts announce the loss of a disk"),
                 Mutant.of("state-machine-shared", "C1", "two groups change one state machine")
-                        .in("instance/UsedMachines", "mayReopen && first.equals(user)", "mayReopen")
+                        .in("UsedMachines", "mayReopen && first.equals(user)", "mayReopen")
                         .caughtBy(
-                                "io.paxos.UsedMachinesTest#onlyItsOwnUserMayReopenAStore",
+                                "UsedMachinesTest#onlyItsOwnUserMayReopenAStore",
                                 "the supplied workloads create new state machines"),
                 Mutant.of("newer-replica-deleted", "M10", "an older placement deletes a replica that has since joined")
                         .in(
@@ -110,61 +104,61 @@ final class HostMutants {
                                 "log.settled().version() >= directory.membershipVersion()",
                                 "log.settled().version() > 0")
                         .caughtBy(
-                                "io.paxos.host.ReplicaStepTest#replicaWithANewerMembershipThanThePlacementRuns",
+                                "ReplicaStepTest#replicaWithANewerMembershipThanThePlacementRuns",
                                 "the simulator never restores a directory"),
                 Mutant.of(
                                 "refused-replica-counts-as-vote",
                                 "M10",
                                 "a replacement ends, and replaces no refused replica")
-                        .in("host/ReplicaCondition", "isOrdered && isUnusable", "false")
-                        .in("host/HostReports", "!local.condition().needsProof()", "true")
+                        .in("ReplicaCondition", "isOrdered && isUnusable", "false")
+                        .in("HostReports", "!local.condition().needsProof()", "true")
                         .thatStalls(),
                 Mutant.of("incomplete-change-settled", "M10", "an old voter is deleted before the change is complete")
-                        .in("host/HostReports", "history.isComplete() && history.current()", "history.current()"),
+                        .in("HostReports", "history.isComplete() && history.current()", "history.current()"),
                 Mutant.of("unreported-directory-promoted", "M10", "a directory of an old assignment gets the vote")
-                        .in("driver/MembershipEdits", "directories.contains(directory)", "!directory.node().isNone()")
+                        .in("MembershipEdits", "directories.contains(directory)", "!directory.node().isNone()")
                         .caughtBy(
-                                "io.paxos.driver.PendingChangesTest#onlyTheNamedDirectoryGetsTheVote",
+                                "PendingChangesTest#onlyTheNamedDirectoryGetsTheVote",
                                 "about one seed in 20,000 wipes a host between its report and its promotion"),
                 Mutant.of("unnamed-directory-adopts", "S18", "a directory adopts a founding that does not name it")
                         .in(STEP, "log.founding().membership().isVoter(owner.member()) ? ADOPT : RUN", "ADOPT"),
                 Mutant.of("restore-skips-a-replica", "M9", "a host confirms a stop while its replica still runs")
-                        .in("host/HostReports", "if (local.isAbsent()) {", "if (local.group() > 0) {")
+                        .in("HostReports", "if (local.isAbsent()) {", "if (local.group() > 0) {")
                         .caughtBy(
-                                "io.paxos.simulation.HostCrashTest#aHostConfirmsAStopOnlyAfterItsReplicaIsDurablyKept",
+                                "HostCrashTest#aHostConfirmsAStopOnlyAfterItsReplicaIsDurablyKept",
                                 "the replica stops before a simulated restore ends"),
                 Mutant.of("move-ignores-holds", "M10", "a move deletes the last replica that holds a reader's entries")
-                        .in("placement/HoldCoverage", "isDead.test(voter)", "!isDead.test(voter)")
+                        .in("HoldCoverage", "isDead.test(voter)", "!isDead.test(voter)")
                         .caughtBy(
-                                "io.paxos.placement.ReplicaHoldsTest#theLastRunningVoterWithAHoldStays",
+                                "ReplicaHoldsTest#theLastRunningVoterWithAHoldStays",
                                 "a simulated reader accepts a trimmed log on another node"),
                 Mutant.of("hold-left-on-a-minority", "M10", "a move leaves one holder, whose restart loses the entries")
-                        .in("placement/HoldCoverage", "2 * copies > group.voters().size()", "copies > 0")
+                        .in("HoldCoverage", "2 * copies > group.voters().size()", "copies > 0")
                         .caughtBy(
-                                "io.paxos.placement.ReplicaHoldsTest#aMoveKeepsAHoldOnAMajority",
+                                "ReplicaHoldsTest#aMoveKeepsAHoldOnAMajority",
                                 "a simulated reader accepts a trimmed log on another node"),
                 Mutant.of(
                                 "full-holder-counts-as-dead",
                                 "M10",
                                 "a move deletes the held log of a voter with a full disk")
-                        .in("host/HostAbsences", "leader::isRunning", "leader::answers")
+                        .in("HostAbsences", "leader::isRunning", "leader::answers")
                         .caughtBy(
-                                "io.paxos.host.MoveStepsTest#holderWithAFullDiskStaysUntilItsReplicaStops",
+                                "MoveStepsTest#holderWithAFullDiskStaysUntilItsReplicaStops",
                                 "a simulated reader accepts a trimmed log on another node"),
                 Mutant.of("silent-voter-counts-as-a-copy", "M10", "a move relies on the hold of a failed replica")
-                        .in("host/MoveSteps", "leader::answers", "voter -> !absences.isDead(group.number(), voter)")
+                        .in("MoveSteps", "leader::answers", "voter -> !absences.isDead(group.number(), voter)")
                         .caughtBy(
-                                "io.paxos.host.MoveStepsTest#silentVoterIsNoCopyFromTheStartOfAMove",
+                                "MoveStepsTest#silentVoterIsNoCopyFromTheStartOfAMove",
                                 "a simulated reader accepts a trimmed log on another node"),
                 Mutant.of("rewound-hold-not-reported", "M10", "a move misses that a reader has moved back")
-                        .in("placement/ReplicaHolds", "slotOf(name) >= earlier.slotOf(name)", "slotOf(name) > 0")
+                        .in("ReplicaHolds", "slotOf(name) >= earlier.slotOf(name)", "slotOf(name) > 0")
                         .caughtBy(
-                                "io.paxos.placement.ReplicaHoldsTest#aReaderThatMovesBackIsReported",
+                                "ReplicaHoldsTest#aReaderThatMovesBackIsReported",
                                 "a simulated reader accepts a trimmed log on another node"),
                 Mutant.of("hold-covered-by-name", "M10", "a new replica's hold counts although its log begins too late")
-                        .in("placement/ReplicaHolds", "otherSlot > other.firstSlot", "otherSlot > 0")
+                        .in("ReplicaHolds", "otherSlot > other.firstSlot", "otherSlot > 0")
                         .caughtBy(
-                                "io.paxos.placement.ReplicaHoldsTest#aHoldFromTheStartOfALaterLogCoversNoReader",
+                                "ReplicaHoldsTest#aHoldFromTheStartOfALaterLogCoversNoReader",
                                 "a simulated reader accepts a trimmed log on another node"),
                 Mutant.of("frame-of-another-group", "V11", "a frame reaches the replica of another group")
                         .in(

@@ -6,11 +6,11 @@ import java.util.List;
 /** Bugs of the journal and its recovery. */
 final class JournalMutants {
 
-    private static final String LOG = "journal/RecoveredLog";
-    private static final String SCAN = "journal/SegmentScan";
-    private static final String JOURNAL = "journal/SegmentedJournal";
-    private static final String APPENDER = "journal/SegmentAppender";
-    private static final String MARKS = "journal/LogSummary";
+    private static final String LOG = "RecoveredLog";
+    private static final String SCAN = "SegmentScan";
+    private static final String JOURNAL = "SegmentedJournal";
+    private static final String APPENDER = "SegmentAppender";
+    private static final String MARKS = "LogSummary";
 
     private JournalMutants() {}
 
@@ -37,21 +37,16 @@ final class JournalMutants {
                                 "try { current.force(); } catch (IOException failed) { current.force(); }"),
                 Mutant.of("space-given-up", "S13", "a failed preallocation is not retried early in a segment")
                         .in(
-                                "journal/SegmentAllocator",
+                                "SegmentAllocator",
                                 "boolean early = currentBytes < spareThresholdBytes && !space.isShort();",
                                 "boolean early = currentBytes < spareThresholdBytes;")
                         .caughtBy(
-                                "io.paxos.journal.JournalSpaceTest#"
-                                        + "whatCouldNotBeHadOnceIsTriedAgainThoughTheSegmentIsYoungNow",
+                                "JournalSpaceTest#whatCouldNotBeHadOnceIsTriedAgainThoughTheSegmentIsYoungNow",
                                 "preallocation must fail just before the segment fills: one run in tens of thousands"),
                 Mutant.of("damage-trimmed-away", "S8", "trimming deletes the only evidence of an unknown slot")
-                        .in(
-                                "journal/SegmentTrimmer",
-                                "if (!unknownSlots.isEmpty()) {",
-                                "if (unknownSlots.contains(-1)) {")
+                        .in("SegmentTrimmer", "if (!unknownSlots.isEmpty()) {", "if (unknownSlots.contains(-1)) {")
                         .caughtBy(
-                                "io.paxos.journal.JournalDamageTest#"
-                                        + "whatIsUnknownAboveTheFloorStaysUnknownWhenTheLogIsTrimmed",
+                                "JournalDamageTest#whatIsUnknownAboveTheFloorStaysUnknownWhenTheLogIsTrimmed",
                                 "the highest vote of a segment must be damaged, the floor must rise to just below it,"
                                         + " and the node must restart"),
                 Mutant.of("page-cache-believed", "S12", "startup does not rewrite the tail that may be unforced")
@@ -61,7 +56,7 @@ final class JournalMutants {
                                 "while (!tail.isEmpty()) {")
                         .in(LOG, "tail.add(record);", "tail.add(record); indexProven();")
                         .caughtBy(
-                                "io.paxos.journal.JournalCrashTest#whatARestartAfterAFailedForceReportsIsOnTheDisk",
+                                "JournalCrashTest#whatARestartAfterAFailedForceReportsIsOnTheDisk",
                                 "a failed force, a restart and a power loss must occur with no append between them"),
                 Mutant.of("torn-tail-refused", "S8", "a torn tail is not cut: the node does not start")
                         .in(SCAN, "return at < 0 ? Proof.NONE : Proof.FORCED;", "return Proof.FORCED;")
@@ -85,12 +80,12 @@ final class JournalMutants {
                                 "return at < -1 ? Proof.FORCED : Proof.NONE;"),
                 Mutant.of("payload-not-verified", "S14", "a read does not verify the value's checksum")
                         .in(
-                                "journal/SegmentReader",
+                                "SegmentReader",
                                 "Value payload = Value.verified(bytes, header.payloadChecksum());",
                                 "Value payload = Value.of(bytes);"),
                 Mutant.of("block-begun-anew", "S9", "rewriting a block loses its earlier content")
                         .in(
-                                "journal/SegmentWriter",
+                                "SegmentWriter",
                                 "buffer.limit(end).position(whole).compact();",
                                 "buffer.clear().position(end - whole);"),
                 Mutant.of(
@@ -98,124 +93,119 @@ final class JournalMutants {
                                 "S3",
                                 "if no record of the last segment is readable, startup uses the promise in its header")
                         .in(
-                                "journal/SegmentScan",
+                                "SegmentScan",
                                 "if (place == Place.LAST) {",
                                 "if (place == Place.LAST && state == SegmentState.HEADER_DAMAGED) {")
                         .caughtBy(
-                                "io.paxos.journal.JournalDamageTest#"
-                                        + "aLastSegmentOfWhichNoRecordCanBeReadMakesTheNodeAWipedOne",
+                                "JournalDamageTest#aLastSegmentOfWhichNoRecordCanBeReadMakesTheNodeAWipedOne",
                                 "damage must destroy all records of the last segment, including a promise, but not"
                                         + " its header"),
                 Mutant.of("leftover-record-trusted", "S3", "after damage, recovery continues at a leftover record")
-                        .in("journal/SegmentReader", " && hasCurrentGeneration(window.position());", ";")
+                        .in("SegmentReader", " && hasCurrentGeneration(window.position());", ";")
                         .caughtBy(
-                                "io.paxos.journal.LeftoverRecordsTest#leftoversDoNotHideTheLossOfAPromise",
+                                "LeftoverRecordsTest#leftoversDoNotHideTheLossOfAPromise",
                                 "only the first release leaves such records"),
                 Mutant.of("spare-rename-not-forced", "S16", "a start writes records into a file that may stay a spare")
-                        .in("journal/SegmentAllocator", "if (usesSpare) {", "if (false) {")
+                        .in("SegmentAllocator", "if (usesSpare) {", "if (false) {")
                         .caughtBy(
-                                "io.paxos.journal.LeftoverRecordsTest#interruptedStartLeavesNoRecordsInASpareFile",
+                                "LeftoverRecordsTest#interruptedStartLeavesNoRecordsInASpareFile",
                                 "harm needs two crashes in a row, and then damage in the same file"),
                 Mutant.of("length-not-forced", "S16", "a direct write that extends its file is not forced")
-                        .in("storage/DirectFile", "            isLonger = true;\n", "")
+                        .in("DirectFile", "            isLonger = true;\n", "")
                         .caughtBy(
-                                "io.paxos.journal.JournalCrashTest#"
+                                "JournalCrashTest#"
                                         + "whatMadeItsSegmentLongerIsThereAfterAPowerLossThoughEachWriteWasDurable",
                                 "the simulated disk has no direct writes"),
                 Mutant.of("directory-not-forced", "S16", "the directory is not forced after a rename")
-                        .in("journal/JournalDirectory", "            storage.force();\n", ""),
+                        .in("JournalDirectory", "            storage.force();\n", ""),
                 Mutant.of("renamed-before-forced", "S16", "a file gets its final name before its content is durable")
-                        .in("journal/JournalDirectory", "            file.force();\n", ""),
+                        .in("JournalDirectory", "            file.force();\n", ""),
                 Mutant.of("lowest-ballot-read", "P5", "a read returns the slot's record with the lowest ballot")
                         .in(
-                                "journal/ChosenValueReader",
+                                "ChosenValueReader",
                                 "!other.header.ballot().isAbove(header.ballot())",
                                 "other.header.ballot().isAbove(header.ballot())"),
                 Mutant.of("lock-not-renewed", "S21", "a lock that other code in the process released stays released")
-                        .in("storage/DirectoryLock", "lockRegions(current);", "")
+                        .in("DirectoryLock", "lockRegions(current);", "")
                         .caughtBy(
-                                "io.paxos.journal.DirectoryLockTest#lockThatABackupReleasedIsTakenAgain",
+                                "DirectoryLockTest#lockThatABackupReleasedIsTakenAgain",
                                 "the simulated disk has no POSIX locks"),
                 Mutant.of(
                                 "refusal-releases-lock",
                                 "S21",
                                 "a refused node closes the lock file and so releases the lock")
-                        .in("storage/DirectoryLock", "KEPT_OPEN.put(file, opened);", "opened.close();")
+                        .in("DirectoryLock", "KEPT_OPEN.put(file, opened);", "opened.close();")
                         .caughtBy(
-                                "io.paxos.journal.DirectoryLockTest#holderWithoutAGuardKeepsItsLock",
+                                "DirectoryLockTest#holderWithoutAGuardKeepsItsLock",
                                 "the simulated disk has no POSIX locks"),
                 Mutant.of(
                                 "foreign-identity-replaced",
                                 "S21",
                                 "a node overwrites the identity that another process wrote")
-                        .in("journal/JournalDirectory", "requireOwnIdentity();", "")
+                        .in("JournalDirectory", "requireOwnIdentity();", "")
                         .caughtBy(
-                                "io.paxos.journal.DirectoryLockTest#identityOfAnotherProcessIsNotOverwritten",
+                                "DirectoryLockTest#identityOfAnotherProcessIsNotOverwritten",
                                 "simulated processes never share a directory"),
                 Mutant.of("deferred-write-reported", "S2", "a write that waits for space is reported as forced")
-                        .in("node/JournalTasks", "return deferred == null ? driver", "return true ? driver"),
+                        .in("JournalTasks", "return deferred == null ? driver", "return true ? driver"),
                 Mutant.of("history-before-earlier-records", "S16", "the membership history overtakes earlier records")
                         .in(
-                                "journal/SegmentedJournal",
+                                "SegmentedJournal",
                                 "appender.flushAndForce();\n            return storeHistory",
                                 "return storeHistory")
                         .caughtBy(
-                                "io.paxos.journal.JournalMembershipTest#powerLossKeepsTheOrderOfHistoryAndRecords",
+                                "JournalMembershipTest#powerLossKeepsTheOrderOfHistoryAndRecords",
                                 "it needs a power loss inside one rare write"),
                 Mutant.of("vote-for-any-incarnation", "S18", "any membership change gives a new directory a vote")
-                        .in("journal/Identity", "voteless && !updated.hasVoter(self)", "false")
+                        .in("Identity", "voteless && !updated.hasVoter(self)", "false")
                         .caughtBy(
-                                "io.paxos.journal.JournalMembershipTest#"
+                                "JournalMembershipTest#"
                                         + "onlyTheNamedIncarnationGetsAVoteAndKeepsItWhenStartedWithRejoin",
                                 "the protocol checks the incarnation too"),
                 Mutant.of("restored-snapshot-not-forced", "S16", "a restore completes before its snapshot is on disk")
-                        .in("storage/StorageOutputStream", "file.force();", "")
+                        .in("StorageOutputStream", "file.force();", "")
                         .caughtBy(
-                                "io.paxos.simulation.RestoreSimulationTest#"
-                                        + "powerLossAtEachWriteLeavesADirectoryThatIsCompleteOrRefused",
+                                "RestoreSimulationTest#powerLossAtEachWriteLeavesADirectoryThatIsCompleteOrRefused",
                                 "in a run, the operator repeats an interrupted restore before any start"),
                 Mutant.of("incomplete-restore-accepted", "R5", "a node starts on a partly restored directory")
-                        .in("journal/RestoreDirectory", "if (files.contains(MARKER))", "if (false)")
+                        .in("RestoreDirectory", "if (files.contains(MARKER))", "if (false)")
                         .caughtBy(
-                                "io.paxos.simulation.RestoreSimulationTest#"
-                                        + "powerLossAtEachWriteLeavesADirectoryThatIsCompleteOrRefused",
+                                "RestoreSimulationTest#powerLossAtEachWriteLeavesADirectoryThatIsCompleteOrRefused",
                                 "in a run, the operator repeats an interrupted restore before any start"),
                 Mutant.of("restore-repeats-positions", "S23", "two restores of one backup use the same slots")
-                        .in("backup/RestoreWriter", "return epochMicros;", "return highestKnown + FALLBACK_GAP_SLOTS;")
+                        .in("RestoreWriter", "return epochMicros;", "return highestKnown + FALLBACK_GAP_SLOTS;")
                         .caughtBy(
-                                "io.paxos.journal.RestoreFilesTest#laterRestoreOfTheSameDataUsesHigherSlots",
+                                "RestoreFilesTest#laterRestoreOfTheSameDataUsesHigherSlots",
                                 "a run restores each copy once"),
                 Mutant.of("restored-votes-called-certain", "S10", "a restore reports slots after a vote as certain")
-                        .in("backup/LogCopy", "if (certain == last)", "if (staleVotes == 0)")
+                        .in("LogCopy", "if (certain == last)", "if (staleVotes == 0)")
                         .caughtBy(
-                                "io.paxos.journal.RestoreFilesTest#votesAreCopiedUpToTheFirstGap",
+                                "RestoreFilesTest#votesAreCopiedUpToTheFirstGap",
                                 "a survivor rarely holds a chosen value after a vote that was replaced"),
                 Mutant.of("stale-vote-not-reported", "S10", "a restore does not report a vote for an earlier leader")
-                        .in("backup/LogCopy", "if (highestKnown.isAbove(vote.ballot()))", "if (false)"),
+                        .in("LogCopy", "if (highestKnown.isAbove(vote.ballot()))", "if (false)"),
                 Mutant.of("stale-vote-advances-time", "R6", "a stale vote makes agreed time jump in a restored cluster")
-                        .in("backup/LogCopy", "highestCopied.isAbove(vote.ballot());", "false;")
+                        .in("LogCopy", "highestCopied.isAbove(vote.ballot());", "false;")
                         .caughtBy(
-                                "io.paxos.journal.RestoreFilesTest#staleVoteAfterALaterLeadersSlotDoesNotAdvanceTime",
+                                "RestoreFilesTest#staleVoteAfterALaterLeadersSlotDoesNotAdvanceTime",
                                 "runs do not compare the time of stale votes with virtual time"),
                 Mutant.of("skipped-change-forgotten", "M8", "an upgraded node ignores changes below its mark")
-                        .in("journal/DurableStateBuilder", "skippedChanges.note(proposal);", "")
+                        .in("DurableStateBuilder", "skippedChanges.note(proposal);", "")
                         .caughtBy(
-                                "io.paxos.journal.JournalMembershipTest#"
-                                        + "changeThatAnOlderReleaseMarkedAsChosenIsRecovered",
+                                "JournalMembershipTest#changeThatAnOlderReleaseMarkedAsChosenIsRecovered",
                                 "the simulator does not run the first release"),
                 Mutant.of("space-not-reserved", "S13", "a record is written to a file that cannot grow")
-                        .in("journal/SegmentAllocator", "current.preallocate(end, fullFileBytes);", "")
+                        .in("SegmentAllocator", "current.preallocate(end, fullFileBytes);", "")
                         .caughtBy(
-                                "io.paxos.journal.JournalShortageTest#"
-                                        + "firstSegmentThatCannotGrowContinuesInTheSpareFile",
+                                "JournalShortageTest#firstSegmentThatCannotGrowContinuesInTheSpareFile",
                                 "the simulator lets a node stop after any disk error"),
                 Mutant.of(
                                 "garbled-directory-used",
                                 "S21",
                                 "a relative path leads into a new directory under a wrong locale")
-                        .in("storage/WorkingDirectory", "!Files.isDirectory(workingDirectory) ||", "")
+                        .in("WorkingDirectory", "!Files.isDirectory(workingDirectory) ||", "")
                         .caughtBy(
-                                "io.paxos.storage.WorkingDirectoryTest#missingWorkingDirectoryRefusesOnlyRelativePaths",
+                                "WorkingDirectoryTest#missingWorkingDirectoryRefusesOnlyRelativePaths",
                                 "the simulated disk has no paths"),
                 Mutant.of("boot-not-raised", "S5", "two starts have the same boot number")
                         .in(

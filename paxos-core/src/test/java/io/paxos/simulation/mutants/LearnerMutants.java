@@ -6,10 +6,10 @@ import java.util.List;
 /** Bugs of members without a vote. */
 final class LearnerMutants {
 
-    private static final String MEMBER = "protocol/VotingReplica";
-    private static final String FOLLOWER = "protocol/NonVotingReplica";
-    private static final String PUSHES = "protocol/LearnerReplication";
-    private static final String WINDOW = "protocol/SlotWindow";
+    private static final String MEMBER = "VotingReplica";
+    private static final String FOLLOWER = "NonVotingReplica";
+    private static final String PUSHES = "LearnerReplication";
+    private static final String WINDOW = "SlotWindow";
     private static final String ON_PROGRESS =
             "replication.onProgress(from.node(), learned.knownChosen(), out.nowMillis());";
 
@@ -19,11 +19,11 @@ final class LearnerMutants {
         return List.of(
                 Mutant.of("late-page-dropped", "V4", "a catch-up page is dropped if another member was already asked")
                         .in(
-                                "protocol/PageRequests",
+                                "PageRequests",
                                 "Long asked = lateRequests.remove(toNonce);",
                                 "Long asked = lateRequests.remove(-toNonce);")
                         .caughtBy(
-                                "io.paxos.protocol.CatchUpTest#latePageIsLearnedAndExtendsTheTimeout",
+                                "CatchUpTest#latePageIsLearnedAndExtendsTheTimeout",
                                 "every page from every member must take longer than an election timeout"),
                 Mutant.of("learner-counted", "M5", "a learner's progress report counts as a vote in every open slot")
                         .in(MEMBER, ON_PROGRESS, ON_PROGRESS + """
@@ -38,13 +38,13 @@ final class LearnerMutants {
                                 WINDOW,
                                 "scope.membership().indexOf(from);",
                                 "Math.max(0, scope.membership().indexOf(from));")
-                        .in("model/Membership", "return index < 0 ? set : set.with(index);", """
+                        .in("Membership", "return index < 0 ? set : set.with(index);", """
                                 return isLearner(member.node())
                                         ? set.with(voters.size() + learners.indexOf(member.node()))
                                         : index < 0 ? set : set.with(index);
                                 """),
                 Mutant.of("learner-promises", "M5", "a learner is asked for a promise, and gives it")
-                        .in("protocol/Proposer", "PromiseTally pages = requireTally(); for (MemberId voter :", """
+                        .in("proposer/Proposer", "PromiseTally pages = requireTally(); for (MemberId voter :", """
                                 PromiseTally pages = requireTally();
                                 for (NodeId learner : memberships.learners()) {
                                     out.sendAfterWrites(learner, new Prepare(ballot, attempt, 1));
@@ -77,12 +77,11 @@ final class LearnerMutants {
                                 each.knownChosen() + 8);
                                 """)
                         .caughtBy(
-                                "io.paxos.protocol.LearnerReplicationTest#"
-                                        + "aLearnerThatIsSilentIsSentNothingAndNotWaitedFor",
+                                "LearnerReplicationTest#aLearnerThatIsSilentIsSentNothingAndNotWaitedFor",
                                 "all surviving learners are running when a run checks progress"),
                 Mutant.of("founding-waits-for-learners", "M5", "the founder also waits for the learners")
                         .in(
-                                "protocol/FoundingAgreement",
+                                "FoundingAgreement",
                                 "|| !greetingSenders.keySet().containsAll(plan.voters())) {",
                                 "|| !greetingSenders.keySet().containsAll(plan.voters())"
                                         + " || !greetingSenders.keySet().containsAll(plan.learners())) {")
@@ -93,7 +92,7 @@ final class LearnerMutants {
                                 "boolean fits = state.inFlightBytesBySlot.isEmpty() ||",
                                 "boolean fits = each.slot() > 0 || state.inFlightBytesBySlot.isEmpty() ||")
                         .caughtBy(
-                                "io.paxos.protocol.LearnerReplicationTest#atMostOneUnacknowledgedPageIsInFlight",
+                                "LearnerReplicationTest#atMostOneUnacknowledgedPageIsInFlight",
                                 "it only wastes memory"));
     }
 }

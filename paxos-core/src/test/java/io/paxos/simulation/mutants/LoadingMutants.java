@@ -6,15 +6,15 @@ import java.util.List;
 /** Bugs that let a node answer reads before it has loaded its state. */
 final class LoadingMutants {
 
-    private static final String TRACKER = "driver/LoadTracker";
-    private static final String TESTS = "io.paxos.driver.LoadingReadsTest#";
+    private static final String TRACKER = "LoadTracker";
+    private static final String TESTS = "LoadingReadsTest#";
 
     private LoadingMutants() {}
 
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("local-read-while-loading", "P21", "a local read sees an empty or half replayed state")
-                        .in("driver/ReadScheduler", "if (!loading && !local.isEmpty()) {", "if (!local.isEmpty()) {"),
+                        .in("ReadScheduler", "if (!loading && !local.isEmpty()) {", "if (!local.isEmpty()) {"),
                 Mutant.of("restart-ends-first-catch-up", "P21", "any log counts as a finished first catch-up")
                         .in(TRACKER, "= restored.hasOwnSession();", "= chosenAtStart > 0;")
                         .caughtBy(

@@ -6,12 +6,12 @@ import java.util.stream.Stream;
 
 /** Bugs in membership changes. */
 final class MembershipMutants {
-    private static final String HISTORY_TEST = "io.paxos.model.MembershipHistoryTest#";
-    private static final String SCENARIOS = "io.paxos.protocol.ChangeScenariosTest#";
-    private static final String STEPS = "io.paxos.protocol.ChangeStepsTest#";
-    private static final String REVERSALS = "io.paxos.protocol.ChangeReversalsTest#";
-    private static final String REPORTS = "io.paxos.protocol.ChangeReportsTest#";
-    private static final String SCENES = "io.paxos.simulation.MembershipScenesTest#";
+    private static final String HISTORY_TEST = "MembershipHistoryTest#";
+    private static final String SCENARIOS = "ChangeScenariosTest#";
+    private static final String STEPS = "ChangeStepsTest#";
+    private static final String REVERSALS = "ChangeReversalsTest#";
+    private static final String REPORTS = "ChangeReportsTest#";
+    private static final String SCENES = "MembershipScenesTest#";
     private static final String SCRIPTED = "a script reaches this case without a search";
 
     private MembershipMutants() {}
@@ -35,22 +35,22 @@ final class MembershipMutants {
                                 "M1",
                                 "a leader proposes inherited values in slots of voters that it has not asked")
                         .in(
-                                "protocol/SlotWindow",
+                                "SlotWindow",
                                 "&& scope.covers(slot);",
                                 "&& (slot < lastRecoverySlot || scope.covers(slot));")
                         .caughtBy(STEPS + "aNewLeaderInheritsNoSlotOfVotersThatItHasNotAsked", SCRIPTED),
                 Mutant.of("change-governs-next-slot", "M1", "new voters govern the slot after the change")
-                        .in("model/MembershipHistory", "slot + current.alpha(), current)", "slot + 1, current)")
+                        .in("MembershipHistory", "slot + current.alpha(), current)", "slot + 1, current)")
                         .inRunsWithChanges(),
                 Mutant.of("old-quorum-counts", "M1", "the old voters keep choosing values")
-                        .in("protocol/BallotScope", "&& memberships.epochOf(slot) == epoch;", ";")
+                        .in("BallotScope", "&& memberships.epochOf(slot) == epoch;", ";")
                         .inRunsWithChanges(),
                 Mutant.of(
                                 "prefix-before-membership",
                                 "M1",
                                 "the prefix is written before the membership that it covers")
                         .in(
-                                "protocol/Memberships",
+                                "Memberships",
                                 "unwritten = false;",
                                 "unwritten = false; out.write(new"
                                         + " DurableRecord.KnownChosen(history().lastChangeSlot()));")
@@ -60,29 +60,26 @@ final class MembershipMutants {
                                 "M1",
                                 "an installed history counts only if its version is higher")
                         .in(
-                                "protocol/SharedState",
+                                "SharedState",
                                 "if (history != null) {",
                                 "if (history != null && !history.current().equals(memberships.history().current())) {")
                         .caughtBy(STEPS + "aSnapshotBringsACompletionAlthoughTheVersionIsTheSame", SCRIPTED),
                 Mutant.of("pre-vote-bits-kept", "M1", "support from old voters counts as support from new ones")
-                        .in(
-                                "protocol/Election",
-                                "memberships.forSlot(slot).votersAmong",
-                                "memberships.forSlot(1).votersAmong")
+                        .in("Election", "memberships.forSlot(slot).votersAmong", "memberships.forSlot(1).votersAmong")
                         .caughtBy(STEPS + "supportOfAnOldVoterDoesNotCountOnceTheNewVotersGovern", SCRIPTED),
                 Mutant.of("read-confirmed-by-old-voters", "M1", "read rounds ask the founding voters")
-                        .in("protocol/ReadRounds", "this.memberships = shared.memberships;", """
+                        .in("ReadRounds", "this.memberships = shared.memberships;", """
                                 this.memberships = new Memberships(new io.paxos.model.DurableState(
                                         shared.memberships.self(), 1, new io.paxos.model.Founding(
                                                 new io.paxos.model.FoundingId(1, 1), shared.memberships.forSlot(1)),
                                         true, Ballot.NONE, 0, 0, 0, 0, List.of(), List.of(), List.of()));""")
                         .caughtBy(SCENARIOS + "onlyTheNewVotersConfirmReads", SCRIPTED),
                 Mutant.of("recovered-once", "M1", "a leader answers reads after the last slot of its voters")
-                        .in("protocol/Proposer", "window.isRecovered() && !hasLeftScope();", "window.isRecovered();")
+                        .in("proposer/Proposer", "window.isRecovered() && !hasLeftScope();", "window.isRecovered();")
                         .caughtBy(SCENARIOS + "aLeaderThatHasLostItsVoteAnswersNoRead", SCRIPTED),
                 Mutant.of("lease-of-old-voters", "M1", "a lease outlasts the slots of the voters that granted it")
-                        .in("protocol/Proposer", "window.isRecovered() && !hasLeftScope();", "window.isRecovered();")
-                        .in("protocol/ReadRounds", "&& isQuorum(learner.knownChosen() + 1, round.granted);", ";")
+                        .in("proposer/Proposer", "window.isRecovered() && !hasLeftScope();", "window.isRecovered();")
+                        .in("ReadRounds", "&& isQuorum(learner.knownChosen() + 1, round.granted);", ";")
                         .caughtBy(SCENARIOS + "aLeaseOfTheOldVotersEndsWithTheirLastSlot", SCRIPTED));
     }
 
@@ -93,13 +90,13 @@ final class MembershipMutants {
                                 "M1",
                                 "a leader that missed a change and its reversal proposes in slots of other voters"))
                         .in(
-                                "protocol/BallotScope",
+                                "BallotScope",
                                 "!covers(knownChosen + 1);",
                                 "!covers(knownChosen + 1) || !covers(firstSlot);")
-                        .in("protocol/VotingReplica", "proposer.resignIfOvertaken(out);", "")
-                        .in("protocol/VotingReplica", "proposer.onSlotsSkipped();", "")
-                        .in("protocol/SlotWindow", "return !learner.knows(slot) &&", "return")
-                        .in("protocol/SlotWindow", "require(proposal.slot() > learner.knownChosen(),", "require(true,")
+                        .in("VotingReplica", "proposer.resignIfOvertaken(out);", "")
+                        .in("VotingReplica", "proposer.onSlotsSkipped();", "")
+                        .in("SlotWindow", "return !learner.knows(slot) &&", "return")
+                        .in("SlotWindow", "require(proposal.slot() > learner.knownChosen(),", "require(true,")
                         .inRunsWithChanges(),
                 comparingVoters(Mutant.of(
                                 "scope-compares-voters", "M1", "a ballot is valid again once its voters have returned"))
@@ -111,7 +108,7 @@ final class MembershipMutants {
     /** Adds the change that makes a ballot's scope compare voters instead of epochs. */
     private static Mutant comparingVoters(Mutant mutant) {
         return mutant.in(
-                "protocol/BallotScope",
+                "BallotScope",
                 "memberships.epochOf(slot) == epoch;",
                 "memberships.forSlot(slot).votesLike(membership);");
     }
@@ -123,21 +120,18 @@ final class MembershipMutants {
                                 "M4",
                                 "a change is accepted although its phase-2 quorum needs a lagging voter")
                         .in(
-                                "protocol/Reconfiguration",
+                                "Reconfiguration",
                                 "next.isPhase1Quorum(caughtUp) && next.isPhase2Quorum(caughtUp)",
                                 "next.isPhase2Quorum(reachable)")
                         .inRunsWithChanges(),
                 Mutant.of("complete-on-phase-1-quorum", "M4", "the reports of a phase-1 quorum complete a change")
-                        .in(
-                                "protocol/Reconfiguration",
-                                "current.isPhase2Quorum(stored)",
-                                "current.isPhase1Quorum(stored)")
+                        .in("Reconfiguration", "current.isPhase2Quorum(stored)", "current.isPhase1Quorum(stored)")
                         .caughtBy(
                                 REPORTS + "aCompletionNeedsAPhase2QuorumThatStoresTheLastOldSlot",
                                 "few runs have a larger phase 2 with a voter that lags at the completion"),
                 Mutant.of("complete-one-slot-early", "M4", "a change completes without the last slot of the old voters")
                         .in(
-                                "protocol/Reconfiguration",
+                                "Reconfiguration",
                                 "progress.knownChosen() >= lastOldSlot",
                                 "progress.knownChosen() >= lastOldSlot - 1")
                         .inRunsWithChanges(),
@@ -145,7 +139,7 @@ final class MembershipMutants {
                                 "level-despite-higher-promise",
                                 "M8",
                                 "a voter counts for the feature level although it has promised a higher ballot")
-                        .in("protocol/Reconfiguration", "&& !progress.promised().isAbove(proposer.ballot())", "")
+                        .in("Reconfiguration", "&& !progress.promised().isAbove(proposer.ballot())", "")
                         .caughtBy(
                                 REPORTS + "aVoterWithAHigherPromiseDoesNotExcludeOldReleases",
                                 "a voter must promise a higher ballot just before it stores the level"));
@@ -154,38 +148,38 @@ final class MembershipMutants {
     private static List<Mutant> earlyChanges() {
         return List.of(
                 Mutant.of("version-not-compared", "M3", "a change of any version takes effect")
-                        .in("model/Membership", "version == other.version + 1 &&", "")
+                        .in("Membership", "version == other.version + 1 &&", "")
                         .caughtBy(HISTORY_TEST + "aChangeNeedsTheFeatureLevelTheNextVersionAndTheSameAlpha", SCRIPTED),
                 Mutant.of("second-change-before-complete", "M3", "a change takes effect while another is in progress")
-                        .in("model/MembershipHistory", "|| !isComplete() ||", "||")
+                        .in("MembershipHistory", "|| !isComplete() ||", "||")
                         .caughtBy(HISTORY_TEST + "aSecondChangeHasNoEffectWhileOneIsInProgress", SCRIPTED),
                 Mutant.of(
                                 "judged-again-after-restart",
                                 "M3",
                                 "an ignored change takes effect when the log is passed again")
-                        .in("model/MembershipHistory", "if (slot <= lastChangeSlot) {", "if (slot < 0) {")
+                        .in("MembershipHistory", "if (slot <= lastChangeSlot) {", "if (slot < 0) {")
                         .caughtBy(HISTORY_TEST + "anIgnoredChangeStaysIgnoredWhenTheLogIsPassedAgain", SCRIPTED),
                 Mutant.of("complete-after-one", "M4", "the report of one new voter completes a change")
-                        .in("protocol/Reconfiguration", "current.isPhase2Quorum(stored)", "stored.size() > 0")
+                        .in("Reconfiguration", "current.isPhase2Quorum(stored)", "stored.size() > 0")
                         .inRunsWithChanges(),
                 Mutant.of("complete-despite-holes", "M4", "a progress report includes lost values")
                         .in(
-                                "protocol/SharedState",
+                                "SharedState",
                                 "lostValues.servablePrefix(1, learner.knownChosen())",
                                 "learner.knownChosen()")
                         .caughtBy(STEPS + "reportedProgressEndsBeforeALostValue", SCRIPTED),
                 Mutant.of("complete-without-snapshot", "M4", "a progress report includes the slots of a lost snapshot")
-                        .in("protocol/SharedState", "snapshotLost ? 0 :", "")
+                        .in("SharedState", "snapshotLost ? 0 :", "")
                         .caughtBy(STEPS + "aVoterWithoutAnIntactSnapshotReportsNoProgress", SCRIPTED),
                 Mutant.of("progress-before-fsync", "M4", "a progress report includes a prefix that is not durable")
-                        .in("protocol/SharedState", "learner.writeMark(out); long storedPrefix", "long storedPrefix")
+                        .in("SharedState", "learner.writeMark(out); long storedPrefix", "long storedPrefix")
                         .inRunsWithChanges(),
                 Mutant.of("promoted-without-catching-up", "M4", "a lagging learner becomes a voter")
-                        .in("protocol/Reconfiguration", "< newVoterPrefixMin", "< 0")
+                        .in("Reconfiguration", "< newVoterPrefixMin", "< 0")
                         .caughtBy(SCENES + "aLaggingLearnerIsPromotedOnlyOnceItHasCaughtUp", SCRIPTED),
                 Mutant.of("promoted-by-node-alone", "M4", "the checks for a new voter ignore its incarnation")
                         .in(
-                                "protocol/Reconfiguration",
+                                "Reconfiguration",
                                 "!current.isVoter(voter)",
                                 "!memberships.history().voterNodes().contains(voter.node())")
                         .caughtBy(SCENARIOS + "theReportOfOneDirectoryDoesNotCountForAnother", SCRIPTED),
@@ -193,7 +187,7 @@ final class MembershipMutants {
                                 "level-raised-too-early",
                                 "M8",
                                 "the first change does not wait until a quorum stores the feature level")
-                        .in("protocol/Reconfiguration", "} else if (excludesOldReleases()) {", "} else {")
+                        .in("Reconfiguration", "} else if (excludesOldReleases()) {", "} else {")
                         .caughtBy(SCENARIOS + "theFirstChangeWaitsUntilAQuorumHasStoredTheFeatureLevel", SCRIPTED));
     }
 
@@ -201,39 +195,33 @@ final class MembershipMutants {
         return List.of(
                 Mutant.of("removed-leader-leads-on", "M6", "a leader without a vote starts phase 1 with the new voters")
                         .in(
-                                "protocol/Proposer",
+                                "proposer/Proposer",
                                 "isBestLeader && memberships.votesIn(learner.knownChosen() + 1)",
                                 "isBestLeader")
                         .caughtBy(SCENARIOS + "allVotersAreReplacedWithoutAnElectionTimeout", SCRIPTED),
                 Mutant.of("removed-member-stands", "M6", "a member without a vote in the next slot canvasses")
-                        .in(
-                                "protocol/Election",
-                                "if (!memberships.votesIn(learner.knownChosen() + 1)) {",
-                                "if (nonce < 0) {")
+                        .in("Election", "if (!memberships.votesIn(learner.knownChosen() + 1)) {", "if (nonce < 0) {")
                         .inRunsWithChanges(),
                 Mutant.of("removed-member-promised", "M6", "a voter promises the ballot of a removed member")
                         .in(
-                                "protocol/VotingReplica",
+                                "VotingReplica",
                                 "if (memberships.isVoter(from)) {",
                                 "if (memberships.isVoter(from) || founding.membership().isVoter(from)) {")
                         .caughtBy(SCENARIOS + "aMemberThatWasRemovedWhileItWasDownDisturbsNoLeader", SCRIPTED),
                 Mutant.of("removed-too-early", "M6", "a node that was added again stops at its earlier removal")
-                        .in("protocol/RemovalTracker", "excluded && (removed || isConfirmed);", "excluded;")
+                        .in("RemovalTracker", "excluded && (removed || isConfirmed);", "excluded;")
                         .caughtBy(STEPS + "aNodeThatWasAddedAgainPassesItsOwnRemoval", SCRIPTED),
                 Mutant.of("votes-before-it-is-durable", "M5", "a node becomes a voter before its journal records that")
-                        .in("protocol/Memberships", "return !unwritten;", "return true;")
+                        .in("Memberships", "return !unwritten;", "return true;")
                         .caughtBy(STEPS + "aNewVoterPromisesOnlyAfterItHasWrittenItsRightToVote", SCRIPTED),
                 Mutant.of("data-of-new-leader-dropped", "M7", "a voter accepts data only from members that it knows")
-                        .in("protocol/VotingReplica", "return message instanceof CatchUpPage ||", "return")
+                        .in("VotingReplica", "return message instanceof CatchUpPage ||", "return")
                         .caughtBy(SCENARIOS + "aVoterThatWasDownLearnsTheChangeFromANodeThatItDoesNotKnow", SCRIPTED),
                 Mutant.of("no-fill", "M7", "an idle leader does not fill the slots of the old voters")
-                        .in("protocol/SlotWindow", "nextSlot < memberships.history().effectiveFrom()", "nextSlot < 0")
+                        .in("SlotWindow", "nextSlot < memberships.history().effectiveFrom()", "nextSlot < 0")
                         .caughtBy(SCENARIOS + "aLeaderThatKeepsItsVoteKeepsLeading", SCRIPTED),
                 Mutant.of("quorum-of-next-proposal", "M7", "a leader checks its quorum with the new voters too early")
-                        .in(
-                                "protocol/BallotScope",
-                                "return firstSlot;",
-                                "return memberships.history().effectiveFrom();")
+                        .in("BallotScope", "return firstSlot;", "return memberships.history().effectiveFrom();")
                         .caughtBy(
                                 SCENARIOS + "aLeaderThatReachesOnlyTheNewVotersResignsWhileOldSlotsAreOpen", SCRIPTED));
     }
@@ -242,31 +230,31 @@ final class MembershipMutants {
         return List.of(
                 Mutant.of("members-not-restored", "R8", "a restored node loses the member table")
                         .in(
-                                "apply/ReplicatedTables",
+                                "ReplicatedTables",
                                 "tables.members = withMembers ? MemberTableCodec.read(rest) : null;",
                                 "")
                         .inRunsWithChanges(),
                 Mutant.of("history-not-stored", "M1", "the journal does not store the membership history")
-                        .in("journal/SegmentedJournal", "return storeHistory(updated.history());", "return true;")
+                        .in("SegmentedJournal", "return storeHistory(updated.history());", "return true;")
                         .inRunsWithChanges(),
                 Mutant.of("hidden-change-ignored", "M1", "a node leads although damaged slots hide a change")
-                        .in("driver/UncertainVoters", "feed.applied() < feed.knownChosen()", "false")
+                        .in("UncertainVoters", "feed.applied() < feed.knownChosen()", "false")
                         .caughtBy(
-                                "io.paxos.driver.UncertainVotersTest"
+                                "UncertainVotersTest"
                                         + "#aNodeWhoseDamagedSlotsHideAChangeChoosesNothingWithTheFoundingVoters",
                                 "simulated old releases stop before they commit a change"),
                 Mutant.of("partial-history-stored", "M1", "a node stores the history of a half repaired log")
-                        .in("driver/UncertainVoters", "isUncertain ? null :", "")
+                        .in("UncertainVoters", "isUncertain ? null :", "")
                         .caughtBy(
-                                "io.paxos.driver.UncertainVotersTest#aRestartDuringTheRepairKeepsTheVotersUncertain",
+                                "UncertainVotersTest#aRestartDuringTheRepairKeepsTheVotersUncertain",
                                 "simulated old releases stop before they commit a change"),
                 Mutant.of("own-change-called-stale", "C4", "a change is refused once a later one has followed it")
-                        .in("driver/PendingChanges", "!plan.isResult(result.membership())", "!plan.isResult(current)")
+                        .in("PendingChanges", "!plan.isResult(result.membership())", "!plan.isResult(current)")
                         .inRunsWithChanges(),
                 Mutant.of("read-point-kept-too-long", "P21", "a read with a bound on its age uses an older read point")
-                        .in("driver/RecentReadPoints", "* 9 / 10 - 1", "* 6 / 5")
+                        .in("RecentReadPoints", "* 9 / 10 - 1", "* 6 / 5")
                         .caughtBy(
-                                "io.paxos.driver.BoundedReadTest#pointExpiresEarlyEnoughForASlowClock",
+                                "BoundedReadTest#pointExpiresEarlyEnoughForASlowClock",
                                 "few runs cut a node off while it holds a recent read point"));
     }
 }

@@ -34,7 +34,7 @@ record Mutant(
     /**
      * A change of one file.
      *
-     * @param file below the sources, such as {@code io/paxos/protocol/Acceptor.java}
+     * @param file below the sources, such as {@code io/paxos/internal/protocol/acceptor/Acceptor.java}
      * @param original occurs exactly once in it
      * @param replacement replaces the original
      */
@@ -44,16 +44,18 @@ record Mutant(
         return new Mutant(id, hazard, story, List.of(), "", "", false, RunKind.FIXED_MEMBERS);
     }
 
-    /** Returns a copy with one more change. */
-    Mutant in(String file, String original, String replacement) {
+    /** Returns a copy with one more change. {@link SourceTree#fileOf} describes the name of the type. */
+    Mutant in(String type, String original, String replacement) {
         List<Edit> more = new ArrayList<>(edits);
-        more.add(new Edit("io/paxos/" + file + ".java", original, replacement));
+        more.add(new Edit(SourceTree.MAIN.fileOf(type), original, replacement));
         return new Mutant(id, hazard, story, List.copyOf(more), witness, reason, stalls, runs);
     }
 
     /** Returns a copy for a bug that no run of the simulator can show. */
     Mutant caughtBy(String test, String because) {
-        return new Mutant(id, hazard, story, edits, test, because, stalls, runs);
+        int method = test.indexOf('#');
+        String qualified = SourceTree.TESTS.classOf(test.substring(0, method)) + test.substring(method);
+        return new Mutant(id, hazard, story, edits, qualified, because, stalls, runs);
     }
 
     /** Returns a copy for a bug that stalls the cluster. */

@@ -141,9 +141,11 @@ class PlantedBugsTest {
 
     @Test
     void aMissingSnippetIsReported() {
-        Mutant stale = Mutant.of("stale", "S1", "no bug at all").in("protocol/Acceptor", "no such line", "");
+        Mutant stale = Mutant.of("stale", "S1", "no bug at all").in("acceptor/Acceptor", "no such line", "");
         AssertionError said = assertThrows(AssertionError.class, () -> MutantLibrary.with(stale));
-        assertTrue(said.getMessage().contains("occurs 0 times in io/paxos/protocol/Acceptor.java"), said.getMessage());
+        assertTrue(
+                said.getMessage().contains("occurs 0 times in io/paxos/internal/protocol/acceptor/Acceptor.java"),
+                said.getMessage());
     }
 
     @Test

@@ -6,10 +6,10 @@ import java.util.List;
 /** Bugs in the proposer, the quorums and the founding. */
 final class ProposerMutants {
 
-    private static final String PROPOSER = "protocol/Proposer";
-    private static final String TALLY = "protocol/PromiseTally";
-    private static final String WINDOW = "protocol/SlotWindow";
-    private static final String QUORUMS = "model/QuorumSystem";
+    private static final String PROPOSER = "proposer/Proposer";
+    private static final String TALLY = "PromiseTally";
+    private static final String WINDOW = "SlotWindow";
+    private static final String QUORUMS = "QuorumSystem";
     private static final String RARE = "only one seed in hundreds or thousands shows it";
 
     private ProposerMutants() {}
@@ -32,8 +32,7 @@ final class ProposerMutants {
                                 "out.sendNow(voter.node(), new Prepare(ballot, attempt, pages.nextPageSlot(voter)));"),
                 Mutant.of("first-reply-preferred", "P1", "the value of the first reply wins, whatever its ballot")
                         .in(TALLY, "return b.ballot().isAbove(a.ballot()) ? b : a;", "return a;")
-                        .caughtBy(
-                                "io.paxos.protocol.PromiseTallyTest#theHighestBallotsVoteIsKeptWhateverTheOrder", RARE),
+                        .caughtBy("PromiseTallyTest#theHighestBallotsVoteIsKeptWhateverTheOrder", RARE),
                 Mutant.of("votes-overwritten", "P1", "a no-op replaces a value that the phase-1 quorum reported")
                         .in(
                                 PROPOSER,
@@ -49,10 +48,10 @@ final class ProposerMutants {
                                 TALLY,
                                 "boolean ours = page.ballot().equals(ballot) && page.attempt() == attempt;",
                                 "boolean ours = true;")
-                        .caughtBy("io.paxos.protocol.PromiseTallyTest#aPageOfAnotherAttemptOrBallotIsNotCounted", RARE),
+                        .caughtBy("PromiseTallyTest#aPageOfAnotherAttemptOrBallotIsNotCounted", RARE),
                 Mutant.of("vote-of-another-ballot", "P2", "late votes at another ballot are counted")
                         .in(WINDOW, "!accepted.ballot().equals(ballot) || voter < 0", "voter < 0")
-                        .caughtBy("io.paxos.protocol.SlotWindowTest#ownVotesOfAnEarlierLeadershipAreNotCounted", RARE),
+                        .caughtBy("SlotWindowTest#ownVotesOfAnEarlierLeadershipAreNotCounted", RARE),
                 Mutant.of("acceptor-counted-twice", "P2", "a duplicate vote counts as two voters")
                         .in(WINDOW, "openSlot.votes = scope.membership().add(openSlot.votes, from);", """
                                 var before = openSlot.votes;
@@ -67,8 +66,7 @@ final class ProposerMutants {
                                 "return nextPageSlot.getOrDefault(member, from);",
                                 "return nextPageSlot.isEmpty() ? from :"
                                         + " java.util.Collections.max(nextPageSlot.values());")
-                        .caughtBy(
-                                "io.paxos.protocol.PromiseTallyTest#randomPagesGiveTheSameResultAsTheReference", RARE),
+                        .caughtBy("PromiseTallyTest#randomPagesGiveTheSameResultAsTheReference", RARE),
                 Mutant.of("first-page-is-enough", "P6", "a member's first page counts as its whole report")
                         .in(TALLY, "if (page.isLast()) {", "if (page.covered().first() >= 1) {")
                         .in(PROPOSER, "if (!page.isLast()) {", "if (page.covered().first() < 1) {"),
@@ -76,7 +74,7 @@ final class ProposerMutants {
                                 "leads-below-own-promise",
                                 "P7",
                                 "a leader continues after its own acceptor promised a higher ballot")
-                        .in("protocol/VotingReplica", "proposer.onPreempted();", ""),
+                        .in("VotingReplica", "proposer.onPreempted();", ""),
                 Mutant.of("leads-before-it-fetched", "P1", "a leader proposes before it has fetched the chosen prefix")
                         .in(
                                 PROPOSER,
@@ -85,7 +83,7 @@ final class ProposerMutants {
                 Mutant.of("alpha-ignored", "M2", "a leader opens slots more than alpha above the known-chosen prefix")
                         .in(WINDOW, "&& slot <= learner.knownChosen() + scope.membership().alpha()", "")
                         .caughtBy(
-                                "io.paxos.protocol.SlotWindowTest#noSlotIsOpenedAlphaAboveTheKnownPrefix",
+                                "SlotWindowTest#noSlotIsOpenedAlphaAboveTheKnownPrefix",
                                 "it does harm only during a membership change"),
                 Mutant.of(
                                 "acknowledged-under-another-promise",
@@ -97,12 +95,11 @@ final class ProposerMutants {
                                 "} else if (ballot.isAbove(ack.promised())) {",
                                 "} else if (ack.ballot().isNone()) {")
                         .in(
-                                "protocol/Heartbeats",
+                                "Heartbeats",
                                 "if (ack.ballot().equals(ballot) && ack.promised().equals(ballot) && sent != null) {",
                                 "if (ack.ballot().equals(ballot) && sent != null) {")
                         .caughtBy(
-                                "io.paxos.protocol.HeartbeatsTest#"
-                                        + "acknowledgementsWithAnotherPromiseDoNotSustainALeader",
+                                "HeartbeatsTest#acknowledgementsWithAnotherPromiseDoNotSustainALeader",
                                 "the next accept is rejected, which reveals the higher promise"),
                 Mutant.of("half-is-a-quorum", "P24", "exactly half of the voters form a quorum in both phases")
                         .in(QUORUMS, """
@@ -123,19 +120,18 @@ final class ProposerMutants {
                         .in(QUORUMS, "return set.size() >= phase1;", "return set.size() >= Math.max(1, phase1 - 1);"),
                 Mutant.of("activated-too-early", "S18", "a founding is activated before every member adopted it")
                         .in(
-                                "protocol/FoundingAgreement",
+                                "FoundingAgreement",
                                 "if (confirmed.size() == mine.membership().voters().size() && !activated) {",
                                 "if (confirmed.size() * 2 > mine.membership().voters().size() && !activated) {")
                         .thatStalls(),
                 Mutant.of("votes-before-activation-is-durable", "S1", "a member votes before its activation is forced")
                         .in(
-                                "protocol/FoundingAgreement",
+                                "FoundingAgreement",
                                 "out.write(new DurableRecord.FoundingActivated(founding.id()));",
                                 "out.write(new DurableRecord.FoundingActivated(founding.id())); isActivationDurable ="
                                         + " true;")
                         .caughtBy(
-                                "io.paxos.protocol.FoundingAgreementTest#"
-                                        + "activationFromAnyMemberTakesEffectAfterTheForce",
+                                "FoundingAgreementTest#activationFromAnyMemberTakesEffectAfterTheForce",
                                 "the driver holds back every answer until all earlier writes are forced, this one"
                                         + " too"));
     }

@@ -6,10 +6,10 @@ import java.util.List;
 /** Bugs in reads and leases. */
 final class ReadMutants {
 
-    private static final String ROUNDS = "protocol/ReadRounds";
-    private static final String GRANTS = "protocol/LeaseGrants";
-    private static final String READ_STEPS = "io.paxos.protocol.ReadRoundsTest#";
-    private static final String LEASE_STEPS = "io.paxos.protocol.LeasesTest#";
+    private static final String ROUNDS = "ReadRounds";
+    private static final String GRANTS = "LeaseGrants";
+    private static final String READ_STEPS = "ReadRoundsTest#";
+    private static final String LEASE_STEPS = "LeasesTest#";
     private static final String NARROW = "a stale read needs a write by another leader within a few milliseconds";
 
     private ReadMutants() {}
@@ -67,12 +67,12 @@ final class ReadMutants {
                                 "simulation finds it too, but the test is more direct"),
                 Mutant.of("read-before-the-point-is-applied", "P21", "a read runs before its read point is applied")
                         .in(
-                                "driver/ReadScheduler",
+                                "ReadScheduler",
                                 "if (parked.isEmpty() || parked.firstKey() > fedSlot || dispatched.size() >="
                                         + " DISPATCHED_MAX) {",
                                 "if (parked.isEmpty()) {")
                         .in(
-                                "driver/ReadScheduler",
+                                "ReadScheduler",
                                 "while (!parked.isEmpty() && parked.firstKey() <= fedSlot) {",
                                 "while (!parked.isEmpty()) {"),
                 Mutant.of(
@@ -80,12 +80,10 @@ final class ReadMutants {
                                 "P10",
                                 "the read point of an earlier request confirms a later one")
                         .in(
-                                "driver/ReadScheduler",
+                                "ReadScheduler",
                                 "} else if (nonce >= firstNonce && nonce <= lastNonce) {",
                                 "} else if (nonce != 0) {")
-                        .caughtBy(
-                                "io.paxos.driver.ReadSchedulerTest#aLateAnswerToAnEarlierRequestConfirmsNothing",
-                                NARROW),
+                        .caughtBy("ReadSchedulerTest#aLateAnswerToAnEarlierRequestConfirmsNothing", NARROW),
                 Mutant.of(
                                 "lease-from-when-it-was-granted",
                                 "P19",
@@ -99,7 +97,7 @@ final class ReadMutants {
                         .caughtBy(LEASE_STEPS + "leaseCountsFromTheTimeOfTheRequest", NARROW),
                 Mutant.of("lease-not-shrunk", "P19", "a leader does not shorten its lease for clock drift")
                         .in(
-                                "protocol/LeaseTerms",
+                                "LeaseTerms",
                                 "return new LeaseTerms(leaseMillis, shrunk - ROUNDING_MILLIS);",
                                 "return new LeaseTerms(leaseMillis, shrunk < 0 ? 0 : leaseMillis - 1);")
                         .caughtBy(LEASE_STEPS + "theTermsAreShrunkByTheDriftOfBothClocksAndByRounding", NARROW),

@@ -7,11 +7,11 @@ import java.util.stream.Stream;
 /** Each bug removes one safety rule of local readers. */
 final class ReaderMutants {
 
-    private static final String LEASES = "protocol/ReaderLeases";
-    private static final String READER = "protocol/LocalReader";
-    private static final String ROUNDS = "protocol/ReadRounds";
-    private static final String STEPS = "io.paxos.protocol.LocalReadersTest#";
-    private static final String EXPLORER = "io.paxos.simulation.explore.ReaderExplorationTest#";
+    private static final String LEASES = "ReaderLeases";
+    private static final String READER = "LocalReader";
+    private static final String ROUNDS = "ReadRounds";
+    private static final String STEPS = "LocalReadersTest#";
+    private static final String EXPLORER = "ReaderExplorationTest#";
     private static final String NARROW = "it needs a reader that is cut off at that moment";
 
     private ReaderMutants() {}
@@ -27,17 +27,17 @@ final class ReaderMutants {
     private static List<Mutant> ofLeaders() {
         return List.of(
                 of("slot-passes-reader", "the leader learns a slot that a reader has not confirmed")
-                        .in("protocol/SlotWindow", "!readers.mayLearn(openSlot.proposal) ||", ""),
+                        .in("SlotWindow", "!readers.mayLearn(openSlot.proposal) ||", ""),
                 of("reader-forgotten-early", "the leader stops waiting before the reader's lease has ended")
                         .in(LEASES, "nowMillis + terms.leaseMillis();", "nowMillis + terms.leaseMillis() / 3;"),
                 of("grant-without-point", "a first grant omits the slots that were proposed before it")
                         .in(LEASES, "reader.point = highestProposed;", "")
                         .caughtBy(EXPLORER + "aReaderThatPausesMissesNoCommand", "the explorer is more direct"),
                 of("transfer-ignores-readers", "a successor leads while a reader's lease holds")
-                        .in("protocol/LeadershipTransfer", "&& !readers.hasHolders()", "")
+                        .in("LeadershipTransfer", "&& !readers.hasHolders()", "")
                         .caughtBy(EXPLORER + "aReaderMissesNoSlotOfTheNextLeader", NARROW),
                 of("change-ignores-readers", "new voters take over while a reader's lease holds")
-                        .in("protocol/SlotWindow", "slot == membershipSlot && readers.hasHolders()", "false")
+                        .in("SlotWindow", "slot == membershipSlot && readers.hasHolders()", "false")
                         .caughtBy(STEPS + "aMembershipChangeWaitsForTheEndOfAllLeases", NARROW),
                 of("leader-not-bound", "a leader promises another member while a reader's lease holds")
                         .in(LEASES, "|| !shared.grants.grant(grantingBallot, terms.leaseMillis(), out.nowMillis())", "")
@@ -76,12 +76,12 @@ final class ReaderMutants {
                         .in(READER, "|| !grant.tenure().equals(tenure)", "")
                         .caughtBy(STEPS + "aGrantOfAnEarlierTenureOrProcessIsIgnored", NARROW),
                 of("reader-lease-kept-over-pause", "a reader keeps its lease although its clock has missed time")
-                        .in("protocol/Replica", "shared.localReader.onPause(out);", "")
+                        .in("Replica", "shared.localReader.onPause(out);", "")
                         .caughtBy(
                                 STEPS + "aFirstGrantNamesTheHighestProposedSlot",
                                 "the driver checks its clock again when the read completes"),
                 Mutant.of("read-passes-its-key", "P27", "a local read passes a proposal that changes its key")
-                        .in("apply/InFlightGuard", "Arrays.binarySearch(changed, hashSlot) >= 0", "false")
+                        .in("InFlightGuard", "Arrays.binarySearch(changed, hashSlot) >= 0", "false")
                         .inRunsWithLocalReadersOnHosts());
     }
 }

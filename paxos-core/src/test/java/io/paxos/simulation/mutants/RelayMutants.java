@@ -14,42 +14,38 @@ final class RelayMutants {
                                 "relay-ignores-fence",
                                 "C7",
                                 "commands after a rejected one reach the log with their old numbers")
-                        .in(
-                                "session/client/SessionAdmission",
-                                "if (fence.isBlocked(sequence)) {",
-                                "if (sequence < 0) {")
-                        .in("session/client/SessionAdmission", "fence.block(sequence), reason", "true, reason")
+                        .in("SessionAdmission", "if (fence.isBlocked(sequence)) {", "if (sequence < 0) {")
+                        .in("SessionAdmission", "fence.block(sequence), reason", "true, reason")
                         .caughtBy(
-                                "io.paxos.relay.ServedLinkTest#commandsAfterARejectedOneWaitForTheNextAttachment",
+                                "ServedLinkTest#commandsAfterARejectedOneWaitForTheNextAttachment",
                                 "fewer than one in 400 seeds has a renumbered command that the copy overtakes"),
                 Mutant.of("unknown-release-is-new", "V12", "a member whose release is unknown counts as upgraded")
-                        .in("driver/MemberStates", "knowsAll ? lowest : Math.min(lowest, releases.common())", "lowest")
+                        .in("MemberStates", "knowsAll ? lowest : Math.min(lowest, releases.common())", "lowest")
                         .caughtBy(
-                                "io.paxos.driver.UnknownReleaseTest#aMemberThatIsDownAtTheStartCountsAsTooOld",
+                                "UnknownReleaseTest#aMemberThatIsDownAtTheStartCountsAsTooOld",
                                 "simulated commands declare no release"),
                 Mutant.of("message-skips-release", "V12", "an old replica drops a message of a later release")
                         .in(
-                                "relay/RelayAdmission",
+                                "RelayAdmission",
                                 "statedRelease > replica.release() ?",
                                 "statedRelease > replica.release() && command.kind() == Command.Kind.COMMAND ?")
                         .caughtBy(
-                                "io.paxos.relay.ServedLinkTest#aMessageForALaterReleaseIsRejectedAsAWholeSoThatItWaits",
+                                "ServedLinkTest#aMessageForALaterReleaseIsRejectedAsAWholeSoThatItWaits",
                                 "all simulated releases apply a message alike"),
                 Mutant.of("hold-misses-new-replica", "R9", "a replica that a move adds never gets a reader's hold")
-                        .in("relay/RelayedHolds", "holds.forEach(this::spread);", "")
+                        .in("RelayedHolds", "holds.forEach(this::spread);", "")
                         .inRunsWithHosts(),
                 Mutant.of("reader-skips-a-page", "R9", "a reader that may still wait drops a page with one entry")
-                        .in("relay/ReaderSession", "read.entries().isEmpty() &&", "read.entries().size() <= 1 &&")
+                        .in("ReaderSession", "read.entries().isEmpty() &&", "read.entries().size() <= 1 &&")
                         .inRunsWithHosts(),
                 Mutant.of("relay-accepts-duplicates", "C7", "a repeated chunk of a stream counts as new bytes")
-                        .in("relay/RelayStream", "frame.offset() >= receivedOffset && ", "")
+                        .in("RelayStream", "frame.offset() >= receivedOffset && ", "")
                         .in(
-                                "relay/RelayStream",
+                                "RelayStream",
                                 "earlyChunks.put(frame.offset(), ",
                                 "earlyChunks.put(Math.max(receivedOffset, frame.offset()), ")
                         .caughtBy(
-                                "io.paxos.relay.RelayStreamTest#"
-                                        + "messagesArriveOnceAndInOrderThroughLossDuplicatesAndReordering",
+                                "RelayStreamTest#messagesArriveOnceAndInOrderThroughLossDuplicatesAndReordering",
                                 "the session discards repeated commands, and a broken stream only ends"));
     }
 }

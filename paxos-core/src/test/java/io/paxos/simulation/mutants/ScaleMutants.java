@@ -6,22 +6,22 @@ import java.util.List;
 /** Bugs in the parts that let a host run thousands of replicas. */
 final class ScaleMutants {
     private static final String LOST_WRITE_TEST =
-            "io.paxos.storage.FilePoolTest#aWriteThatIsLostWhileItsFileIsClosedFailsEveryLaterForce";
+            "FilePoolTest#aWriteThatIsLostWhileItsFileIsClosedFailsEveryLaterForce";
 
     private ScaleMutants() {}
 
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("first-segment-used-twice", "S12", "a start appends before the remains of a torn write")
-                        .in("journal/FirstSegment", "beforeStart.boot() == 0", "beforeStart.boot() >= 0")
+                        .in("FirstSegment", "beforeStart.boot() == 0", "beforeStart.boot() >= 0")
                         .caughtBy(
-                                "io.paxos.journal.FirstSegmentTest#aSecondStartBeginsANewSegmentEvenIfItFindsNoRecord",
+                                "FirstSegmentTest#aSecondStartBeginsANewSegmentEvenIfItFindsNoRecord",
                                 "the first batch of a replica seldom spans two sectors"),
                 Mutant.of("unforced-file-suspended", "S12", "an idle file is closed with unforced writes")
-                        .in("storage/PooledFile", "hasUnforcedWrites = true;", "")
+                        .in("PooledFile", "hasUnforcedWrites = true;", "")
                         .caughtBy(LOST_WRITE_TEST, "the simulated disk forgets no error when a file is closed"),
                 Mutant.of("failed-suspension-forgotten", "S12", "the failed force of an idle file is not reported")
-                        .in("storage/PooledFile", "failure = failed;", "")
+                        .in("PooledFile", "failure = failed;", "")
                         .caughtBy(LOST_WRITE_TEST, "a simulated replica forces its records before another one runs"));
     }
 }

@@ -5,20 +5,17 @@ import java.util.List;
 
 /** Bugs in beats, claims and sleep. */
 final class SleepMutants {
-    private static final String SLEEP = "protocol/Sleep";
-    private static final String LINK = "beat/BeatLink";
-    private static final String SLEEP_TEST = "io.paxos.protocol.SleepTest#";
-    private static final String LINK_TEST = "io.paxos.beat.BeatLinkTest#";
+    private static final String SLEEP = "Sleep";
+    private static final String LINK = "BeatLink";
+    private static final String SLEEP_TEST = "SleepTest#";
+    private static final String LINK_TEST = "BeatLinkTest#";
 
     private SleepMutants() {}
 
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("sleep-with-open-slot", "V8", "a leader sleeps while a slot is open")
-                        .in(
-                                "protocol/SlotWindow",
-                                "return inFlight.isEmpty() && onlyAwaitsVotes",
-                                "return onlyAwaitsVotes")
+                        .in("SlotWindow", "return inFlight.isEmpty() && onlyAwaitsVotes", "return onlyAwaitsVotes")
                         .caughtBy(
                                 SLEEP_TEST + "aSleepingLeaderIsSilentAndThenProposesInItsBallotAtTheRightTime",
                                 "all accepts must be lost while the beats arrive"),
@@ -30,7 +27,7 @@ final class SleepMutants {
                 Mutant.of("withdrawal-lost", "V8", "a lost beat leaves the claim of a failed leader")
                         .in(LINK, "beat.afterChange() <= change && ", ""),
                 Mutant.of("claim-survives-replica", "V8", "a host keeps the claim of a replica that has ended")
-                        .in("host/TickGate", "presence.end();", ""),
+                        .in("TickGate", "presence.end();", ""),
                 Mutant.of("claim-survives-restart", "V8", "a new process inherits the claims of the old one")
                         .in(LINK, "claims.clear();", "")
                         .caughtBy(
@@ -42,14 +39,14 @@ final class SleepMutants {
                                 LINK_TEST + "aPartitionInOneDirectionSuspendsTheClaimsOnBothSides",
                                 "the deaf host also withdraws the claims of its leaders"),
                 Mutant.of("stuck-host-beats", "V8", "a host whose cores hang keeps its sleeping leaders")
-                        .in("host/HostTicks", " && !lag.isStuck()", ""),
+                        .in("HostTicks", " && !lag.isStuck()", ""),
                 Mutant.of("sleeper-sends-heartbeats", "V8", "idle groups never become quiet")
                         .thatStalls()
                         .in(SLEEP, "peers.setAsleep(sleeps,", "peers.setAsleep(sleeps && proposer.isIdle(),"),
                 Mutant.of("stale-voter-unnoticed", "V8", "a group sleeps without a running voter that missed a change")
-                        .in("beat/HostBeats", "directory != null && link.isIdle(group)", "false")
+                        .in("HostBeats", "directory != null && link.isIdle(group)", "false")
                         .caughtBy(
-                                "io.paxos.beat.HostBeatsTest#voterThatMissedAChangeReachesTheSleepingLeader",
+                                "HostBeatsTest#voterThatMissedAChangeReachesTheSleepingLeader",
                                 "thousands of runs rarely replace all other voters while one is down"),
                 Mutant.of("lease-kept-in-sleep", "P19", "a leader that cannot detect a pause keeps its lease")
                         .in(SLEEP, "readRounds.onPause();", "")
@@ -58,7 +55,7 @@ final class SleepMutants {
                                 "simulated clocks miss no time in a pause"),
                 Mutant.of("claims-confirm-read", "P20", "claims replace the round of a read or a lease")
                         .in(
-                                "protocol/ReadRounds",
+                                "ReadRounds",
                                 "return memberships.isPhase2Quorum(slot, set);",
                                 "return memberships.isPhase2Quorum(slot, set) || peers.haveQuorum(slot);")
                         .caughtBy(

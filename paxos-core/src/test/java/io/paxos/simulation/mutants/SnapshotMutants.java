@@ -6,31 +6,31 @@ import java.util.List;
 /** Bugs in taking, sending and installing snapshots, and in trimming the log. */
 final class SnapshotMutants {
 
-    private static final String APPLY = "apply/LogApplier";
-    private static final String FETCH = "driver/SnapshotFetch";
-    private static final String LEARNER = "protocol/Learner";
-    private static final String SCHEDULE = "driver/SnapshotSchedule";
+    private static final String APPLY = "LogApplier";
+    private static final String FETCH = "SnapshotFetch";
+    private static final String LEARNER = "learner/Learner";
+    private static final String SCHEDULE = "SnapshotSchedule";
 
     private SnapshotMutants() {}
 
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("served-let-go", "R7", "a snapshot is deleted while another member fetches it")
-                        .in("driver/SnapshotCoordinator", "            ports.hold(now);\n", "")
+                        .in("SnapshotCoordinator", "            ports.hold(now);\n", "")
                         .caughtBy(
-                                "io.paxos.driver.DriverTest#snapshotIsHeldWhileAMemberFetchesIt",
+                                "DriverTest#snapshotIsHeldWhileAMemberFetchesIt",
                                 "the member restarts the transfer, and finishes when the load ends"),
                 Mutant.of("time-of-snapshot-lost", "R6", "agreed time restarts at 0 if the log ends at its floor")
-                        .in("driver/SnapshotCoordinator", "if (knowsMore || knowsTheTime) {", "if (knowsMore) {")
+                        .in("SnapshotCoordinator", "if (knowsMore || knowsTheTime) {", "if (knowsMore) {")
                         .caughtBy(
-                                "io.paxos.driver.RestoredStartTest#leaderWithAnEmptyLogContinuesFromTheSnapshotTime",
+                                "RestoredStartTest#leaderWithAnEmptyLogContinuesFromTheSnapshotTime",
                                 "a member must be sent a snapshot of the very last slot, restart and lead before"
                                         + " anything"
                                         + " else is chosen"),
                 Mutant.of("install-races-with-apply", "R1", "slots are applied while a snapshot is being installed")
-                        .in("driver/ApplyFeed", "suspended = true;", "suspended = false;")
+                        .in("ApplyFeed", "suspended = true;", "suspended = false;")
                         .caughtBy(
-                                "io.paxos.driver.InstallWhileReadingTest#feedPausesWhileASnapshotIsInstalled",
+                                "InstallWhileReadingTest#feedPausesWhileASnapshotIsInstalled",
                                 "no member's log has the missing slots, so there is nothing to apply"),
                 Mutant.of("snapshot-slots-applied", "R1", "a slot that the snapshot holds is applied after it")
                         .in(
@@ -38,9 +38,9 @@ final class SnapshotMutants {
                                 "continueAfter(id.slot(), snapshotChain);",
                                 "continueAfter(id.slot() - 1, snapshotChain);"),
                 Mutant.of("late-page-after-install", "R1", "a page read before an install is applied after it")
-                        .in("driver/ChosenValueDispatcher", "feedReadId = 0;", "")
+                        .in("ChosenValueDispatcher", "feedReadId = 0;", "")
                         .caughtBy(
-                                "io.paxos.driver.InstallWhileReadingTest#aPageThatComesAfterTheInstallIsDropped",
+                                "InstallWhileReadingTest#aPageThatComesAfterTheInstallIsDropped",
                                 "a read would have to take longer than the whole install"),
                 Mutant.of("prefix-not-moved", "R2", "an install leaves the known-chosen prefix where it was")
                         .in(
@@ -57,46 +57,46 @@ final class SnapshotMutants {
                 Mutant.of("gap-closed-unseen", "R2", "chosen values above an installed snapshot are not delivered")
                         .in(LEARNER, "advance(out); // the snapshot may have closed", "// the snapshot may have closed")
                         .caughtBy(
-                                "io.paxos.protocol.LearnerTest#valuesAfterAGapAreDeliveredWhenASnapshotClosesIt",
+                                "learner/LearnerTest#valuesAfterAGapAreDeliveredWhenASnapshotClosesIt",
                                 "the next chosen value causes their delivery"),
                 Mutant.of("older-snapshot-installed", "R3", "a snapshot replaces a state that is newer")
                         .in(APPLY, "boolean older = id.slot() <= applied;", "boolean older = false;")
                         .caughtBy(
-                                "io.paxos.apply.LogApplierTest#anOlderSnapshotChangesNothing",
+                                "LogApplierTest#anOlderSnapshotChangesNothing",
                                 "a node rarely applies beyond a snapshot while it fetches it"),
                 Mutant.of("older-one-read-to-its-end", "R3", "a skipped older snapshot counts as an incomplete restore")
                         .in(
-                                "apply/SnapshotFiles",
+                                "SnapshotFiles",
                                 "long left = report.skipped() ? 0 : reader.readToEnd();",
                                 "long left = reader.readToEnd();")
                         .caughtBy(
-                                "io.paxos.apply.SnapshotFilesTest#outdatedSnapshotIsSkippedWithoutAFailure",
+                                "SnapshotFilesTest#outdatedSnapshotIsSkippedWithoutAFailure",
                                 "thousands of runs contain no install of an older snapshot"),
                 Mutant.of("restored-into-the-old-map", "R4", "a state machine merges a snapshot into its old state")
-                        .in("simulation/KeyValueWorkload", "map.clear();", "")
+                        .in("KeyValueWorkload", "map.clear();", "")
                         .in(
-                                "simulation/KeyValueWorkload",
+                                "KeyValueWorkload",
                                 "map.put(in.readInt(), in.readLong());",
                                 "map.putIfAbsent(in.readInt(), in.readLong());"),
                 Mutant.of("half-restored", "R4", "a restore succeeds although it leaves bytes unread")
-                        .in("apply/SnapshotFiles", "if (left > 0) {", "if (left < 0) {")
+                        .in("SnapshotFiles", "if (left > 0) {", "if (left < 0) {")
                         .caughtBy(
-                                "io.paxos.apply.SnapshotFilesTest#restoreFailsIfTheStateMachineLeavesBytesUnread",
+                                "SnapshotFilesTest#restoreFailsIfTheStateMachineLeavesBytesUnread",
                                 "the supplied state machines read all they wrote"),
                 Mutant.of("prepared-state-dropped", "R4", "an installation moves the slot, but keeps the old state")
-                        .in("apply/PreparedRestore", "state.replace()::run", "() -> {}"),
+                        .in("PreparedRestore", "state.replace()::run", "() -> {}"),
                 Mutant.of("prepared-state-published-early", "R4", "a state serves before its snapshot is durable")
                         .in(
-                                "apply/PreparedRestore",
+                                "PreparedRestore",
                                 "long unreadBytes = reader.readToEnd();",
                                 "replace.run(); long unreadBytes = reader.readToEnd();")
                         .caughtBy(
-                                "io.paxos.apply.PreparedRestoreTest#cancellationDropsACompleteState",
+                                "PreparedRestoreTest#cancellationDropsACompleteState",
                                 "a read must fall between the last piece and the installation"),
                 Mutant.of("half-prepared", "R4", "a prepared state is installed although it leaves bytes unread")
-                        .in("apply/PreparedRestore", "if (unreadBytes != 0) {", "if (unreadBytes < 0) {")
+                        .in("PreparedRestore", "if (unreadBytes != 0) {", "if (unreadBytes < 0) {")
                         .caughtBy(
-                                "io.paxos.apply.PreparedRestoreTest#stateThatLeavesBytesUnreadIsNotInstalled",
+                                "PreparedRestoreTest#stateThatLeavesBytesUnreadIsNotInstalled",
                                 "the supplied state machines read all they wrote"),
                 Mutant.of("pieces-of-another-snapshot", "R5", "pieces of different snapshots are concatenated")
                         .in(
@@ -104,43 +104,41 @@ final class SnapshotMutants {
                                 "if (!piece.id().equals(id) || piece.piece().length() == 0) {",
                                 "if (piece.piece().length() == 0) {")
                         .caughtBy(
-                                "io.paxos.driver.SnapshotFetchTest#"
-                                        + "aPieceOfAnotherSnapshotEndsTheTransferFromThatMember",
+                                "SnapshotFetchTest#aPieceOfAnotherSnapshotEndsTheTransferFromThatMember",
                                 "a member sends only the requested snapshot, or reports that it is deleted"),
                 Mutant.of("previous-deleted-first", "R5", "older snapshots are deleted before the newest is verified")
                         .in(
-                                "snapshot/RetainedSnapshots",
+                                "RetainedSnapshots",
                                 "if (!verifiedSlots.contains(newestSlot())) {",
                                 "if (kept.isEmpty()) {")
                         .caughtBy(
-                                "io.paxos.snapshot.SnapshotStoreTest#ofThreeAfterACrashNoneGoesBeforeTheNewestWasRead",
+                                "SnapshotStoreTest#ofThreeAfterACrashNoneGoesBeforeTheNewestWasRead",
                                 "a loss needs two crashes and a damaged file together"),
                 Mutant.of("unverified-file-installed", "R5", "a written or received snapshot is not verified")
                         .in(
-                                "snapshot/SnapshotStore",
+                                "SnapshotStore",
                                 "SnapshotId found = verify(name, id.slot(), throttle);",
                                 "SnapshotId found = id;")
                         .caughtBy(
-                                "io.paxos.snapshot.SnapshotCrashTest#"
-                                        + "aFileThatReadsBackOtherwiseThanItWasWrittenIsNoSnapshot",
+                                "SnapshotCrashTest#aFileThatReadsBackOtherwiseThanItWasWrittenIsNoSnapshot",
                                 "the disk must lose data immediately after forcing it"),
                 Mutant.of("hole-below-the-log", "R5", "startup accepts a snapshot below the floor of the log")
                         .in(
-                                "apply/StartupState",
+                                "StartupState",
                                 "boolean isLost = good.slot() < remembered.floor();",
                                 "boolean isLost = false;")
                         .caughtBy(
-                                "io.paxos.apply.SnapshotFilesTest#aSnapshotThatDoesNotReachTheLogIsNotTaken",
+                                "SnapshotFilesTest#aSnapshotThatDoesNotReachTheLogIsNotTaken",
                                 "it needs a crash and damage to both retained snapshots"),
                 Mutant.of("sessions-not-in-the-snapshot", "R6", "a restore loses the session table")
                         .in(
-                                "apply/ReplicatedTables",
+                                "ReplicatedTables",
                                 "SessionTable.readFrom(in), NodeProcesses.readFrom(in)",
                                 "new SessionTable(), new NodeProcesses()"),
                 Mutant.of("agreed-time-not-in-the-snapshot", "R6", "a restore resets agreed time to 0")
                         .in(APPLY, "agreedTimeMillis = slotTimeMillis;", "agreedTimeMillis = 0;")
                         .caughtBy(
-                                "io.paxos.apply.LogApplierTest#aSnapshotHoldsTheSessionsAndTheAgreedTimeToo",
+                                "LogApplierTest#aSnapshotHoldsTheSessionsAndTheAgreedTimeToo",
                                 "the supplied workloads do not use agreed time"),
                 Mutant.of(
                                 "trim-outruns-a-transfer",
@@ -151,52 +149,49 @@ final class SnapshotMutants {
                                 "return held.isNone() ? allowed : Math.min(allowed, held.slot());",
                                 "return allowed;")
                         .caughtBy(
-                                "io.paxos.driver.SnapshotScheduleTest#fetchDelaysTrimmingWithinTimeAndSizeBounds",
+                                "SnapshotScheduleTest#fetchDelaysTrimmingWithinTimeAndSizeBounds",
                                 "the member fetches a newer snapshot, and finishes when the load ends"),
                 Mutant.of("part-forgotten-at-a-start", "R7", "pieces received before a restart are fetched again")
                         .in(
-                                "driver/SnapshotFetch",
+                                "SnapshotFetch",
                                 "id = fetchesCopies || partial.slot() >= floor ? partial : SnapshotId.NONE;",
                                 "id = SnapshotId.NONE;")
                         .caughtBy(
-                                "io.paxos.driver.SnapshotFetchTest#partialSnapshotIsResumedAfterARestart",
+                                "SnapshotFetchTest#partialSnapshotIsResumedAfterARestart",
                                 "the transfer only takes longer"),
                 Mutant.of("fetch-keeps-a-lost-floor", "R7", "a fetch waits for a slot whose only holder lost its disk")
                         .in(FETCH, "floor = ownFloor;", "")
                         .caughtBy(
-                                "io.paxos.driver.StoreOrdersTest#floorThatNoMemberReachesAnyMoreFallsToTheReportedOne",
+                                "StoreOrdersTest#floorThatNoMemberReachesAnyMoreFallsToTheReportedOne",
                                 "about one seed in 5,000 loses that disk in time"),
                 Mutant.of("membership-not-in-the-snapshot", "R8", "a snapshot contains the wrong membership")
                         .in(
-                                "apply/SnapshotFiles",
+                                "SnapshotFiles",
                                 "founding.id(), inForce, slot",
                                 "founding.id(), new io.paxos.model.Membership(1,"
                                         + " founding.membership().voters().subList(0, 1), List.of(), new"
                                         + " io.paxos.model.QuorumSystem.Majority(), 8), slot")
                         .caughtBy(
-                                "io.paxos.apply.SnapshotFilesTest#aSnapshotHoldsTheMembershipInForceAndItsFounding",
+                                "SnapshotFilesTest#aSnapshotHoldsTheMembershipInForceAndItsFounding",
                                 "the membership is fixed, so no node reads it from a snapshot"),
                 Mutant.of("restore-forgets-sessions", "R6", "a restored cluster starts with an empty session table")
-                        .in(
-                                "apply/OldClusterReplay",
-                                "beginOldCluster(reader.sessions(),",
-                                "beginOldCluster(new byte[0],"),
+                        .in("OldClusterReplay", "beginOldCluster(reader.sessions(),", "beginOldCluster(new byte[0],"),
                 Mutant.of("restore-forgets-time", "R6", "agreed time restarts at 0 after the restore of a backup")
-                        .in("backup/RestoreWriter", "state.agreedTimeMillis(),", "0,"),
+                        .in("RestoreWriter", "state.agreedTimeMillis(),", "0,"),
                 Mutant.of("restore-moves-commands", "S23", "restored commands take effect at other positions")
-                        .in("apply/OldClusterReplay", "old.slot(), null);", "old.slot() + 1, null);"),
+                        .in("OldClusterReplay", "old.slot(), null);", "old.slot() + 1, null);"),
                 Mutant.of("promise-hides-the-prefix", "S22", "a promise reports the slots in a snapshot as empty")
-                        .in("protocol/Acceptor", "learner.floor(),\n                prefix,", "0,\n                0,"),
+                        .in("acceptor/Acceptor", "learner.floor(),\n                prefix,", "0,\n                0,"),
                 Mutant.of(
                                 "trimmed-above-the-older-one",
                                 "S22",
                                 "the log is trimmed up to the newest snapshot instead of the older one")
                         .in(
-                                "snapshot/RetainedSnapshots",
+                                "RetainedSnapshots",
                                 "Long older = kept.isEmpty() ? null : kept.lowerKey(kept.lastKey());",
                                 "Long older = kept.isEmpty() ? null : kept.lastKey();")
                         .caughtBy(
-                                "io.paxos.snapshot.SnapshotStoreTest#theTwoNewestAreKeptAndTheOlderOnesSlotIsTheFloor",
+                                "SnapshotStoreTest#theTwoNewestAreKeptAndTheOlderOnesSlotIsTheFloor",
                                 "a node replaces a damaged snapshot with one from another member"));
     }
 }

@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 /** Bugs in splits. Each removes one rule that the comment of the package states. */
 final class SplitMutants {
 
-    private static final String HOST = "host/HostSplits";
-    private static final String RANGES = "apply/RangeKeeper";
-    private static final String ROUTER = "session/client/KeyRouter";
+    private static final String HOST = "HostSplits";
+    private static final String RANGES = "RangeKeeper";
+    private static final String ROUTER = "KeyRouter";
 
     private SplitMutants() {}
 
@@ -45,30 +45,29 @@ final class SplitMutants {
                         .in(RANGES, "before.isNewborn() || ", ""),
                 Mutant.of("child-inherits-members", "M9", "the child takes the parent's members for its own")
                         .in(
-                                "apply/ReplicatedTables",
+                                "ReplicatedTables",
                                 "sessions.writeClientsTo(out);",
                                 "if (members != null) { MemberTableCodec.write(members, out); }"
                                         + " sessions.writeTo(out);"),
                 Mutant.of("restore-keeps-old-range", "M9", "an old backup of the parent serves the child's keys")
                         .in("GroupRestore", "Optional.ofNullable(known.range()).ifPresent(writer::restrictTo);", "")
                         .caughtBy(
-                                "io.paxos.SplitRestoreTest#aBackupFromBeforeTheSplitGivesTheParentOnlyItsOwnKeys",
+                                "SplitRestoreTest#aBackupFromBeforeTheSplitGivesTheParentOnlyItsOwnKeys",
                                 "a run with splits has no restores"));
     }
 
     private static List<Mutant> ofSenders() {
         return List.of(
                 Mutant.of("child-without-sessions", "C7", "the child applies a repeated command again")
-                        .in("session/SessionTable", "session -> session.id.owner() != 0);", "session -> true);"),
+                        .in("SessionTable", "session -> session.id.owner() != 0);", "session -> true);"),
                 Mutant.of("fence-does-not-hold", "C7", "a refused command takes effect after it was sent elsewhere")
-                        .in("session/SessionTable", "return Verdict.FENCED;", "session.refusal = null;"),
+                        .in("SessionTable", "return Verdict.FENCED;", "session.refusal = null;"),
                 Mutant.of("child-overtakes-parent", "C7", "a write to the child overtakes one to the parent")
                         .in(ROUTER, "group == 0 || isOpenElsewhere || ", "group == 0 || "),
                 Mutant.of("held-command-is-overtaken", "C7", "a new write overtakes one that waits for the split")
                         .in(ROUTER, "heldLanes.add(routed.lane());", "")
                         .caughtBy(
-                                "io.paxos.session.client.KeyRouterTest#"
-                                        + "aFenceDelaysOnlyThePausedKeysUntilTheRoutesChange",
+                                "KeyRouterTest#aFenceDelaysOnlyThePausedKeysUntilTheRoutesChange",
                                 "the write must come within 5 ms after the routes have changed"));
     }
 }

@@ -5,16 +5,16 @@ import java.util.List;
 
 /** Bugs that separate a store from the node's log, sessions or results. */
 final class StoreMutants {
-    private static final String APPLIER = "apply/LogApplier";
-    private static final String DIGESTS = "apply/DigestRecorder";
-    private static final String STATE = "apply/DiskState";
-    private static final String DIRECTORY = "apply/StoreDirectory";
-    private static final String REPLAY = "io.paxos.simulation.StoreReplayTest#";
-    private static final String CRASHES = "io.paxos.simulation.StoreCrashTest#";
+    private static final String APPLIER = "LogApplier";
+    private static final String DIGESTS = "DigestRecorder";
+    private static final String STATE = "DiskState";
+    private static final String DIRECTORY = "StoreDirectory";
+    private static final String REPLAY = "StoreReplayTest#";
+    private static final String CRASHES = "StoreCrashTest#";
 
-    private static final String TRANSFER = "io.paxos.simulation.UnpackedTransferTest#";
+    private static final String TRANSFER = "UnpackedTransferTest#";
 
-    private static final String DIVERGED = "io.paxos.simulation.DivergedStateScenesTest#";
+    private static final String DIVERGED = "DivergedStateScenesTest#";
     private static final String SCRIPTED = "only a scripted run has a wrong result";
 
     private StoreMutants() {}
@@ -25,10 +25,10 @@ final class StoreMutants {
                         .in(APPLIER, "stored != null && slot <= stored.storeSlot()", "stored != null && slot < 0")
                         .inRunsWithStores(),
                 Mutant.of("base-lowers-the-slot", "R10", "a new base hides the slots that the store applied after it")
-                        .in("apply/StoreMetadata", "Math.max(head.slot(), base.slot())", "base.slot()")
+                        .in("StoreMetadata", "Math.max(head.slot(), base.slot())", "base.slot()")
                         .inRunsWithStores(),
                 Mutant.of("replay-drops-results", "R10", "a retry after a restart finds no result")
-                        .in("apply/CommandApplier", "result = StoredSlot.resultOf(command);", "result = null;")
+                        .in("CommandApplier", "result = StoredSlot.resultOf(command);", "result = null;")
                         .caughtBy(
                                 REPLAY + "replayRestoresTheResultsWithoutTheStateMachine",
                                 "a missing result is a legal answer"),
@@ -45,10 +45,10 @@ final class StoreMutants {
                                 "diverged-store-not-marked",
                                 "C2",
                                 "a node that stopped as diverged starts on its store again")
-                        .in("driver/Driver", "parts.workers.markAsDiverged();", "")
+                        .in("Driver", "parts.workers.markAsDiverged();", "")
                         .caughtBy(DIVERGED + "divergedStoreIsRefusedUntilItIsReplaced", SCRIPTED),
                 Mutant.of("diverged-snapshot-kept", "C2", "a node that stopped as diverged restores its own snapshot")
-                        .in("snapshot/DivergenceMarker", "directory.rename(name, newName);", "")
+                        .in("DivergenceMarker", "directory.rename(name, newName);", "")
                         .caughtBy(DIVERGED + "divergedNodeInMemoryDoesNotRestoreItsSnapshots", SCRIPTED),
                 Mutant.of("restart-forgets-results", "C2", "a restart hides a wrong result of the current interval")
                         .in(DIGESTS, "chain.continueResults(stored.hashes().loadedInterval());", "")
@@ -61,7 +61,7 @@ final class StoreMutants {
                         .in(STATE, "advanceBase(floor);", "advanceBase(storeSlot());")
                         .caughtBy(CRASHES + "storeAheadOfTheLogNeedsNoCopy", "a needless copy breaks no property"),
                 Mutant.of("floor-rises-without-flush", "R10", "the log is trimmed although the store is not durable")
-                        .in("node/StoreKeeper", "state.flush(flush.base());", "")
+                        .in("StoreKeeper", "state.flush(flush.base());", "")
                         .inRunsWithStores(),
                 Mutant.of("old-tables-become-the-base", "R10", "tables from before an installation replace its base")
                         .in(STATE, "if (base.slot() > baseSlot) {", "if (base.slot() != baseSlot) {")
@@ -69,25 +69,22 @@ final class StoreMutants {
                                 REPLAY + "tablesFromBeforeAnInstallationAreDiscarded",
                                 "the installation must fall between two steps of a flush"),
                 Mutant.of("result-batches-deleted-early", "R10", "a restart lacks the results after the base")
-                        .in(
-                                "apply/StoreMetadata",
-                                "Math.min(head.batchAfterBase(),",
-                                "Math.min(head.batchAfterBase() + 1,")
-                        .in("apply/StoreHead", "oldestBatch, 1, batchAfterBase)", "oldestBatch, 1, batchAfterBase + 1)")
+                        .in("StoreMetadata", "Math.min(head.batchAfterBase(),", "Math.min(head.batchAfterBase() + 1,")
+                        .in("StoreHead", "oldestBatch, 1, batchAfterBase)", "oldestBatch, 1, batchAfterBase + 1)")
                         .inRunsWithStores(),
                 Mutant.of("new-store-not-flushed", "R10", "an incomplete store gets the name current")
                         .in(DIRECTORY, "tree.force(directory);", "")
                         .inRunsWithStores(),
                 Mutant.of("received-file-not-forced", "R10", "a power loss empties a file of a fetched store")
                         .in(
-                                "snapshot/ArchiveUnpacker",
+                                "ArchiveUnpacker",
                                 "missingBytes == 0) {\n                file.force();",
                                 "missingBytes == 0) {")
                         .caughtBy(
                                 TRANSFER + "filesAreCompleteAndDurableAfterAPowerLossAtAnyCall",
                                 "the simulated store has one file, which its flush forces"),
                 Mutant.of("resumed-files-not-verified", "R10", "a transfer resumes after damaged files, and never ends")
-                        .in("snapshot/IncomingArchive", "assembler.chunks().checksum() != progress.checksum() || ", "")
+                        .in("IncomingArchive", "assembler.chunks().checksum() != progress.checksum() || ", "")
                         .caughtBy(TRANSFER + "storedFileThatHasChangedIsFetchedAgain", "no fault damages a store"),
                 Mutant.of("store-deleted-in-place", "R10", "a power loss leaves a partly deleted store in use")
                         .in(DIRECTORY, "tree.rename(CURRENT, OLD);", "tree.delete(CURRENT);")

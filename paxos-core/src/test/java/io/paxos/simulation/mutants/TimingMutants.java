@@ -5,9 +5,9 @@ import java.util.List;
 
 /** Bugs in agreed time, and in the handling of slow links. */
 final class TimingMutants {
-    private static final String CLOCK = "protocol/LeaderClock";
-    private static final String CLOCK_TEST = "io.paxos.protocol.LeaderClockTest#";
-    private static final String LINK_TEST = "io.paxos.protocol.SlowLinkTest#";
+    private static final String CLOCK = "LeaderClock";
+    private static final String CLOCK_TEST = "LeaderClockTest#";
+    private static final String LINK_TEST = "SlowLinkTest#";
     private static final String NARROW = "it shortens a lifetime by less than an election takes";
     private static final String ONLY_SLOWER = "the cluster still recovers, only later";
 
@@ -28,21 +28,21 @@ final class TimingMutants {
                         .in(CLOCK, "wasPaused = true;", "")
                         .caughtBy(CLOCK_TEST + "aPauseDoesNotAdvanceTheClock", NARROW),
                 Mutant.of("backlog-ignored", "V4", "all timeouts stay fixed on a slow link")
-                        .in("driver/BacklogMonitor", "listener.accept(peer);", "")
+                        .in("BacklogMonitor", "listener.accept(peer);", "")
                         .thatStalls(),
                 Mutant.of("congestion-ignored", "V4", "all timeouts stay fixed behind a shared queue")
-                        .in("driver/BacklogMonitor", "if (!delays.isEmpty()) {", "if (delays.size() < 0) {")
+                        .in("BacklogMonitor", "if (!delays.isEmpty()) {", "if (delays.size() < 0) {")
                         .thatStalls(),
                 Mutant.of("prepare-repeated-into-backlog", "V4", "a candidate requests a page that is in flight")
-                        .in("protocol/Proposer", "voter -> !isPageDelayed(voter, now)", "voter -> true")
+                        .in("proposer/Proposer", "voter -> !isPageDelayed(voter, now)", "voter -> true")
                         .caughtBy(LINK_TEST + "aCandidateWaitsForAPageWithoutAskingAgain", ONLY_SLOWER),
                 Mutant.of("refusals-fill-the-link", "V4", "each refusal queues all commands on a slow link again")
-                        .in("driver/CommandFeeder", "throttle.onRefused(clock.iterationMillis());", "")
+                        .in("CommandFeeder", "throttle.onRefused(clock.iterationMillis());", "")
                         .caughtBy(
-                                "io.paxos.driver.BacklogTest#aRefusedCommandIsForwardedAgainOnlyAfterTheBacklog",
+                                "BacklogTest#aRefusedCommandIsForwardedAgainOnlyAfterTheBacklog",
                                 "it stalls only one run in 200 of those with slow links"),
                 Mutant.of("backlog-excuses-indefinitely", "P12", "a busy link hides a missing message indefinitely")
-                        .in("protocol/Backlog", "&& nowMillis - sinceMillis < DELAY_MILLIS_MAX", "")
+                        .in("Backlog", "&& nowMillis - sinceMillis < DELAY_MILLIS_MAX", "")
                         .caughtBy(LINK_TEST + "aBacklogExcusesALeaderForAMinuteAtMost", "no run has such a backlog"));
     }
 }

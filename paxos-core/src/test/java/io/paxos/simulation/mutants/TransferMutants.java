@@ -6,10 +6,10 @@ import java.util.List;
 /** Bugs in fencing tokens, leadership transfer and disk monitoring. None breaks agreement. */
 final class TransferMutants {
 
-    private static final String HAND_OVER = "protocol/LeadershipTransfer";
-    private static final String DISK_WATCH = "driver/DiskMonitor";
-    private static final String STEPS = "io.paxos.protocol.LeadershipTransferTest#";
-    private static final String DISKS = "io.paxos.driver.SickDiskTest#";
+    private static final String HAND_OVER = "LeadershipTransfer";
+    private static final String DISK_WATCH = "DiskMonitor";
+    private static final String STEPS = "LeadershipTransferTest#";
+    private static final String DISKS = "SickDiskTest#";
     private static final String HARMLESS = "a wrongly accepted offer causes an election, but loses no value";
 
     private TransferMutants() {}
@@ -21,11 +21,11 @@ final class TransferMutants {
                                 "P4",
                                 "a leader gets its fencing token before its first slot is chosen")
                         .in(
-                                "protocol/VotingReplica",
+                                "VotingReplica",
                                 "return role() == ReplicaStatus.Role.LEADING ? proposer.firstOwnSlot() : 0;",
                                 "return proposer.isElected() ? learner.knownChosen() : 0;"),
                 Mutant.of("token-before-apply", "P4", "a leader gets its fencing token before it has applied the log")
-                        .in("driver/Driver", "return feed.applied() >= slot ? slot : 0;", "return slot;"),
+                        .in("Driver", "return feed.applied() >= slot ? slot : 0;", "return slot;"),
                 Mutant.of(
                                 "offer-of-another-ballot",
                                 "P17",
@@ -39,13 +39,13 @@ final class TransferMutants {
                         .in(HAND_OVER, "acceptedOfferNonce = offer.nonce();", "")
                         .caughtBy(STEPS + "anOfferIsTakenOnce", HARMLESS),
                 Mutant.of("long-phase-1-interrupted", "P11", "a member grants a canvass while it sends a long promise")
-                        .in("protocol/Election", "&& out.nowMillis() >= pagingUntilMillis", "")
+                        .in("Election", "&& out.nowMillis() >= pagingUntilMillis", "")
                         .caughtBy(
-                                "io.paxos.protocol.ElectionTest#canvassIsRefusedWhileACandidateCollectsALongPromise",
+                                "ElectionTest#canvassIsRefusedWhileACandidateCollectsALongPromise",
                                 "phase 1 must outlast an election timeout"),
                 Mutant.of("unfit-member-stands", "S17", "a member with an unhealthy disk starts an election")
                         .in(
-                                "protocol/Election",
+                                "Election",
                                 "if (!proposer.isIdle() || !health.mayCanvass()) {\n            postpone(now);",
                                 "if (!proposer.isIdle()) {\n            postpone(now);")
                         .caughtBy(
@@ -63,11 +63,11 @@ final class TransferMutants {
                                 "the leader repeats the transfer until a member accepts it"),
                 Mutant.of("fights-its-successor", "P17", "a leader competes with its successor during a transfer")
                         .in(
-                                "protocol/Proposer",
+                                "proposer/Proposer",
                                 "if (liveLeaderThere || draining || !health.canLead()) {",
                                 "if (liveLeaderThere) {")
                         .in(
-                                "protocol/Proposer",
+                                "proposer/Proposer",
                                 "if (out.nowMillis() >= restartMillis && (draining || !health.canLead())) {",
                                 "if (restartMillis < 0) {")
                         .caughtBy(
@@ -75,7 +75,7 @@ final class TransferMutants {
                                 "competing ballots do not affect safety"),
                 Mutant.of("votes-without-room", "S13", "an acceptor votes although its disk is full")
                         .in(
-                                "protocol/Acceptor",
+                                "acceptor/Acceptor",
                                 "if (!health.mayVote()) {\n            return; // no disk space",
                                 "if (promised.isNone()) {\n            return; // no disk space")
                         .caughtBy(
@@ -83,7 +83,7 @@ final class TransferMutants {
                                 "the write fails and the node stops, which is unnecessary but safe"),
                 Mutant.of("carries-without-voting", "S13", "a member that cannot vote still acknowledges heartbeats")
                         .in(
-                                "protocol/VotingReplica",
+                                "VotingReplica",
                                 "if (!health.mayVote()) {\n            return; // do not support",
                                 "if (from.equals(memberships.self())) {\n            return; // do not support")
                         .caughtBy(
@@ -107,11 +107,11 @@ final class TransferMutants {
                                 "S17",
                                 "a slow disk counts as healthy as soon as its oldest write is forced")
                         .in(
-                                "driver/DiskHealth",
+                                "DiskHealth",
                                 "} else if (nowMillis - lastSlowWriteAtMillis >= timeouts.healthyAfterMillis()) {",
                                 "} else {")
                         .caughtBy(
-                                "io.paxos.driver.DiskHealthTest#frequentSpikesKeepTheDiskSlow",
+                                "DiskHealthTest#frequentSpikesKeepTheDiskSlow",
                                 "it causes only unnecessary leader changes"));
     }
 }

@@ -6,46 +6,43 @@ import java.util.List;
 /** Each bug removes one safety rule of witnesses. */
 final class WitnessMutants {
 
-    private static final String STEPS = "io.paxos.protocol.WitnessChangesTest#";
-    private static final String DRIVERS = "io.paxos.driver.WitnessDriverTest#";
-    private static final String LIMITS = "io.paxos.driver.FullWitnessTest#";
-    private static final String HASHES = "io.paxos.driver.DivergenceDetectorTest#";
-    private static final String MARKS = "io.paxos.node.WitnessMarkTest#";
-    private static final String NODES = "io.paxos.WitnessTest#";
-    private static final String MOVES = "io.paxos.host.WitnessMoveTest#";
-    private static final String PLANS = "io.paxos.placement.WitnessPlanTest#";
-    private static final String AGENTS = "io.paxos.host.AgentPlansTest#";
+    private static final String STEPS = "WitnessChangesTest#";
+    private static final String DRIVERS = "WitnessDriverTest#";
+    private static final String LIMITS = "FullWitnessTest#";
+    private static final String HASHES = "DivergenceDetectorTest#";
+    private static final String MARKS = "WitnessMarkTest#";
+    private static final String NODES = "WitnessTest#";
+    private static final String MOVES = "WitnessMoveTest#";
+    private static final String PLANS = "WitnessPlanTest#";
+    private static final String AGENTS = "AgentPlansTest#";
 
     private WitnessMutants() {}
 
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("witness-leads", "M15", "a voter without a state becomes the leader")
-                        .in(
-                                "protocol/MemberHealth",
-                                "mayVote && !isWitness && !blocksOthers",
-                                "mayVote && !blocksOthers")
+                        .in("MemberHealth", "mayVote && !isWitness && !blocksOthers", "mayVote && !blocksOthers")
                         .inRunsWithWitness(),
                 Mutant.of("witness-trims-early", "M15", "a witness deletes log that only one full voter has")
-                        .in("driver/WitnessLog", "advancedFirst.get(copies - 1)", "advancedFirst.get(0)")
+                        .in("WitnessLog", "advancedFirst.get(copies - 1)", "advancedFirst.get(0)")
                         .inRunsWithWitness(),
                 Mutant.of("witness-trims-for-two", "M15", "a witness deletes log although a quorum lacks it")
-                        .in("driver/WitnessLog", "|| membership.isPhase1Quorum(membership.votersAmong(others))", "")
+                        .in("WitnessLog", "|| membership.isPhase1Quorum(membership.votersAmong(others))", "")
                         .caughtBy(
                                 LIMITS + "theLogIsKeptUntilEachElectionNeedsAFullVoterThatHasIt",
                                 "few runs leave two of four full voters behind a snapshot"),
                 Mutant.of("witness-awaits-every-voter", "M15", "the loss of one of five voters stops all writes")
-                        .in("driver/WitnessLog", "copies < COPIES_MIN ||", "true ||")
+                        .in("WitnessLog", "copies < COPIES_MIN ||", "true ||")
                         .thatStalls()
                         .inRunsWithWitnessOfFive(),
                 Mutant.of("witness-passes-messages", "V1", "messages and transactions pass a full witness")
                         .in(
-                                "relay/RelayAdmission",
+                                "RelayAdmission",
                                 "replica.isWitnessFull() &&",
                                 "replica.isWitnessFull() && command.kind() != Command.Kind.EXCHANGE &&")
                         .inRunsWithWitnessHosts(),
                 Mutant.of("witness-blocks-repair", "M7", "a repair waits behind the writes that a full witness refuses")
-                        .in("driver/CommandFeeder", "session.forLeader(chunk)", "chunk")
+                        .in("CommandFeeder", "session.forLeader(chunk)", "chunk")
                         .caughtBy(
                                 LIMITS + "aRepairThroughAFollowerDoesNotWaitBehindItsRefusedWrites",
                                 "it needs many refused writes on the node that the operator asks"),
@@ -53,57 +50,57 @@ final class WitnessMutants {
                                 "witness-trusts-followers",
                                 "V1",
                                 "a leader takes the writes of a follower that ignores the limit")
-                        .in("protocol/CommandForwarder", "shared.witnessGate.isFull() ?", "false ?")
+                        .in("CommandForwarder", "shared.witnessGate.isFull() ?", "false ?")
                         .caughtBy(
                                 LIMITS + "theLeaderRefusesTheWritesOfAFollowerThatCannotReachTheWitness",
                                 "a run cannot tell these writes from delayed ones"),
                 Mutant.of("witness-trusts-unforced", "M15", "a witness deletes log that a full voter has not forced")
-                        .in("driver/WitnessLog", "(from, progress.knownChosen());", "(from, parts.feed.knownChosen());")
+                        .in("WitnessLog", "(from, progress.knownChosen());", "(from, parts.feed.knownChosen());")
                         .inRunsWithWitness(),
                 Mutant.of("witness-ignores-members", "M15", "a witness does not apply membership changes")
-                        .in("apply/LogApplier", "commands.applyToMembers(batch.commands());", "")
+                        .in("LogApplier", "commands.applyToMembers(batch.commands());", "")
                         .caughtBy(DRIVERS + "theSnapshotOfAWitnessHasTheLatestMembers", "these runs change no members"),
                 Mutant.of("witness-offers-state", "M15", "a full voter installs the empty state of a witness")
-                        .in("driver/SnapshotCoordinator", "policy.takeRequest(from.node(), request)", "false")
-                        .in("protocol/CatchUp", "&& !from.isWitness()", "")
+                        .in("SnapshotCoordinator", "policy.takeRequest(from.node(), request)", "false")
+                        .in("CatchUp", "&& !from.isWitness()", "")
                         .caughtBy(
-                                "io.paxos.WitnessTest#aWitnessThatDropsItsLogLetsWritesContinueAndReportsTheRisk",
+                                "WitnessTest#aWitnessThatDropsItsLogLetsWritesContinueAndReportsTheRisk",
                                 "a full voter needs a snapshot only after the log was dropped"),
                 Mutant.of("witnesses-are-a-quorum", "M15", "a layout lets witnesses choose values alone")
-                        .in("model/Membership", "requireFullVoterInEachQuorum(voters, quorums);", "")
+                        .in("Membership", "requireFullVoterInEachQuorum(voters, quorums);", "")
                         .caughtBy(STEPS + "everyQuorumNeedsAFullVoter", "no run asks for such a layout"),
                 Mutant.of("witness-completes-change", "M15", "a change completes with one copy of the state")
-                        .in("protocol/Reconfiguration", "&& hasMostFullVoters(current, stored)", "")
+                        .in("Reconfiguration", "&& hasMostFullVoters(current, stored)", "")
                         .caughtBy(
                                 STEPS + "aWitnessDoesNotStandInForTheSecondCopyOfTheState",
                                 "it needs the loss of that copy right after the change"),
                 Mutant.of("witness-canvasses", "M15", "a witness that doubts the voters canvasses")
-                        .in("protocol/MemberHealth", "? mayVote && !isWitness :", "? mayVote :")
+                        .in("MemberHealth", "? mayVote && !isWitness :", "? mayVote :")
                         .caughtBy(
                                 STEPS + "aWitnessThatDoubtsTheVotersDoesNotCanvass",
                                 "a later check still prevents its election"),
                 Mutant.of("witness-claims-it-can-lead", "M15", "a leader prefers a witness as its successor")
-                        .in("driver/MemberDuties", "!parts.self.isWitness() && isReady()", "isReady()")
+                        .in("MemberDuties", "!parts.self.isWitness() && isReady()", "isReady()")
                         .caughtBy(
                                 DRIVERS + "aWitnessNeverReportsThatItCanLead",
                                 "the witness still refuses the transfer"),
                 Mutant.of("witness-misses-removal", "M15", "a witness that was cut off never learns of its removal")
-                        .in("protocol/Election", "pollAsWitness(out);", "")
+                        .in("Election", "pollAsWitness(out);", "")
                         .caughtBy(STEPS + "aWitnessThatWasCutOffNoticesItsRemoval", "the cluster continues without it"),
                 Mutant.of("witness-change-ignores-lag", "M15", "a change begins while a full voter lags")
-                        .in("protocol/Reconfiguration", "return hasMostFullVoters(next, caughtUp)", "return true")
+                        .in("Reconfiguration", "return hasMostFullVoters(next, caughtUp)", "return true")
                         .caughtBy(STEPS + "aChangeWaitsUntilMostFullVotersAreCaughtUp", "the completion still waits"),
                 Mutant.of(
                                 "witness-force-completes-change",
                                 "M15",
                                 "any forced request completes a change with one copy of the state")
-                        .in("protocol/Reconfiguration", "&& containsMost(storing, kept, current)", "")
+                        .in("Reconfiguration", "&& containsMost(storing, kept, current)", "")
                         .caughtBy(
                                 STEPS + "onlyTheForcedRemovalOfTheMissingFullVoterEndsTheWaitForIt",
                                 "it needs the loss of that copy right after the change"),
                 Mutant.of("witness-alone-keeps-log", "M15", "a full voter deletes log that the other one lacks")
                         .in(
-                                "driver/WitnessLog",
+                                "WitnessLog",
                                 "return prefixes.isEmpty() ?",
                                 "return prefixes.isEmpty() || !parts.self.isWitness() ?")
                         .caughtBy(
@@ -114,56 +111,50 @@ final class WitnessMutants {
                                 "M15",
                                 "the log is deleted before the removal of a witness is complete")
                         .in(
-                                "driver/WitnessLog",
+                                "WitnessLog",
                                 "Stream.ofNullable(history.previous())",
                                 "Stream.<io.paxos.model.Membership>empty()")
                         .caughtBy(
                                 DRIVERS + "aWitnessThatIsBeingRemovedStillHoldsTheLog",
                                 "it needs the loss of a full voter during the change"),
                 Mutant.of("witness-snapshot-before-mark", "M15", "a restart deletes log that a witness relies on")
-                        .in("node/MemoryKeeper", "|| hasWitness(write)", "")
+                        .in("MemoryKeeper", "|| hasWitness(write)", "")
                         .caughtBy(
                                 MARKS + "aSnapshotWaitsForTheMarkWhileAWitnessVotes",
                                 "it needs a crash before the mark, and then a loss"),
                 Mutant.of("witness-skips-too-far", "M15", "a witness skips slots that a full voter lacks")
                         .in(
-                                "driver/SnapshotCoordinator",
+                                "SnapshotCoordinator",
                                 "request.wanted().isNone() ? request.offset() :",
                                 "request.wanted().isNone() ? feed.applied() :")
                         .caughtBy(
                                 DRIVERS + "aWitnessSkipsNoMoreSlotsThanItAsksFor",
                                 "it needs the loss of the sender right afterwards"),
                 Mutant.of("witness-ignores-limit", "M15", "writes continue although a witness is full")
-                        .in("driver/WitnessLog", "return WitnessLevel.FULL;", "return WitnessLevel.NEARLY_FULL;")
+                        .in("WitnessLog", "return WitnessLevel.FULL;", "return WitnessLevel.NEARLY_FULL;")
                         .caughtBy(DRIVERS + "aFullWitnessKeepsItsLogAndPausesTheWrites", "no run reaches the limit"),
                 Mutant.of("witness-drops-unasked", "M15", "a full witness deletes its log without the option")
-                        .in("driver/WitnessLog", "if (!retention.dropsWitnessLog()) {", "if (false) {")
+                        .in("WitnessLog", "if (!retention.dropsWitnessLog()) {", "if (false) {")
                         .caughtBy(DRIVERS + "aFullWitnessKeepsItsLogAndPausesTheWrites", "no run reaches the limit"),
                 Mutant.of("witness-drops-silently", "M15", "health hides that a witness has dropped its log")
-                        .in("driver/WitnessLog", "return WitnessLevel.INCOMPLETE;", "return WitnessLevel.HEALTHY;")
+                        .in("WitnessLog", "return WitnessLevel.INCOMPLETE;", "return WitnessLevel.HEALTHY;")
                         .caughtBy(DRIVERS + "aWitnessThatDropsItsLogReportsTheRisk", "no run reaches the limit"),
                 Mutant.of("witness-sends-hashes", "M15", "a witness reports the hashes of its empty state")
-                        .in("apply/DigestRecorder", "if (!isWitness && (intervalEnds", "if ((intervalEnds")
+                        .in("DigestRecorder", "if (!isWitness && (intervalEnds", "if ((intervalEnds")
                         .caughtBy(DRIVERS + "aWitnessSendsNoHashes", "the test is more direct"),
                 Mutant.of(
                                 "witness-counts-for-hashes",
                                 "M15",
                                 "a witness raises the majority that stops a diverged member")
-                        .in(
-                                "driver/HashComparison",
-                                "membership.fullVoters().size() / 2",
-                                "membership.voters().size() / 2")
+                        .in("HashComparison", "membership.fullVoters().size() / 2", "membership.voters().size() / 2")
                         .caughtBy(
                                 HASHES + "aWitnessDoesNotRaiseTheMajorityThatStopsAMember",
                                 "it needs a diverged member"),
                 Mutant.of("witness-takes-commands", "M15", "a witness submits a command whose result it never sees")
-                        .in("driver/Driver", "isAnyKnown() || parts.self.isWitness()", "isAnyKnown()")
+                        .in("Driver", "isAnyKnown() || parts.self.isWitness()", "isAnyKnown()")
                         .caughtBy(DRIVERS + "aWitnessRefusesCommandsAtOnce", "no simulated client uses the witness"),
                 Mutant.of("witness-serves-reads", "M15", "a witness reads its empty state")
-                        .in(
-                                "driver/Driver",
-                                "if (parts.self.isWitness()) { read.reader()",
-                                "if (false) { read.reader()")
+                        .in("Driver", "if (parts.self.isWitness()) { read.reader()", "if (false) { read.reader()")
                         .caughtBy(
                                 NODES + "theEmptyStateOfAWitnessReachesNoReadAndNoRestore",
                                 "no simulated client uses the witness"),
@@ -174,10 +165,10 @@ final class WitnessMutants {
                         .in("NodeClientGateway", "configuration.requireState();", "")
                         .caughtBy(NODES + "aWitnessServesNoClientAndNoBackup", "no simulated client uses the witness"),
                 Mutant.of("witness-snapshot-restored", "M15", "the snapshot of a witness founds an empty cluster")
-                        .in("apply/LogApplier", "isWitness ? SnapshotMeta.WITNESS_CHAIN : chainValue()", "chainValue()")
+                        .in("LogApplier", "isWitness ? SnapshotMeta.WITNESS_CHAIN : chainValue()", "chainValue()")
                         .caughtBy(NODES + "theSnapshotFilesOfAWitnessAreNoBackup", "no run restores from a witness"),
                 Mutant.of("witness-floor-between-snapshots", "M15", "a new member cannot fetch the oldest slots")
-                        .in("driver/RetainedLog", "Math.min(slot, snapshotSlot)", "slot")
+                        .in("RetainedLog", "Math.min(slot, snapshotSlot)", "slot")
                         .caughtBy(
                                 DRIVERS + "aLogWithoutAStateMachineBeginsAtASnapshotDespiteAWitness",
                                 "one run of 20,000 shows it"),
@@ -188,27 +179,24 @@ final class WitnessMutants {
                                 "witness-drain-forces-early",
                                 "M15",
                                 "a drained voter that restarts loses its copy of the state")
-                        .in("host/MoveSteps", "placement.isAbandoned(voter) || isDead.test(voter)", "true")
+                        .in("MoveSteps", "placement.isAbandoned(voter) || isDead.test(voter)", "true")
                         .caughtBy(
                                 MOVES + "aDrainedVoterLeavesByForceOnlyOnceItCountsAsDead",
                                 "it needs the loss of the last copy afterwards"),
                 Mutant.of("witness-forces-serving-voter", "M15", "a full voter is removed by force without an operator")
-                        .in("host/MoveSteps", "staysAway && !placement.isServing(voter)", "staysAway")
+                        .in("MoveSteps", "staysAway && !placement.isServing(voter)", "staysAway")
                         .caughtBy(
                                 MOVES + "aDeadVoterStaysUntilAnOperatorGivesItUp",
                                 "no run keeps a serving host down for that long"),
                 Mutant.of("witness-takes-full-vote", "M15", "a move lets a second witness replace a full voter")
-                        .in("host/MoveSteps", "removable.stream().filter(group::isWitness).toList()", "removable")
+                        .in("MoveSteps", "removable.stream().filter(group::isWitness).toList()", "removable")
                         .caughtBy(MOVES + "aNewWitnessReplacesOnlyAWitness", "the membership still refuses it"),
                 Mutant.of("witness-is-target-majority", "M15", "the placement accepts witnesses as a majority")
-                        .in(
-                                "placement/PlacementUpdate",
-                                "<= PlacementSettings.witnessesMax(target.size())",
-                                "<= target.size()")
+                        .in("PlacementUpdate", "<= PlacementSettings.witnessesMax(target.size())", "<= target.size()")
                         .caughtBy(
                                 PLANS + "thePlacementIgnoresSuchPlansFromAnyPlanner", "the planner makes no such plan"),
                 Mutant.of("witness-stops-older-host", "M15", "a witness plans its role while an older host runs")
-                        .in("host/AgentPlans", "placement.needsLevel2() || unsure.isEmpty()", "true")
+                        .in("AgentPlans", "placement.needsLevel2() || unsure.isEmpty()", "true")
                         .caughtBy(
                                 AGENTS + "theFirstWitnessWaitsForTheUpgradeOfAllHosts",
                                 "simulated hosts all read level 2"));

@@ -6,7 +6,7 @@ import io.paxos.examples.cli.OptionHost;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.transport.netty.admin.AdminServer;
 import io.paxos.transport.netty.admin.AdminServerBuilder;
-import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.internal.connect.Address;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;

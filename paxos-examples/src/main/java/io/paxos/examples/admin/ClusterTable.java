@@ -2,8 +2,8 @@
 package io.paxos.examples.admin;
 
 import io.paxos.model.FoundingId;
-import io.paxos.transport.netty.admin.report.InfoFields;
-import io.paxos.transport.netty.admin.report.Voters;
+import io.paxos.transport.netty.internal.report.InfoFields;
+import io.paxos.transport.netty.internal.report.Voters;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

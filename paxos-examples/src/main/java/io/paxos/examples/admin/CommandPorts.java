@@ -3,7 +3,7 @@ package io.paxos.examples.admin;
 
 import io.paxos.examples.admin.PortReply.Code;
 import io.paxos.examples.login.ServerLogin;
-import io.paxos.transport.netty.admin.member.MemberListing;
+import io.paxos.transport.netty.internal.operator.MemberListing;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;

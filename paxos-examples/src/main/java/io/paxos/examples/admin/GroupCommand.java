@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import io.paxos.transport.netty.admin.member.LayoutRequest;
+import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;

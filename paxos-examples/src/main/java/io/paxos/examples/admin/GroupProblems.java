@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import io.paxos.transport.netty.admin.report.InfoFields;
+import io.paxos.transport.netty.internal.report.InfoFields;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.examples.cli.ClusterOption.Address;
 import io.paxos.examples.login.ServerLogin;
-import io.paxos.transport.netty.admin.report.InfoFields;
+import io.paxos.transport.netty.internal.report.InfoFields;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.paxos.examples.admin;
 
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.login.LoginOptions;
-import io.paxos.transport.netty.connect.AddressList;
-import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.internal.connect.AddressList;
+import io.paxos.transport.netty.internal.connect.FailureText;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.regex.Matcher;

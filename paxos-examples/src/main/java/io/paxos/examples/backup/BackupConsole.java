@@ -3,7 +3,7 @@ package io.paxos.examples.backup;
 
 import io.paxos.BackupInfo;
 import io.paxos.BackupListener;
-import io.paxos.backup.BackupObserver;
+import io.paxos.internal.node.backup.BackupObserver;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;

@@ -2,9 +2,9 @@
 package io.paxos.examples.backup;
 
 import io.paxos.BackupInfo;
-import io.paxos.backup.BackupCollection;
-import io.paxos.backup.BackupCollection.GroupBackup;
-import io.paxos.backup.BackupManifest;
+import io.paxos.internal.host.backup.BackupCollection;
+import io.paxos.internal.host.backup.BackupCollection.GroupBackup;
+import io.paxos.internal.host.backup.BackupManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

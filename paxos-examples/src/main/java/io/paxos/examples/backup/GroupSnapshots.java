@@ -7,7 +7,7 @@ import io.paxos.examples.admin.PortReply.Code;
 import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.login.ServerLogin;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.admin.report.InfoParser;
+import io.paxos.transport.netty.internal.report.InfoParser;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.bench.report.ResultPage;
+import io.paxos.examples.bench.report.ResultTable;
+import io.paxos.examples.bench.report.TsvFile;
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.HelpOption;
 import java.io.IOException;

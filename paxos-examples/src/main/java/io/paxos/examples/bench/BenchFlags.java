@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.bench.load.LoadPlace;
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;

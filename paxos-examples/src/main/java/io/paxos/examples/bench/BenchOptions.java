@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.bench.load.LoadPlace;
+import io.paxos.examples.bench.load.LoadSpec;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.transport.netty.Sockets;
 import java.nio.file.Path;

@@ -17,7 +17,7 @@ import java.util.List;
  *     whole pages
  * @param leaderResidentBytes the leader's resident memory at the end
  */
-record Costs(
+public record Costs(
         double leaderMicros,
         double followerMicros,
         double clientMicros,

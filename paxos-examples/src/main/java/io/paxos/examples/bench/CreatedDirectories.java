@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Creates a directory with its parents, and remembers which of them were missing. */
-final class CreatedDirectories {
+public final class CreatedDirectories {
 
     /** The deepest directory comes first. */
     private final List<Path> created = new ArrayList<>();
 
     /** Creates the missing directories. If this fails halfway, {@link #deleteEmpty} still removes those created. */
-    void create(Path directory) throws IOException {
+    public void create(Path directory) throws IOException {
         Path absolute = PathCheck.resolve(directory);
         for (Path each = absolute; each != null; each = each.getParent()) {
             if (Files.notExists(each, LinkOption.NOFOLLOW_LINKS)) {
@@ -28,7 +28,7 @@ final class CreatedDirectories {
         }
     }
 
-    void deleteEmpty() {
+    public void deleteEmpty() {
         for (Path directory : created) {
             try {
                 Files.deleteIfExists(directory);

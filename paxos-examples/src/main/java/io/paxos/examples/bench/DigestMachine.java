@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
  * A minimal state machine that reveals whether replicas applied the same commands in the same order. It hashes the
  * length and the first eight bytes of each command, and returns the number of commands.
  */
-final class DigestMachine implements StateMachine {
+public final class DigestMachine implements StateMachine {
 
     /** The number of applied commands, and their order-sensitive hash. */
     record State(long count, long digest) {}
@@ -56,7 +56,7 @@ final class DigestMachine implements StateMachine {
         return state;
     }
 
-    long count() {
+    public long count() {
         return state.count;
     }
 

@@ -9,4 +9,4 @@ package io.paxos.examples.bench;
  * @param successor the next leader
  * @param outageMillis the time from the kill until the client receives answers again, as {@link Gaps} measures it
  */
-record FailOver(int number, String killedLeader, String successor, double outageMillis) {}
+public record FailOver(int number, String killedLeader, String successor, double outageMillis) {}

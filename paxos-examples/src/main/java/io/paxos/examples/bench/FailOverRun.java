@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.bench.load.ClosedLoop;
+import io.paxos.examples.bench.load.LoadCounters;
+import io.paxos.examples.bench.load.LoadPlace;
+import io.paxos.examples.bench.load.LoadSpec;
+import io.paxos.examples.bench.load.Loop;
+import io.paxos.examples.bench.load.RemoteTarget;
+import io.paxos.examples.bench.load.Target;
+import io.paxos.examples.bench.report.Figure;
+import io.paxos.examples.bench.report.Medians;
+import io.paxos.examples.bench.report.TsvFile;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
 import java.util.ArrayList;

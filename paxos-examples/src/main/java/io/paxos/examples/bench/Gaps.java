@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * Measures the outage after a leader is killed, as the longest gap between two answers to the client. All times are
  * readings of {@link System#nanoTime}. Thread-safe.
  */
-final class Gaps {
+public final class Gaps {
 
     private static final long RECOVERED_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long ANSWER_AGE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
@@ -19,7 +19,7 @@ final class Gaps {
     private boolean watching;
 
     /** Starts a new observation. */
-    synchronized void startObservation(long now) {
+    public synchronized void startObservation(long now) {
         observationStart = now;
         lastAnswer = now;
         longestGap = 0;
@@ -27,7 +27,7 @@ final class Gaps {
         watching = true;
     }
 
-    synchronized void onAnswer(long now) {
+    public synchronized void onAnswer(long now) {
         if (watching && now - lastAnswer > 0) {
             if (now - lastAnswer > longestGap) {
                 longestGap = now - lastAnswer;
@@ -38,12 +38,12 @@ final class Gaps {
     }
 
     /** Returns whether the outage is over: the longest gap ended at least 500 ms ago, and answers still arrive. */
-    synchronized boolean isOutageOver(long now) {
+    public synchronized boolean isOutageOver(long now) {
         return watching && now - longestGapEnd >= RECOVERED_AFTER_NANOS && now - lastAnswer < ANSWER_AGE_NANOS_MAX;
     }
 
     /** Returns the time from the start of the observation to the end of the longest gap. */
-    synchronized long outageNanos() {
+    public synchronized long outageNanos() {
         return longestGapEnd - observationStart;
     }
 }

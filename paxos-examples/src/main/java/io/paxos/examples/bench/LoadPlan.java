@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.bench.load.LoadSpec;
+import io.paxos.examples.bench.load.OpenLoop;
+import io.paxos.examples.bench.load.Operation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,10 +19,10 @@ import java.util.concurrent.TimeUnit;
  * @param prefills ascending log lengths, in commands; may be empty. The benchmark fills the log to each length and then
  *     runs all loads
  */
-record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> prefills) {
+public record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> prefills) {
 
     /** The maximum total size of a load's commands in flight. */
-    static final int IN_FLIGHT_BYTES_MAX = 64 << 20;
+    public static final int IN_FLIGHT_BYTES_MAX = 64 << 20;
 
     static final int COMMAND_BYTES_MAX = 512 << 10;
     static final int OUTSTANDING_MAX = 65_536;
@@ -32,7 +35,7 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
     private static final int WARM_UP_OUTSTANDING = 64;
     private static final int WARM_UP_COMMAND_BYTES = 256;
 
-    LoadPlan {
+    public LoadPlan {
         loads = List.copyOf(loads);
         prefills = List.copyOf(prefills);
     }

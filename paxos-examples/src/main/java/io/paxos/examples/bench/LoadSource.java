@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.bench.load.LoadPlace;
+import io.paxos.examples.bench.load.LoadResult;
+import io.paxos.examples.bench.load.LoadRun;
+import io.paxos.examples.bench.load.LoadSpec;
+import io.paxos.examples.bench.load.LoadWatcher;
+import io.paxos.examples.bench.load.Operation;
+import io.paxos.examples.bench.load.RemoteTarget;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.bench.load.LoadPlace;
+import io.paxos.examples.bench.load.LoadResult;
+import io.paxos.examples.bench.load.LoadSpec;
+import io.paxos.examples.bench.load.Operation;
+
 /**
  * One load with its results.
  *
@@ -18,7 +23,7 @@ package io.paxos.examples.bench;
  * @param limitMicros the lowest latency that disk and network allow ({@link PathLimit}); NaN if there is no bound
  * @param rawForcesPerSecond the disk's fsync rate per file, measured with one file per node
  */
-record Measurement(
+public record Measurement(
         int round,
         int loadIndex,
         LoadSpec spec,
@@ -37,21 +42,21 @@ record Measurement(
      * Returns the median latency as a multiple of {@code limitMicros}. Returns NaN unless the load keeps exactly one
      * operation in flight.
      */
-    double latencyToLimitRatio() {
+    public double latencyToLimitRatio() {
         return spec.outstanding() == 1 ? result.percentileMicros(50) / limitMicros : Double.NaN;
     }
 
     /** Returns how many commands were answered in the time that the disk needs for one fsync; NaN for reads. */
-    double commandsPerRawForce() {
+    public double commandsPerRawForce() {
         return spec.operation() == Operation.WRITE ? result.operationsPerSecond() / rawForcesPerSecond : Double.NaN;
     }
 
     /** Returns "write" or "read", followed by "+tls" and "+defaults" if they apply. */
-    String operationLabel() {
+    public String operationLabel() {
         return spec.operation().label() + variant();
     }
 
-    String title() {
+    public String title() {
         return variant().isEmpty() ? spec.title() : spec.title() + " " + variant();
     }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.bench.load.LoadResult;
+import io.paxos.examples.bench.load.LoadSpec;
+import io.paxos.examples.bench.load.LoadWatcher;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStreamWriter;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.bench.load.LoadPlace;
+import io.paxos.examples.bench.load.Operation;
+
 /**
  * The lower bound of an operation's latency: the network round trips and the force (fsync) that it must wait for.
  *
@@ -11,9 +14,9 @@ package io.paxos.examples.bench;
  * @param roundTrips the number of sequential round trips
  * @param forces the number of sequential forces: 1 for a write, 0 for a read
  */
-record PathLimit(int roundTrips, int forces) {
+public record PathLimit(int roundTrips, int forces) {
 
-    static PathLimit of(Operation operation, LoadPlace place, int nodes) {
+    public static PathLimit of(Operation operation, LoadPlace place, int nodes) {
         int toLeader = place == LoadPlace.LEADER || (place == LoadPlace.FOLLOWER && nodes == 1) ? 0 : 1;
         int toQuorum = nodes == 1 ? 0 : 1;
         return new PathLimit(toLeader + toQuorum, operation == Operation.WRITE ? 1 : 0);
@@ -26,7 +29,7 @@ record PathLimit(int roundTrips, int forces) {
     }
 
     /** Returns a text such as {@code 2 round trips + 1 force by 3 files at once}. */
-    String formula(int nodes) {
+    public String formula(int nodes) {
         String trips = roundTrips == 0 ? "" : roundTrips == 1 ? "1 round trip" : roundTrips + " round trips";
         String force = forces == 0 ? "" : nodes == 1 ? "1 force" : "1 force by " + nodes + " files at once";
         return trips + (trips.isEmpty() || force.isEmpty() ? "" : " + ") + force;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.bench.load.LoadResult;
+import io.paxos.examples.bench.load.LoadSpec;
+import io.paxos.examples.bench.load.LoadWatcher;
+import io.paxos.examples.bench.load.Operation;
 import java.io.IOException;
 
 /** Writes commands until the log has the requested length. */

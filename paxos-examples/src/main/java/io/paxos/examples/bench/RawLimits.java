@@ -24,7 +24,7 @@ import org.HdrHistogram.Histogram;
  * @param spanMillis the duration of each measurement
  * @param crcBytesPerSecond the throughput of CRC32C over 4 KiB on one processor
  */
-record RawLimits(
+public record RawLimits(
         Histogram roundTrips,
         Histogram forces,
         Histogram concurrentForces,
@@ -57,29 +57,29 @@ record RawLimits(
                 measureCrcThroughput(spanNanos));
     }
 
-    double roundTripMicros() {
+    public double roundTripMicros() {
         return percentileMicros(roundTrips, 50);
     }
 
-    double forceMicros() {
+    public double forceMicros() {
         return percentileMicros(forces, 50);
     }
 
-    double concurrentForceMicros() {
+    public double concurrentForceMicros() {
         return percentileMicros(concurrentForces, 50);
     }
 
     /** Returns the rate of sequential forces in one file. */
-    double forcesPerSecond() {
+    public double forcesPerSecond() {
         return forces.getTotalCount() * 1e3 / spanMillis;
     }
 
     /** Returns the rate of forces per file, with all files active. */
-    double concurrentForcesPerSecond() {
+    public double concurrentForcesPerSecond() {
         return concurrentForces.getTotalCount() * 1e3 / spanMillis / files;
     }
 
-    static double percentileMicros(Histogram histogram, double percentile) {
+    public static double percentileMicros(Histogram histogram, double percentile) {
         return histogram.getValueAtPercentile(percentile) / NANOS_PER_MICRO;
     }
 

@@ -15,7 +15,7 @@ import java.util.List;
  * @param heapBytes each node's heap in use after a full garbage collection
  * @param residentBytes each node's resident memory
  */
-record SoakMinute(
+public record SoakMinute(
         int minute,
         double perSecond,
         double p50Micros,
@@ -25,7 +25,7 @@ record SoakMinute(
         List<Double> heapBytes,
         List<Double> residentBytes) {
 
-    SoakMinute {
+    public SoakMinute {
         heapBytes = List.copyOf(heapBytes);
         residentBytes = List.copyOf(residentBytes);
     }

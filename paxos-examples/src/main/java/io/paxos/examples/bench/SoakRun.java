@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.bench.load.LoadResult;
+import io.paxos.examples.bench.load.LoadSpec;
+import io.paxos.examples.bench.report.Figure;
+import io.paxos.examples.bench.report.Medians;
+import io.paxos.examples.bench.report.TsvFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

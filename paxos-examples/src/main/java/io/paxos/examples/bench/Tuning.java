@@ -4,7 +4,7 @@ package io.paxos.examples.bench;
 import java.util.Locale;
 
 /** The settings of the measured nodes and their client. */
-enum Tuning {
+public enum Tuning {
     TUNED("completeInline(), appliesQuickly(), and a client endpoint on the transport's event loop"),
     DEFAULTS("futures complete on the callback thread, and commands are applied on the apply thread");
 

@@ -3,7 +3,7 @@ package io.paxos.examples.cli;
 
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.connect.AddressList;
+import io.paxos.transport.netty.internal.connect.AddressList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +33,7 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
 
         /** Reads {@code host:port} or {@code [host]:port}. */
         public static Address parse(String text) {
-            var address = io.paxos.transport.netty.connect.Address.parseOrNull(text.strip());
+            var address = io.paxos.transport.netty.internal.connect.Address.parseOrNull(text.strip());
             if (address == null) {
                 throw new IllegalArgumentException(
                         "'" + text + "' is not of the form host:port with a port in 1..65535");

@@ -2,7 +2,7 @@
 package io.paxos.examples.cli;
 
 import io.netty.util.NetUtil;
-import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.internal.connect.FailureText;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 

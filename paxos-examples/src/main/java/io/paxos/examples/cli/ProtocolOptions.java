@@ -2,9 +2,9 @@
 package io.paxos.examples.cli;
 
 import io.paxos.NodeBuilder;
+import io.paxos.internal.protocol.Timing;
 import io.paxos.model.QuorumSystem;
-import io.paxos.protocol.Timing;
-import io.paxos.transport.netty.admin.member.MemberRequest;
+import io.paxos.transport.netty.internal.operator.MemberRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.journal;
 
-import io.paxos.backup.BackupCollection;
+import io.paxos.internal.host.backup.BackupCollection;
+import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.journal.JournalInspection;
-import io.paxos.runtime.HostFiles;
 import io.paxos.snapshot.SnapshotInspection;
 import java.io.IOException;
 import java.io.PrintWriter;

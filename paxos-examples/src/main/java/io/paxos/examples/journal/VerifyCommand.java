@@ -2,8 +2,8 @@
 package io.paxos.examples.journal;
 
 import io.paxos.examples.cli.HelpOption;
+import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.journal.JournalInspection;
-import io.paxos.runtime.HostFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -3,18 +3,21 @@ package io.paxos.examples.kv;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paxos.EndpointStatus;
+import io.paxos.examples.kv.node.OnceSessions;
+import io.paxos.examples.kv.redis.KvListener;
+import io.paxos.examples.kv.redis.RedisGate;
 import io.paxos.examples.login.UsersFile;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionCensus;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
-import io.paxos.transport.netty.client.endpoint.EndpointTls;
-import io.paxos.transport.netty.client.endpoint.SessionQuota;
-import io.paxos.transport.netty.connect.Address;
-import io.paxos.transport.netty.tls.CertificateReloader;
-import io.paxos.transport.netty.tls.CredentialFiles;
-import io.paxos.transport.netty.tls.TlsCredentials;
+import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.endpoint.EndpointTls;
+import io.paxos.transport.netty.internal.endpoint.SessionQuota;
+import io.paxos.transport.netty.internal.tls.CertificateReloader;
+import io.paxos.transport.netty.internal.tls.CredentialFiles;
+import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.io.IOException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -26,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The users and the TLS that both ports for clients share. It reloads their files while the server runs. */
-final class ClientSecurity implements AutoCloseable {
+public final class ClientSecurity implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientSecurity.class);
 
@@ -74,8 +77,7 @@ final class ClientSecurity implements AutoCloseable {
     }
 
     /** Returns null if the server has no users. */
-    @Nullable
-    UsersFile users() {
+    public @Nullable UsersFile users() {
         return users;
     }
 
@@ -84,8 +86,7 @@ final class ClientSecurity implements AutoCloseable {
     }
 
     /** Returns the limit of each user's sessions for {@code ONCE}, or null if the server has no users. */
-    @Nullable
-    SessionQuota newQuota(Supplier<SessionCensus> census) {
+    public @Nullable SessionQuota newQuota(Supplier<SessionCensus> census) {
         return users == null
                 ? null
                 : new SessionQuota(census, userSessionsMax, OnceSessions.SESSIONS_MAX, System::nanoTime);

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** Finds out whether a start is a node's first one, by the library's own rule. */
-final class DataDirectory {
+public final class DataDirectory {
 
     /** The subdirectory in which a host keeps its replicas. */
     static final String GROUPS = "groups";
@@ -28,7 +28,7 @@ final class DataDirectory {
     }
 
     /** Returns whether the directory is absent or has no log. Entries such as {@code lost+found} are ignored. */
-    static boolean isUnformatted(Path directory) throws OperatorException {
+    public static boolean isUnformatted(Path directory) throws OperatorException {
         Path located = PathCheck.locate(directory);
         if (Files.exists(located) && !Files.isDirectory(located)) {
             throw new LastingFailure("--data: " + directory + " is not a directory");

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of {@code server} and {@code witness} for containers and service managers. */
-final class DeploymentOptions {
+public final class DeploymentOptions {
 
     @Option(
             names = "--listen",
@@ -32,7 +32,7 @@ final class DeploymentOptions {
         return listen == null ? transport : transport.bind(listen.host(), listen.port());
     }
 
-    boolean mayFormat() {
+    public boolean mayFormat() {
         return !noFormat;
     }
 

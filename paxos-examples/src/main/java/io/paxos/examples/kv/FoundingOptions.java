@@ -3,13 +3,13 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.internal.host.placement.PlacementSettings;
+import io.paxos.internal.host.placement.PlannedHost;
 import io.paxos.model.ClusterId;
 import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
-import io.paxos.placement.PlacementSettings;
-import io.paxos.placement.PlannedHost;
-import io.paxos.transport.netty.connect.AddressList;
-import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.internal.connect.AddressList;
+import io.paxos.transport.netty.internal.connect.FailureText;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

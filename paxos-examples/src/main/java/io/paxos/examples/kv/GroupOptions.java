@@ -3,9 +3,10 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.kv.cluster.HostCapacity;
+import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
-import io.paxos.placement.PlacementSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /** The options of {@code server} for a cluster with many groups. */
-final class GroupOptions {
+public final class GroupOptions {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupOptions.class);
 
@@ -33,7 +34,7 @@ final class GroupOptions {
      * @param replicasPerHost an estimate, by which the host divides its memory and its files
      * @param redisAddress the address to which other hosts redirect clients
      */
-    record Settings(
+    public record Settings(
             int count,
             int replicas,
             Map<NodeId, String> zones,
@@ -45,7 +46,8 @@ final class GroupOptions {
             @Nullable Integer meteredGroupsMax) {
 
         /** Refuses a founding with a mistake that would be permanent. Any other start only warns about its limits. */
-        void check(HostCapacity capacity, int hosts, boolean isOnDisk, boolean isFounding) throws LastingFailure {
+        public void check(HostCapacity capacity, int hosts, boolean isOnDisk, boolean isFounding)
+                throws LastingFailure {
             Optional<String> shortage = capacity.shortage(replicasPerHost, hosts, isOnDisk);
             if (!isFounding) {
                 shortage.ifPresent(text -> LOG.warn("a limit of this process may be too low: about {}", text));

@@ -2,15 +2,15 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.login.UserRight;
-import io.paxos.transport.netty.admin.report.InfoWriter;
-import io.paxos.transport.netty.admin.report.LibraryVersion;
+import io.paxos.transport.netty.internal.report.InfoWriter;
+import io.paxos.transport.netty.internal.report.LibraryVersion;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Builds the reply to {@code INFO}: {@code name:value} lines under headings, as in Redis. Thread-safe. */
-final class InfoPage {
+public final class InfoPage {
 
     /** The Redis release whose command options this server follows. Clients read it to decide which commands to use. */
     private static final String REDIS_VERSION = "7.0.0";
@@ -54,7 +54,7 @@ final class InfoPage {
     }
 
     /** Returns the part of the text that a user who is limited to groups may read, and adds that user's right. */
-    static String limit(String text, UserRight right) {
+    public static String limit(String text, UserRight right) {
         return text.lines()
                 .filter(FOR_EVERY_USER.asMatchPredicate())
                 .collect(Collectors.joining("\r\n", "", "\r\n# User\r\nlimited_right:" + right + "\r\n"));

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * The admin port of the key-value server, with its Micrometer registry. It opens before the node starts, and closes
  * after the node has stopped. A server without this port never loads Micrometer.
  */
-final class KvAdmin implements AutoCloseable {
+public final class KvAdmin implements AutoCloseable {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Tags nodeTags;
@@ -42,14 +42,14 @@ final class KvAdmin implements AutoCloseable {
     }
 
     /** Publishes the started node on this port and over JMX. */
-    void attach(PaxosNode node) {
+    public void attach(PaxosNode node) {
         new PaxosMetrics(node).bindTo(registry);
         node.registerMBean();
         server.attach(node);
     }
 
     /** Publishes the started host on this port. */
-    void attach(PaxosHost<?> host) {
+    public void attach(PaxosHost<?> host) {
         new PaxosMetrics(host).bindTo(registry);
         server.attach(host);
     }

@@ -2,16 +2,19 @@
 package io.paxos.examples.kv;
 
 import io.paxos.EndpointStatus;
-import io.paxos.transport.netty.admin.report.InfoWriter;
-import io.paxos.transport.netty.admin.report.ServerHealth;
+import io.paxos.examples.kv.cluster.ClusterRoutes;
+import io.paxos.examples.kv.redis.KvLog;
+import io.paxos.examples.kv.redis.Saves;
 import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
+import io.paxos.transport.netty.internal.report.InfoWriter;
+import io.paxos.transport.netty.internal.report.ServerHealth;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@link KvServer} runs behind its ports: one node, or a host with groups. All methods work before the start.
  */
-interface KvBackend extends AutoCloseable {
+public interface KvBackend extends AutoCloseable {
 
     /** Returns the log for all requests that {@link #routes} does not take. */
     KvLog log();

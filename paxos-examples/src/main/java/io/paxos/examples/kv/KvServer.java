@@ -6,14 +6,28 @@ import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.examples.kv.cluster.ClusterCommands;
+import io.paxos.examples.kv.cluster.ClusterRoutes;
+import io.paxos.examples.kv.cluster.HostBackend;
+import io.paxos.examples.kv.node.NodeBackend;
+import io.paxos.examples.kv.redis.ClientLimit;
+import io.paxos.examples.kv.redis.CommandTable;
+import io.paxos.examples.kv.redis.HandshakeCommands;
+import io.paxos.examples.kv.redis.KvConnection;
+import io.paxos.examples.kv.redis.KvListener;
+import io.paxos.examples.kv.redis.MemberAccess;
+import io.paxos.examples.kv.redis.Refusals;
 import io.paxos.examples.kv.resp.RespLimits;
+import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.examples.kv.store.KvStores;
+import io.paxos.examples.kv.store.StoreBound;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
-import io.paxos.transport.netty.guard.MemoryBudget;
+import io.paxos.transport.netty.internal.guard.MemoryBudget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * One node or host with its ports for clients. The server binds the Redis port first. If that port is in use, the start
  * thus fails before the log is written. Until the node runs, clients get {@code LOADING}.
  */
-final class KvServer implements AutoCloseable {
+public final class KvServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(KvServer.class);
 
@@ -53,7 +67,7 @@ final class KvServer implements AutoCloseable {
      * @param storeBound maximum size of the store
      * @param clientBufferBytes the memory budget for the clients of each port; 0 selects a share of the heap
      */
-    record Settings(
+    public record Settings(
             ClusterId clusterName,
             NodeId id,
             ClusterOption cluster,
@@ -83,7 +97,7 @@ final class KvServer implements AutoCloseable {
             String version) {
 
         /** Applies the settings that a single node and the replica of a group have in common. */
-        NodeBuilder applyTo(NodeBuilder node) {
+        public NodeBuilder applyTo(NodeBuilder node) {
             return protocol.applyTo(log.applyTo(localReads.applyTo(node, id)))
                     .directWrites(directWrites)
                     .snapshotEveryBytes(snapshots.everyBytes())
@@ -104,7 +118,7 @@ final class KvServer implements AutoCloseable {
      * @param writePercent maximum share of time spent writing a snapshot
      * @param retainedBytes maximum bytes of log retained for a node that fetches a snapshot
      */
-    record SnapshotSettings(long everyBytes, long fetchBytesPerSecond, int writePercent, long retainedBytes) {}
+    public record SnapshotSettings(long everyBytes, long fetchBytesPerSecond, int writePercent, long retainedBytes) {}
 
     private final Settings settings;
     private final NettyTransport transport;
@@ -247,7 +261,7 @@ final class KvServer implements AutoCloseable {
         return backend.needsOperator();
     }
 
-    KvBackend backend() {
+    public KvBackend backend() {
         return backend;
     }
 

@@ -3,9 +3,12 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.kv.Main.OperatorException;
-import io.paxos.rocksdb.engine.RocksMemory;
+import io.paxos.examples.kv.store.KvStores;
+import io.paxos.examples.kv.store.RocksLibrary;
+import io.paxos.examples.kv.store.StoreBound;
+import io.paxos.internal.store.rocksdb.RocksMemory;
 import io.paxos.storage.PathCheck;
-import io.paxos.transport.netty.guard.OpenFiles;
+import io.paxos.transport.netty.internal.guard.OpenFiles;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,12 +20,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** The options of {@code server} that depend on the kind of its store. */
-final class KvStoreOptions {
+public final class KvStoreOptions {
 
     private static final long BYTES_LIMIT = 1L << 50;
 
     /** Where a node keeps its keys and values. */
-    enum Medium {
+    public enum Medium {
         MEMORY,
         DISK;
 
@@ -123,9 +126,9 @@ final class KvStoreOptions {
         return PathCheck.locate(data).resolve("store");
     }
 
-    static final class MediumConverter extends ServerCommand.Converter<Medium> {
+    public static final class MediumConverter extends ServerCommand.Converter<Medium> {
         @Override
-        Medium parse(String text) {
+        public Medium parse(String text) {
             return switch (text.toLowerCase(Locale.ROOT)) {
                 case "memory" -> Medium.MEMORY;
                 case "disk" -> Medium.DISK;

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A failure of {@code server} after which a restart would fail again or do harm. It has its own exit code. */
-final class LastingFailure extends OperatorException {
+public final class LastingFailure extends OperatorException {
     private static final long serialVersionUID = 1;
 
     static final int EXIT_CODE = 4;
@@ -35,7 +35,7 @@ final class LastingFailure extends OperatorException {
     private static final Pattern PASSING_ERROR = Pattern.compile("Input/output error|No space left|quota exceeded"
             + "|free bytes|Too many open files|Cannot allocate memory|temporarily unavailable|Stale file handle");
 
-    LastingFailure(String message) {
+    public LastingFailure(String message) {
         super(message);
     }
 
@@ -43,7 +43,7 @@ final class LastingFailure extends OperatorException {
      * Classifies a failed start. Rights, the kind of a file and the directory's content last. Locks, used ports,
      * unknown host names, missing mounts, disk errors and shortages can pass.
      */
-    static boolean isLasting(Exception failure) {
+    public static boolean isLasting(Exception failure) {
         if (failure instanceof LastingFailure) {
             return true;
         }

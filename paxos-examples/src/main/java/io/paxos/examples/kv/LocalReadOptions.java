@@ -4,7 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.NodeBuilder;
 import io.paxos.examples.cli.UsageErrors;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.connect.AddressList;
+import io.paxos.transport.netty.internal.connect.AddressList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

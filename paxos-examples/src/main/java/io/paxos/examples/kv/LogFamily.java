@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The log that a {@code log} command names, and its <em>children</em>: all groups that splits have taken from it. */
-final class LogFamily {
+public final class LogFamily {
     /** The time between two searches for new children. Each one wakes group 0. */
-    static final long POLL_MILLIS = 2_000;
+    public static final long POLL_MILLIS = 2_000;
 
     private final PaxosClient client;
     private final @Nullable Integer group;
@@ -24,26 +24,26 @@ final class LogFamily {
     private final Map<Integer, Optional<LogOrigin>> origins = new ConcurrentHashMap<>();
 
     /** @param group null for a cluster with one log */
-    LogFamily(PaxosClient client, @Nullable Integer group, boolean includesChildren) {
+    public LogFamily(PaxosClient client, @Nullable Integer group, boolean includesChildren) {
         this.client = client;
         this.group = group;
         this.includesChildren = includesChildren && group != null;
     }
 
-    LogReader reader() {
+    public LogReader reader() {
         return group == null ? client.reader() : readerOf(group);
     }
 
-    LogReader readerOf(int number) {
+    public LogReader readerOf(int number) {
         return client.group(number).reader();
     }
 
-    boolean includesChildren() {
+    public boolean includesChildren() {
         return includesChildren;
     }
 
     /** Asks the cluster, and returns the children in ascending order. They include the children of children. */
-    List<Integer> children() {
+    public List<Integer> children() {
         if (!includesChildren) {
             return List.of();
         }

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.examples.kv.node.OnceCommand;
+import io.paxos.examples.kv.redis.Action;
+import io.paxos.examples.kv.redis.NodeRequests;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.examples.kv.store.KvCommand.Operation;
+import io.paxos.examples.kv.store.KvStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,13 +19,13 @@ import java.util.TreeMap;
  * Divides a command with more than {@link KvCommand#ARGUMENTS_MAX} arguments into <em>pieces</em>, and merges their
  * replies. The pieces run in one transaction, so the command stays atomic, and older members can apply it.
  */
-final class LongCommands {
+public final class LongCommands {
     private static final byte[] TOO_LARGE =
             RespReply.error("ERR reply is too large: above " + KvStore.REPLY_BYTES_MAX + " bytes, ask for fewer keys");
 
     /** What the merge must know of a command. It does not keep the arguments in memory. */
-    record Shape(Operation operation, int arguments) {
-        Shape(KvCommand command) {
+    public record Shape(Operation operation, int arguments) {
+        public Shape(KvCommand command) {
             this(command.operation(), command.arguments().size());
         }
 
@@ -32,7 +37,7 @@ final class LongCommands {
     private LongCommands() {}
 
     /** Returns the action unchanged, unless it submits or reads a long command. */
-    static Action divide(Action action) {
+    public static Action divide(Action action) {
         KvCommand command = NodeRequests.commandOf(action);
         if (command == null || !command.isLong() || action instanceof Action.Watch) {
             return action;
@@ -49,13 +54,13 @@ final class LongCommands {
         return new Action.Merged(inner, reply -> merge(shape, reply));
     }
 
-    static KvCommand transactionOf(KvCommand command) {
+    public static KvCommand transactionOf(KvCommand command) {
         return new KvCommand(
                 command.operation().isRead() ? Operation.READ_TRANSACTION : Operation.TRANSACTION, piecesOf(command));
     }
 
     /** Returns the encoded pieces. */
-    static List<byte[]> piecesOf(KvCommand command) {
+    public static List<byte[]> piecesOf(KvCommand command) {
         List<byte[]> arguments = command.arguments();
         List<byte[]> pieces = new ArrayList<>();
         for (int first = 0; first < arguments.size(); first += KvCommand.ARGUMENTS_MAX) {
@@ -66,7 +71,7 @@ final class LongCommands {
     }
 
     /** Merges the reply to {@link #transactionOf}. A {@code WATCH} gets a ticket for each key. */
-    static byte[] merge(Shape shape, byte[] reply) {
+    public static byte[] merge(Shape shape, byte[] reply) {
         return hasElements(reply) ? merge(shape, RespReply.elementsOf(reply)) : reply;
     }
 
@@ -75,7 +80,7 @@ final class LongCommands {
      *
      * @param shapes by the index of each command's first piece
      */
-    static byte[] mergeAll(SortedMap<Integer, Shape> shapes, byte[] reply) {
+    public static byte[] mergeAll(SortedMap<Integer, Shape> shapes, byte[] reply) {
         if (!hasElements(reply)) {
             return reply;
         }

@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.admin.GroupCommand;
 import io.paxos.examples.admin.HostCommand;
+import io.paxos.examples.admin.MemberCommand;
 import io.paxos.examples.admin.StatusCommand;
 import io.paxos.examples.admin.TransactionCommand;
 import io.paxos.examples.admin.TransferCommand;
@@ -10,6 +11,8 @@ import io.paxos.examples.backup.BackupCommand;
 import io.paxos.examples.backup.RestoreCommand;
 import io.paxos.examples.bench.BenchCommand;
 import io.paxos.examples.cli.OptionSwitch;
+import io.paxos.examples.consumer.LogCommand;
+import io.paxos.examples.demo.DemoCommand;
 import io.paxos.examples.journal.JournalCommand;
 import io.paxos.examples.lock.LockCli;
 import io.paxos.examples.login.UserCommand;
@@ -64,16 +67,16 @@ public final class Main implements Runnable {
             BenchCommand.class);
 
     /** A failure that an operator can fix. Its one-line message states the cause and the remedy. */
-    static class OperatorException extends Exception {
+    public static class OperatorException extends Exception {
         private static final long serialVersionUID = 1;
 
-        OperatorException(String message) {
+        public OperatorException(String message) {
             super(message);
         }
     }
 
     /** The version that the jar was built with. */
-    static final class Version implements IVersionProvider {
+    public static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
             return new String[] {"paxos-kv " + text()};

@@ -23,9 +23,9 @@ import picocli.CommandLine.Model.OptionSpec;
  *
  * <p>An empty variable counts as set. Otherwise a mistake in a template could turn off logins or TLS unnoticed.
  */
-final class OptionVariables {
+public final class OptionVariables {
 
-    static final String PREFIX = "PAXOS_KV_";
+    public static final String PREFIX = "PAXOS_KV_";
 
     /** The paragraph for {@code --help}. */
     static final String HELP = "Each option has a variable, such as PAXOS_KV_ID=n1 or PAXOS_KV_NO_FORMAT=true."

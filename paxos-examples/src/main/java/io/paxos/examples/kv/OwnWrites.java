@@ -2,6 +2,10 @@
 package io.paxos.examples.kv;
 
 import io.paxos.ReadLevel;
+import io.paxos.examples.kv.redis.Action;
+import io.paxos.examples.kv.redis.ErrorCode;
+import io.paxos.examples.kv.redis.NodeRequests;
+import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.model.HashSlots;
 import java.util.BitSet;
 import java.util.Collections;
@@ -16,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * and a relayed read asks any. So a read of a written hash slot stays weak only on a <em>current</em> replica. That is
  * one that has answered a write or a linearizable read since the last relayed write.
  */
-final class OwnWrites {
+public final class OwnWrites {
     private final BitSet hashSlots = new BitSet();
 
     /** The references are weak, because a connection can outlive a replica and its state. */
@@ -27,7 +31,7 @@ final class OwnWrites {
      *
      * @param replica this host's replica that answers, or null for a relayed read
      */
-    synchronized ReadLevel levelFor(ReadLevel requested, int hashSlot, @Nullable Object replica) {
+    public synchronized ReadLevel levelFor(ReadLevel requested, int hashSlot, @Nullable Object replica) {
         return hashSlots.get(hashSlot) && !currentReplicas.contains(replica) ? ReadLevel.LINEARIZABLE : requested;
     }
 
@@ -36,7 +40,7 @@ final class OwnWrites {
      *
      * @param replica this host's replica that has answered, or null if the request was relayed
      */
-    synchronized byte[] onReply(Action action, ReadLevel level, @Nullable Object replica, byte[] reply) {
+    public synchronized byte[] onReply(Action action, ReadLevel level, @Nullable Object replica, byte[] reply) {
         boolean isRead = action instanceof Action.Read || action instanceof Action.Watch;
         boolean isAnswered = reply.length > 0 && reply[0] != '-';
         ErrorCode code = ErrorCode.of(reply);

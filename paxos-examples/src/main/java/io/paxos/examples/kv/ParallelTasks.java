@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs the blocking tasks of one command, each on its own thread. A task may start further ones. */
-final class ParallelTasks implements AutoCloseable {
+public final class ParallelTasks implements AutoCloseable {
     private static final long CLOSE_SECONDS_MAX = 15;
 
-    interface Task {
+    public interface Task {
         void run() throws IOException, InterruptedException;
     }
 
@@ -23,12 +23,12 @@ final class ParallelTasks implements AutoCloseable {
     private final CompletionService<Boolean> ended;
     private final AtomicInteger open = new AtomicInteger();
 
-    ParallelTasks(String threadName) {
+    public ParallelTasks(String threadName) {
         threads = Executors.newCachedThreadPool(new DefaultThreadFactory(threadName, true));
         ended = new ExecutorCompletionService<>(threads);
     }
 
-    void start(Task task) {
+    public void start(Task task) {
         open.incrementAndGet();
         var unused = ended.submit(() -> {
             task.run();
@@ -37,7 +37,7 @@ final class ParallelTasks implements AutoCloseable {
     }
 
     /** Returns when all tasks have ended, or throws the first failure. */
-    void awaitAll() throws IOException, InterruptedException {
+    public void awaitAll() throws IOException, InterruptedException {
         for (; open.get() > 0; open.decrementAndGet()) {
             try {
                 var unused = ended.take().get();

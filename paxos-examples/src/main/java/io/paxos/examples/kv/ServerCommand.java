@@ -6,10 +6,13 @@ import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.examples.kv.cluster.HostCapacity;
+import io.paxos.examples.kv.redis.MemberAccess;
+import io.paxos.examples.kv.store.StoreBound;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionOpening;
-import io.paxos.transport.netty.connect.AddressList;
+import io.paxos.transport.netty.internal.connect.AddressList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +49,7 @@ import picocli.CommandLine.TypeConversionException;
             "  paxos-kv server --id n1 --cluster n1=10.0.0.1:7101,n2=10.0.0.2:7101,n3=10.0.0.3:7101 \\",
             "                  --data /var/lib/paxos-kv --port 7001"
         })
-final class ServerCommand implements Callable<Integer> {
+public final class ServerCommand implements Callable<Integer> {
 
     private static final int VALUE_BYTES_LIMIT = (1 << 20) - (128 << 10);
 
@@ -402,7 +405,7 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     /** Reports a parser's {@link IllegalArgumentException} as a usage error. */
-    abstract static class Converter<T> implements ITypeConverter<T> {
+    public abstract static class Converter<T> implements ITypeConverter<T> {
         @Override
         public T convert(String text) {
             try {
@@ -412,33 +415,33 @@ final class ServerCommand implements Callable<Integer> {
             }
         }
 
-        abstract T parse(String text);
+        public abstract T parse(String text);
     }
 
     static final class NodeIdConverter extends Converter<NodeId> {
         @Override
-        NodeId parse(String text) {
+        public NodeId parse(String text) {
             return NodeId.parse(text);
         }
     }
 
     static final class MembersConverter extends Converter<ClusterOption> {
         @Override
-        ClusterOption parse(String text) {
+        public ClusterOption parse(String text) {
             return ClusterOption.parseHosts(text);
         }
     }
 
     static final class ClusterIdConverter extends Converter<ClusterId> {
         @Override
-        ClusterId parse(String text) {
+        public ClusterId parse(String text) {
             return new ClusterId(text);
         }
     }
 
     static final class MemberAddressConverter extends Converter<ClusterOption.Address> {
         @Override
-        ClusterOption.Address parse(String text) {
+        public ClusterOption.Address parse(String text) {
             return ClusterOption.Address.parse(text);
         }
     }

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.kv.Refusals.Limit;
+import io.paxos.examples.kv.cluster.ClusterRoutes;
+import io.paxos.examples.kv.node.OnceSessions;
+import io.paxos.examples.kv.redis.KvListener;
+import io.paxos.examples.kv.redis.Refusals.Limit;
+import io.paxos.examples.kv.store.StoreBound;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
-import io.paxos.transport.netty.guard.MemoryBudget;
+import io.paxos.transport.netty.internal.guard.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

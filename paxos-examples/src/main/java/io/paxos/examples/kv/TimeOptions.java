@@ -7,7 +7,7 @@ import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.OptionTime;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.cli.UsageErrors;
-import io.paxos.protocol.Timing;
+import io.paxos.internal.protocol.Timing;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** The options of {@code server} for commit time. */
-final class TimeOptions {
+public final class TimeOptions {
 
     private static final String ERROR_OPTION = "--clock-error-max";
 
@@ -52,12 +52,12 @@ final class TimeOptions {
                 .map(text -> Duration.of(OptionTime.parseMicros(ERROR_OPTION, text), ChronoUnit.MICROS));
     }
 
-    NodeBuilder applyTo(NodeBuilder node) {
+    public NodeBuilder applyTo(NodeBuilder node) {
         error().ifPresent(node::clockErrorMax);
         return node.commitTime(isOn);
     }
 
-    void applyTo(HostBuilder<?> host) {
+    public void applyTo(HostBuilder<?> host) {
         error().ifPresent(host::clockErrorMax);
         host.commitTime(isOn);
     }

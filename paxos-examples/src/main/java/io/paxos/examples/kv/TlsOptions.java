@@ -4,7 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.TlsMode;
-import io.paxos.transport.netty.tls.CredentialFiles;
+import io.paxos.transport.netty.internal.tls.CredentialFiles;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -92,7 +92,7 @@ final class TlsOptions {
 
     static final class ModeConverter extends ServerCommand.Converter<TlsMode> {
         @Override
-        TlsMode parse(String text) {
+        public TlsMode parse(String text) {
             return Arrays.stream(TlsMode.values())
                     .filter(value -> value.name().equalsIgnoreCase(text))
                     .findFirst()

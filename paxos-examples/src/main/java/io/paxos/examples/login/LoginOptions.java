@@ -2,8 +2,8 @@
 package io.paxos.examples.login;
 
 import io.paxos.session.SessionUser;
-import io.paxos.transport.netty.tls.CaTrust;
-import io.paxos.transport.netty.tls.PemFile;
+import io.paxos.transport.netty.internal.tls.CaTrust;
+import io.paxos.transport.netty.internal.tls.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

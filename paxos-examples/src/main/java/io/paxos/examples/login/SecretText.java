@@ -3,8 +3,8 @@ package io.paxos.examples.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paxos.transport.netty.client.wire.ClientMessage;
-import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.internal.connect.FailureText;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
-import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;

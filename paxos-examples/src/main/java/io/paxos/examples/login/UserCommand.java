@@ -4,7 +4,7 @@ package io.paxos.examples.login;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.examples.cli.HelpOption;
-import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileAlreadyExistsException;

@@ -3,7 +3,7 @@ package io.paxos.examples.login;
 
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
-import io.paxos.placement.PlacementSettings;
+import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.transport.netty.ClientRight;
 import java.util.ArrayList;
 import java.util.Comparator;

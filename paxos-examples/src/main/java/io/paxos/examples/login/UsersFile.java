@@ -11,7 +11,7 @@ import io.paxos.transport.netty.ClientLogin;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.GroupGuard;
 import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
-import io.paxos.transport.netty.guard.RateLimitedLog;
+import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.cli.ClusterOption.Address;
-import io.paxos.transport.netty.admin.report.InfoFields;
-import io.paxos.transport.netty.admin.report.Voters;
+import io.paxos.transport.netty.internal.report.InfoFields;
+import io.paxos.transport.netty.internal.report.Voters;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

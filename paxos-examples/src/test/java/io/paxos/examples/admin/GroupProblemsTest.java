@@ -4,7 +4,7 @@ package io.paxos.examples.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.transport.netty.admin.report.InfoFields;
+import io.paxos.transport.netty.internal.report.InfoFields;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

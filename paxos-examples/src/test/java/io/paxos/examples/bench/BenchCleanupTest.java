@@ -4,6 +4,7 @@ package io.paxos.examples.bench;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.bench.report.TsvFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.bench.load.LoadPlace;
+import io.paxos.examples.bench.load.LoadSpec;
+import io.paxos.examples.bench.load.Operation;
 import io.paxos.examples.cli.BadFlagException;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.Effort;
+import io.paxos.examples.bench.report.ResultTsv;
 import io.paxos.examples.kv.CurrentServer;
 import java.io.IOException;
 import java.io.StringReader;

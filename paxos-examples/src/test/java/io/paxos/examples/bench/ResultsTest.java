@@ -6,6 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.bench.load.LoadPlace;
+import io.paxos.examples.bench.load.LoadResult;
+import io.paxos.examples.bench.load.LoadSpec;
+import io.paxos.examples.bench.load.Operation;
+import io.paxos.examples.bench.report.Axis;
+import io.paxos.examples.bench.report.Figure;
+import io.paxos.examples.bench.report.Medians;
+import io.paxos.examples.bench.report.ResultPage;
+import io.paxos.examples.bench.report.ResultTable;
+import io.paxos.examples.bench.report.ResultTsv;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.bench.load.LoadPlace;
+import io.paxos.examples.bench.load.LoadResult;
+import io.paxos.examples.bench.load.LoadSpec;
+import io.paxos.examples.bench.report.Figure;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 

@@ -15,7 +15,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /** Reads zip and jar files. */
-final class Archives {
+public final class Archives {
 
     private static final byte[] ZEROS = new byte[1 << 20];
 
@@ -36,7 +36,7 @@ final class Archives {
         }
     }
 
-    static void extract(Path zip, Path directory) throws IOException {
+    public static void extract(Path zip, Path directory) throws IOException {
         extract(zip, "", directory);
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Outcome;
 import io.paxos.examples.kv.resp.RespProbe;
+import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

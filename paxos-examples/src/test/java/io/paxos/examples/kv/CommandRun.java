@@ -9,10 +9,10 @@ import java.io.StringWriter;
 import java.util.Map;
 
 /** The result of a {@code paxos-kv} command. */
-record CommandRun(int exitCode, String out, String err) {
+public record CommandRun(int exitCode, String out, String err) {
 
     /** Runs the command in this JVM. */
-    static CommandRun of(String... arguments) {
+    public static CommandRun of(String... arguments) {
         return of(Map.of(), arguments);
     }
 
@@ -28,13 +28,13 @@ record CommandRun(int exitCode, String out, String err) {
     }
 
     /** Asserts that the command succeeded, and returns its output. */
-    String assertSucceeded() {
+    public String assertSucceeded() {
         assertEquals(0, exitCode, this::toString);
         return out;
     }
 
     /** Asserts the exit code, and that the last line on standard error contains the text. */
-    void assertFailed(int expectedCode, String text) {
+    public void assertFailed(int expectedCode, String text) {
         assertEquals(expectedCode, exitCode, this::toString);
         String last = err.lines().reduce("", (earlier, later) -> later);
         assertTrue(last.startsWith("paxos-kv") && last.contains(text), this::toString);

@@ -8,7 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.ReadLevel;
-import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.examples.kv.redis.OptionParser;
+import io.paxos.examples.kv.store.KeySlots;
+import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.examples.kv.store.KvCommand.Operation;
+import io.paxos.examples.kv.store.KvStateMachine;
+import io.paxos.examples.kv.store.Preconditions;
+import io.paxos.examples.kv.store.StorePair;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import java.nio.file.Files;

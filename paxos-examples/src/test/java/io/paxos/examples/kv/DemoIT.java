@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.admin.HttpAnswer;
-import io.paxos.transport.netty.admin.report.InfoParser;
+import io.paxos.transport.netty.internal.report.InfoParser;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

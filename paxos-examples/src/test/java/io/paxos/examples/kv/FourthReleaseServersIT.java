@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.kv.cluster.HostBackend;
 import io.paxos.transport.netty.Ports;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.paxos.internal.host.placement.PlannedHost;
 import io.paxos.model.NodeId;
-import io.paxos.placement.PlannedHost;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

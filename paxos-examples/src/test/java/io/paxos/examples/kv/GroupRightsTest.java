@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Outcome;
+import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -43,8 +43,8 @@ class IneffectiveNamesTest {
                             + " created; name its root in the users file"),
                     reasonsWith(hosts, "grants nothing"));
             assertEquals(
-                    List.of(
-                            "localReaders or --local-reads names [n22], which the cluster does not have; correct the list"),
+                    List.of("localReaders or --local-reads names [n22], which the cluster does not have;"
+                            + " correct the list"),
                     reasonsWith(hosts, "localReaders"));
         }
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.Backup;
 import io.paxos.BackupListener;
 import io.paxos.SkewedClock;
+import io.paxos.examples.kv.node.InProcessKvNode;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;

@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.examples.kv.store.KvCommand.Operation;
+import io.paxos.examples.kv.store.KvStateMachine;
 import org.junit.jupiter.api.Test;
 
 /** Tests which reads of a local reader may pass the commands for other keys. */

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.paxos.build.Effort;
 import io.paxos.build.Release;
-import io.paxos.runtime.HostFiles;
+import io.paxos.internal.host.runtime.HostFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.Ports;
-import io.paxos.transport.netty.admin.report.InfoParser;
+import io.paxos.transport.netty.internal.report.InfoParser;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** A local cluster of three initial voters, and further nodes on request. Closing the cluster stops all nodes. */
-final class KvCluster implements AutoCloseable {
+public final class KvCluster implements AutoCloseable {
 
-    static final int NODES = 3;
+    public static final int NODES = 3;
 
     /** The index of the learner, n4. */
     static final int LEARNER = NODES;
@@ -51,7 +51,7 @@ final class KvCluster implements AutoCloseable {
      *
      * @param home the directory for the nodes' data and log files
      */
-    KvCluster(Path home) {
+    public KvCluster(Path home) {
         this(home, SMALL);
     }
 
@@ -173,7 +173,7 @@ final class KvCluster implements AutoCloseable {
     }
 
     /** Starts a node in this JVM, which is much faster. Such a node cannot be killed, and has no log file. */
-    void embed(int node, List<String> more) {
+    public void embed(int node, List<String> more) {
         String[] arguments = Stream.concat(serverArguments(node).stream().skip(1), more.stream())
                 .toArray(String[]::new);
         try {
@@ -196,7 +196,7 @@ final class KvCluster implements AutoCloseable {
     }
 
     /** Returns the address at which the other members reach the node. */
-    String memberAddress(int node) {
+    public String memberAddress(int node) {
         return "127.0.0.1:" + peerPorts[node];
     }
 
@@ -206,17 +206,17 @@ final class KvCluster implements AutoCloseable {
     }
 
     /** Returns the options with which a new node joins the running cluster, followed by {@code more}. */
-    List<String> joinOptions(int node, String... more) {
+    public List<String> joinOptions(int node, String... more) {
         return Stream.concat(Stream.of("--join", "--advertise", memberAddress(node)), Stream.of(more))
                 .toList();
     }
 
     /** Runs {@code paxos-kv member} in this JVM, against one node. Spaces separate the arguments. */
-    CommandRun member(int node, String arguments) {
+    public CommandRun member(int node, String arguments) {
         return CommandRun.of(("member " + arguments + " --server 127.0.0.1:" + port(node)).split(" ", -1));
     }
 
-    void awaitRole(int node, String role) {
+    public void awaitRole(int node, String role) {
         await("role " + role + " of n" + (node + 1), () -> info(node, "role").equals(role));
     }
 
@@ -265,12 +265,12 @@ final class KvCluster implements AutoCloseable {
         return command;
     }
 
-    int port(int node) {
+    public int port(int node) {
         return clientPorts[node];
     }
 
     /** Stops the node gracefully, and waits until it has ended. */
-    void stop(int node) {
+    public void stop(int node) {
         if (embedded[node] != null) {
             embedded[node].close();
             embedded[node] = null;
@@ -321,7 +321,7 @@ final class KvCluster implements AutoCloseable {
     }
 
     /** Waits until the node reports that it is ready. Fails at once if the node has stopped. */
-    void awaitReady(int node) {
+    public void awaitReady(int node) {
         await("n" + (node + 1) + " ready", () -> {
             if (!isAlive(node)) {
                 throw new IllegalStateException("n" + (node + 1) + " ended:\n" + logText(node));
@@ -375,7 +375,7 @@ final class KvCluster implements AutoCloseable {
         }
     }
 
-    static void await(String what, BooleanSupplier condition) {
+    public static void await(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {

@@ -4,6 +4,9 @@ package io.paxos.examples.kv;
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.PaxosHost;
+import io.paxos.examples.kv.cluster.ClusterRoutes;
+import io.paxos.examples.kv.cluster.HostBackend;
+import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import java.io.File;
@@ -22,9 +25,9 @@ import java.util.stream.IntStream;
 import picocli.CommandLine;
 
 /** Servers with groups on loopback ports, in this JVM or as processes. Hosts are numbered from 1. */
-final class KvHosts implements AutoCloseable {
+public final class KvHosts implements AutoCloseable {
 
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+    public static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int HOSTS_MAX = 6;
 
     private final Path home;
@@ -35,7 +38,7 @@ final class KvHosts implements AutoCloseable {
     private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
 
     /** @param options for every host, including {@code --groups} */
-    KvHosts(Path home, int firstHosts, String... options) {
+    public KvHosts(Path home, int firstHosts, String... options) {
         this.home = home;
         this.firstHosts = firstHosts;
         this.options = List.of(options);
@@ -51,11 +54,11 @@ final class KvHosts implements AutoCloseable {
                 .orElseThrow();
     }
 
-    static List<NodeId> nodes(int... hosts) {
+    public static List<NodeId> nodes(int... hosts) {
         return IntStream.of(hosts).mapToObj(NodeId::new).toList();
     }
 
-    int port(int host) {
+    public int port(int host) {
         return ports[3 * host - 3];
     }
 
@@ -84,7 +87,7 @@ final class KvHosts implements AutoCloseable {
         return arguments;
     }
 
-    void embed(int host, String... more) throws IOException, Main.OperatorException {
+    public void embed(int host, String... more) throws IOException, Main.OperatorException {
         String[] arguments = arguments(host, more).stream().skip(1).toArray(String[]::new);
         embedded.put(
                 host,
@@ -92,7 +95,7 @@ final class KvHosts implements AutoCloseable {
     }
 
     /** Starts all of the first hosts in this JVM, and waits until they can redirect to each other. */
-    void embedAll() throws IOException, Main.OperatorException {
+    public void embedAll() throws IOException, Main.OperatorException {
         for (int host = 1; host <= firstHosts; host++) {
             embed(host);
         }
@@ -122,7 +125,7 @@ final class KvHosts implements AutoCloseable {
     }
 
     /** Waits until each host in this JVM is ready, and reaches all hosts and knows their Redis addresses. */
-    void awaitReady() {
+    public void awaitReady() {
         for (int number : embedded.keySet()) {
             PaxosHost<KvStateMachine> host = host(number);
             host.awaitReady(TIMEOUT);
@@ -133,7 +136,7 @@ final class KvHosts implements AutoCloseable {
     }
 
     /** Pins a group, and waits until each host in this JVM knows that the first of these hosts leads it. */
-    void move(int group, int... hosts) {
+    public void move(int group, int... hosts) {
         host(Collections.min(embedded.keySet()))
                 .moveGroup(group, nodes(hosts), TIMEOUT)
                 .join();
@@ -147,19 +150,19 @@ final class KvHosts implements AutoCloseable {
         }
     }
 
-    KvServer server(int host) {
+    public KvServer server(int host) {
         return embedded.get(host);
     }
 
-    PaxosHost<KvStateMachine> host(int number) {
+    public PaxosHost<KvStateMachine> host(int number) {
         return ((HostBackend) server(number).backend()).host();
     }
 
-    String tagOf(int group) {
+    public String tagOf(int group) {
         return tagOf(host(Collections.min(embedded.keySet())).layout(), group);
     }
 
-    RespSocket connect(int host) {
+    public RespSocket connect(int host) {
         try {
             return new RespSocket(port(host));
         } catch (IOException e) {
@@ -168,7 +171,7 @@ final class KvHosts implements AutoCloseable {
     }
 
     /** Sends the commands on a connection of their own. */
-    String ask(int host, String... commands) {
+    public String ask(int host, String... commands) {
         try (RespSocket client = connect(host)) {
             return client.ask(commands);
         } catch (IOException e) {
@@ -176,7 +179,7 @@ final class KvHosts implements AutoCloseable {
         }
     }
 
-    void stop(int host) {
+    public void stop(int host) {
         embedded.remove(host).close();
     }
 

@@ -4,6 +4,9 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.paxos.examples.kv.store.DiskKvStateMachine;
+import io.paxos.examples.kv.store.KvStateMachine;
+import io.paxos.examples.kv.store.StoreBound;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

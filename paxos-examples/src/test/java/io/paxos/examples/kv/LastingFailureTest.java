@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.NodeStartException;
+import io.paxos.examples.kv.store.RocksLibrary;
 import io.paxos.storage.ResourceShortageException;
 import io.paxos.storage.UnusableStateException;
 import java.io.IOException;

@@ -8,10 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Outcome;
+import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.Ports;
-import io.paxos.transport.netty.admin.report.InfoParser;
 import io.paxos.transport.netty.client.PaxosClient;
+import io.paxos.transport.netty.internal.report.InfoParser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

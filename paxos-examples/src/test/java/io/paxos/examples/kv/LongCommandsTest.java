@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.examples.kv.node.InProcessKvNode;
+import io.paxos.examples.kv.store.CorruptCommandException;
+import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.examples.kv.store.KvCommand.Operation;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -7,6 +7,7 @@ import io.paxos.NodeBuilder;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.examples.cli.OptionTime;
+import io.paxos.examples.kv.node.InProcessKvNode;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import java.nio.file.Path;
@@ -53,7 +54,8 @@ class NodeListOptionsTest {
             node.awaitReady(InProcessKvNode.TIMEOUT);
             assertEquals(
                     List.of(
-                            "localReaders or --local-reads names [n22], which the cluster does not have; correct the list",
+                            "localReaders or --local-reads names [n22], which the cluster does not have;"
+                                    + " correct the list",
                             "preferredLeaders or --preferred-leaders names [n11], which the cluster does not have;"
                                     + " correct the list"),
                     node.health().reasons().stream()

@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
-import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.time.Duration;

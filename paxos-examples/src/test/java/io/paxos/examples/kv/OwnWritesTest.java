@@ -7,6 +7,8 @@ import static io.paxos.examples.kv.ParsedCommands.parse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.ReadLevel;
+import io.paxos.examples.kv.node.LogErrors;
+import io.paxos.examples.kv.redis.Action;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.HashSlots;
 import org.junit.jupiter.api.Test;

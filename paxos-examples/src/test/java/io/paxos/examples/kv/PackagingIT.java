@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.kv.store.RocksLibrary;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

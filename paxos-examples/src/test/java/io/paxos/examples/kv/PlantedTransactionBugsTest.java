@@ -4,6 +4,8 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.PlantedBug;
+import io.paxos.examples.kv.redis.MultiBlock;
+import io.paxos.examples.kv.redis.TransactionTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.cli.ProtocolOptions;
+import io.paxos.internal.protocol.Timing;
 import io.paxos.model.QuorumSystem;
-import io.paxos.protocol.Timing;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.kv.RandomRedisCommands.Request;
+import io.paxos.examples.kv.node.InProcessKvNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

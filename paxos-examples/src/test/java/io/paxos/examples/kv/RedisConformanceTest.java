@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.kv.RandomRedisCommands.Request;
+import io.paxos.examples.kv.node.InProcessKvNode;
 import io.paxos.examples.kv.resp.RespProbe;
 import java.io.IOException;
 import java.nio.file.Files;

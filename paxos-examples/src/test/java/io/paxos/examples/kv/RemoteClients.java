@@ -3,7 +3,8 @@ package io.paxos.examples.kv;
 
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
-import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.simulation.check.History;
 import io.paxos.simulation.check.KeyValue;
 import io.paxos.simulation.check.Register;

@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A loopback connection that sends inline commands and returns exact replies, with a space for each line end. */
-final class RespSocket implements AutoCloseable {
+public final class RespSocket implements AutoCloseable {
 
     private final Socket socket;
     private final InputStream in;
 
-    RespSocket(int port) throws IOException {
+    public RespSocket(int port) throws IOException {
         this(InetAddress.getLoopbackAddress(), port);
     }
 
-    RespSocket(InetAddress host, int port) throws IOException {
+    public RespSocket(InetAddress host, int port) throws IOException {
         socket = new Socket(host, port);
         socket.setSoTimeout(60_000);
         socket.setTcpNoDelay(true);
@@ -30,16 +30,16 @@ final class RespSocket implements AutoCloseable {
     }
 
     /** Sends the commands in one packet, and returns their replies separated by {@code |}. */
-    String ask(String... commands) {
+    public String ask(String... commands) {
         return String.join(" | ", pipeline(List.of(commands)));
     }
 
-    List<String> pipeline(List<String> commands) {
+    public List<String> pipeline(List<String> commands) {
         send(String.join("\r\n", commands));
         return Stream.generate(this::reply).limit(commands.size()).toList();
     }
 
-    void send(String lines) {
+    public void send(String lines) {
         try {
             socket.getOutputStream().write((lines + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
@@ -57,11 +57,11 @@ final class RespSocket implements AutoCloseable {
         send(String.join("\r\n", lines));
     }
 
-    String reply() {
+    public String reply() {
         return value().toString().replace("\r\n", " ").strip();
     }
 
-    RespValue value() {
+    public RespValue value() {
         try {
             return RespValue.read(in);
         } catch (IOException e) {

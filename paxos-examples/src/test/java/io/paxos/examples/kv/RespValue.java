@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.kv.redis.OptionParser;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
  * @param body the content of a string with its line end, or else empty
  * @param elements the content of an array or a map
  */
-record RespValue(String line, String body, List<RespValue> elements) {
+public record RespValue(String line, String body, List<RespValue> elements) {
 
     static RespValue of(String line) {
         return new RespValue(line, "", List.of());
@@ -47,7 +48,7 @@ record RespValue(String line, String body, List<RespValue> elements) {
     }
 
     /** Returns the content of a string. */
-    String text() {
+    public String text() {
         return body.substring(0, body.length() - 2);
     }
 

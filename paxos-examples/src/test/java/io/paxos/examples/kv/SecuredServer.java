@@ -4,9 +4,9 @@ package io.paxos.examples.kv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.transport.netty.tls.CaTrust;
-import io.paxos.transport.netty.tls.PemFile;
-import io.paxos.transport.netty.tls.SampleCa;
+import io.paxos.transport.netty.internal.tls.CaTrust;
+import io.paxos.transport.netty.internal.tls.PemFile;
+import io.paxos.transport.netty.internal.tls.SampleCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,11 +24,11 @@ import javax.net.ssl.TrustManager;
 import picocli.CommandLine;
 
 /** A server of one node in this process, with the users reader, writer and admin. It has a certificate. */
-final class SecuredServer implements AutoCloseable {
+public final class SecuredServer implements AutoCloseable {
 
     static final String HOST = "127.0.0.1";
-    static final String PASSWORD = "the-password-of-this-test";
-    static final String USERS = userLine("reader read") + userLine("writer write") + userLine("admin admin");
+    public static final String PASSWORD = "the-password-of-this-test";
+    public static final String USERS = userLine("reader read") + userLine("writer write") + userLine("admin admin");
 
     final Path home;
     final Path users;
@@ -71,7 +71,7 @@ final class SecuredServer implements AutoCloseable {
                         == 0);
     }
 
-    static String userLine(String nameAndRight) {
+    public static String userLine(String nameAndRight) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(PASSWORD.getBytes(UTF_8));
             return nameAndRight + " sha256:" + HexFormat.of().formatHex(hash) + "\n";

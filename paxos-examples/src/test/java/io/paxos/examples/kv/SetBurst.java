@@ -2,6 +2,9 @@
 package io.paxos.examples.kv;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.paxos.examples.kv.redis.EmbeddedKv;
+import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;

@@ -2,12 +2,15 @@
 package io.paxos.examples.kv;
 
 import io.paxos.ReadLevel;
+import io.paxos.examples.kv.node.OnceCommand;
+import io.paxos.examples.kv.redis.KvLog;
+import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.model.NodeId;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Fails on every request. A test overrides the methods that it expects to be called. */
-abstract class StubKvLog implements KvLog {
+public abstract class StubKvLog implements KvLog {
 
     @Override
     public CompletableFuture<byte[]> submit(KvCommand command) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
+import io.paxos.examples.kv.cluster.HostBackend;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.admin.HttpAnswer;

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs external programs that tests need and that may not be installed. */
-final class Tools {
+public final class Tools {
 
     private static final long END_SECONDS = 120;
 
@@ -31,15 +31,15 @@ final class Tools {
      * @param exitCode the exit code, or -1 if the program could not be started
      * @param output its standard output and standard error
      */
-    record Run(int exitCode, String output) {
+    public record Run(int exitCode, String output) {
 
-        boolean isFine() {
+        public boolean isFine() {
             return exitCode == 0;
         }
     }
 
     /** Runs a program, and fails if it does not exit within two minutes. */
-    static Run run(String... command) {
+    public static Run run(String... command) {
         Path output = null;
         try {
             output = Files.createTempFile("paxos-kv-tool", ".txt");
@@ -99,7 +99,7 @@ final class Tools {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    static void skipUnlessOnLinux(String test) {
+    public static void skipUnlessOnLinux(String test) {
         String system = System.getProperty("os.name", "");
         if (!system.toLowerCase(Locale.ROOT).contains("linux")) {
             skip(test, "it needs Linux, and this is " + system);
@@ -107,7 +107,7 @@ final class Tools {
     }
 
     /** Skips a test. Also prints the reason, because the report of skipped tests is easily overlooked. */
-    static void skip(String test, String reason) {
+    public static void skip(String test, String reason) {
         System.out.println(test + ": SKIPPED: " + reason);
         abort(reason);
     }

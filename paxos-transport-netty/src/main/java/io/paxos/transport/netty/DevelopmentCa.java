@@ -3,9 +3,9 @@ package io.paxos.transport.netty;
 
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.connect.FailureText;
-import io.paxos.transport.netty.tls.CertificateEncoder;
-import io.paxos.transport.netty.tls.CertificateNames;
+import io.paxos.transport.netty.internal.connect.FailureText;
+import io.paxos.transport.netty.internal.tls.CertificateEncoder;
+import io.paxos.transport.netty.internal.tls.CertificateNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

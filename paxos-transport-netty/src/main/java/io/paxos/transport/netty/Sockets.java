@@ -8,7 +8,7 @@ import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.paxos.transport.netty.connect.NativeSockets;
+import io.paxos.transport.netty.internal.connect.NativeSockets;
 import java.util.Objects;
 
 /**

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import io.paxos.transport.netty.tls.CredentialFiles;
-import io.paxos.transport.netty.tls.TlsCredentials;
+import io.paxos.transport.netty.internal.tls.CredentialFiles;
+import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;

@@ -1,11 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The TCP transport between members, based on Netty. Start at {@link io.paxos.transport.netty.NettyTransport}.
- * <pre>
- * sending:    core --> OutboundLink --> connection of PeerConnector --> peer
- * receiving:  peer --> TlsDetector --> InboundConnection --> Transport.Receiver
- * a hello:    InboundConnection --> MemberTls --> PeerRegistry --> welcome or refusal
- * </pre>
  *
  * <p>The transport never allocates memory for an announced length, and never delivers a frame under another sender's
  * name. Every queue has a bound. If TLS is required, an unauthenticated connection leaves no state.

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import static io.paxos.transport.netty.Fixtures.CLUSTER;
-import static io.paxos.transport.netty.Fixtures.N1;
-import static io.paxos.transport.netty.Fixtures.N2;
-import static io.paxos.transport.netty.Fixtures.accept;
-import static io.paxos.transport.netty.Fixtures.heartbeat;
-import static io.paxos.transport.netty.Fixtures.introduction;
-import static io.paxos.transport.netty.Fixtures.until;
+import static io.paxos.transport.netty.internal.member.Fixtures.CLUSTER;
+import static io.paxos.transport.netty.internal.member.Fixtures.N1;
+import static io.paxos.transport.netty.internal.member.Fixtures.N2;
+import static io.paxos.transport.netty.internal.member.Fixtures.accept;
+import static io.paxos.transport.netty.internal.member.Fixtures.heartbeat;
+import static io.paxos.transport.netty.internal.member.Fixtures.introduction;
+import static io.paxos.transport.netty.internal.member.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.message.Frame;

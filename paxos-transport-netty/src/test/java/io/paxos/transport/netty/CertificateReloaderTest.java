@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import static io.paxos.transport.netty.Fixtures.CLUSTER;
-import static io.paxos.transport.netty.Fixtures.N1;
-import static io.paxos.transport.netty.Fixtures.N2;
-import static io.paxos.transport.netty.Fixtures.N3;
-import static io.paxos.transport.netty.Fixtures.lines;
-import static io.paxos.transport.netty.Fixtures.listenTo;
-import static io.paxos.transport.netty.Fixtures.stopListening;
+import static io.paxos.transport.netty.internal.member.Fixtures.CLUSTER;
+import static io.paxos.transport.netty.internal.member.Fixtures.N1;
+import static io.paxos.transport.netty.internal.member.Fixtures.N2;
+import static io.paxos.transport.netty.internal.member.Fixtures.N3;
+import static io.paxos.transport.netty.internal.member.Fixtures.lines;
+import static io.paxos.transport.netty.internal.member.Fixtures.listenTo;
+import static io.paxos.transport.netty.internal.member.Fixtures.stopListening;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -17,10 +17,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.tls.CertificateNames;
-import io.paxos.transport.netty.tls.CertificateReloader;
-import io.paxos.transport.netty.tls.SampleCa;
-import io.paxos.transport.netty.tls.TlsCredentials;
+import io.paxos.transport.netty.internal.member.MemberRules;
+import io.paxos.transport.netty.internal.tls.CertificateNames;
+import io.paxos.transport.netty.internal.tls.CertificateReloader;
+import io.paxos.transport.netty.internal.tls.SampleCa;
+import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import static io.paxos.transport.netty.Fixtures.CLUSTER;
-import static io.paxos.transport.netty.Fixtures.FRAME_BYTES_MAX;
-import static io.paxos.transport.netty.Fixtures.N1;
-import static io.paxos.transport.netty.Fixtures.N2;
-import static io.paxos.transport.netty.Fixtures.N3;
-import static io.paxos.transport.netty.Fixtures.concat;
-import static io.paxos.transport.netty.Fixtures.encoded;
-import static io.paxos.transport.netty.Fixtures.hello;
-import static io.paxos.transport.netty.Fixtures.until;
+import static io.paxos.transport.netty.internal.member.Fixtures.CLUSTER;
+import static io.paxos.transport.netty.internal.member.Fixtures.FRAME_BYTES_MAX;
+import static io.paxos.transport.netty.internal.member.Fixtures.N1;
+import static io.paxos.transport.netty.internal.member.Fixtures.N2;
+import static io.paxos.transport.netty.internal.member.Fixtures.N3;
+import static io.paxos.transport.netty.internal.member.Fixtures.concat;
+import static io.paxos.transport.netty.internal.member.Fixtures.encoded;
+import static io.paxos.transport.netty.internal.member.Fixtures.hello;
+import static io.paxos.transport.netty.internal.member.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -24,6 +24,8 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Proposal;
 import io.paxos.model.Value;
 import io.paxos.transport.Introduction;
+import io.paxos.transport.netty.internal.member.ControlFrame;
+import io.paxos.transport.netty.internal.member.HandshakeInfo;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Arrays;

@@ -11,6 +11,7 @@ import io.paxos.StateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
+import io.paxos.transport.netty.internal.member.Fixtures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 class HostCloseTest {
     @Test
     void onlyVoterOfItsGroupsClosesWithoutAskingForASuccessor(@TempDir Path directory) {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.paxos.runtime");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.paxos.internal.node.runtime");
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import static io.paxos.transport.netty.Fixtures.N1;
-import static io.paxos.transport.netty.Fixtures.introduction;
+import static io.paxos.transport.netty.internal.member.Fixtures.N1;
+import static io.paxos.transport.netty.internal.member.Fixtures.introduction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;

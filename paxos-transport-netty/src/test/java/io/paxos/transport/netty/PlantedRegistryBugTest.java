@@ -4,6 +4,8 @@ package io.paxos.transport.netty;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.PlantedBug;
+import io.paxos.transport.netty.internal.member.PeerRegistry;
+import io.paxos.transport.netty.internal.member.PeerRegistryTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import static io.paxos.transport.netty.Fixtures.lines;
-import static io.paxos.transport.netty.Fixtures.listenTo;
-import static io.paxos.transport.netty.Fixtures.stopListening;
+import static io.paxos.transport.netty.internal.member.Fixtures.lines;
+import static io.paxos.transport.netty.internal.member.Fixtures.listenTo;
+import static io.paxos.transport.netty.internal.member.Fixtures.stopListening;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.paxos.transport.netty.guard.RateLimitedLog;
-import io.paxos.transport.netty.guard.RateLimitedLog.Kind;
+import io.paxos.transport.netty.internal.guard.RateLimitedLog;
+import io.paxos.transport.netty.internal.guard.RateLimitedLog.Kind;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import static io.paxos.transport.netty.Fixtures.concat;
+import static io.paxos.transport.netty.internal.member.Fixtures.concat;
 
+import io.paxos.transport.netty.internal.member.ControlCodec;
+import io.paxos.transport.netty.internal.member.ControlFrame;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -13,7 +15,7 @@ import java.time.InstantSource;
 import javax.net.ssl.SSLContext;
 
 /** A blocking loopback connection on which a test writes the bytes of the member protocol itself. */
-final class RawConnection implements AutoCloseable {
+public final class RawConnection implements AutoCloseable {
     private static final int READ_MILLIS_MAX = 20_000;
 
     final Socket socket;
@@ -25,7 +27,7 @@ final class RawConnection implements AutoCloseable {
     }
 
     /** Connects with TLS, or with plain TCP if {@code context} is null. */
-    static RawConnection to(int port, SSLContext context) throws IOException {
+    public static RawConnection to(int port, SSLContext context) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         return new RawConnection(
                 context == null
@@ -38,7 +40,7 @@ final class RawConnection implements AutoCloseable {
     }
 
     /** Sends the bytes and returns the answer, or null if the other end closed the connection without one. */
-    ControlFrame exchange(byte[] bytes) throws SocketTimeoutException {
+    public ControlFrame exchange(byte[] bytes) throws SocketTimeoutException {
         try {
             socket.getOutputStream().write(bytes);
             InputStream in = socket.getInputStream();

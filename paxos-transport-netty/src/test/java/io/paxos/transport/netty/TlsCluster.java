@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import static io.paxos.transport.netty.Fixtures.CLUSTER;
-import static io.paxos.transport.netty.Fixtures.N1;
-import static io.paxos.transport.netty.Fixtures.N2;
-import static io.paxos.transport.netty.Fixtures.N3;
-import static io.paxos.transport.netty.Fixtures.until;
+import static io.paxos.transport.netty.internal.member.Fixtures.CLUSTER;
+import static io.paxos.transport.netty.internal.member.Fixtures.N1;
+import static io.paxos.transport.netty.internal.member.Fixtures.N2;
+import static io.paxos.transport.netty.internal.member.Fixtures.N3;
+import static io.paxos.transport.netty.internal.member.Fixtures.until;
 
 import io.paxos.PaxosNode;
 import io.paxos.model.Ballot;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import static io.paxos.transport.netty.Fixtures.CLUSTER;
-import static io.paxos.transport.netty.Fixtures.N1;
-import static io.paxos.transport.netty.Fixtures.N2;
-import static io.paxos.transport.netty.Fixtures.N3;
-import static io.paxos.transport.netty.Fixtures.greeting;
-import static io.paxos.transport.netty.Fixtures.hello;
-import static io.paxos.transport.netty.Fixtures.lines;
-import static io.paxos.transport.netty.Fixtures.listenTo;
-import static io.paxos.transport.netty.Fixtures.stopListening;
-import static io.paxos.transport.netty.Fixtures.until;
+import static io.paxos.transport.netty.internal.member.Fixtures.CLUSTER;
+import static io.paxos.transport.netty.internal.member.Fixtures.N1;
+import static io.paxos.transport.netty.internal.member.Fixtures.N2;
+import static io.paxos.transport.netty.internal.member.Fixtures.N3;
+import static io.paxos.transport.netty.internal.member.Fixtures.greeting;
+import static io.paxos.transport.netty.internal.member.Fixtures.hello;
+import static io.paxos.transport.netty.internal.member.Fixtures.lines;
+import static io.paxos.transport.netty.internal.member.Fixtures.listenTo;
+import static io.paxos.transport.netty.internal.member.Fixtures.stopListening;
+import static io.paxos.transport.netty.internal.member.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,8 +20,9 @@ import ch.qos.logback.core.read.ListAppender;
 import io.paxos.build.Effort;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.tls.CertificateNames;
-import io.paxos.transport.netty.tls.CertificateReloader;
+import io.paxos.transport.netty.internal.member.ControlFrame;
+import io.paxos.transport.netty.internal.tls.CertificateNames;
+import io.paxos.transport.netty.internal.tls.CertificateReloader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

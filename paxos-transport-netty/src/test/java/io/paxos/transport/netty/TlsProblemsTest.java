@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import static io.paxos.transport.netty.Fixtures.CLUSTER;
-import static io.paxos.transport.netty.Fixtures.N1;
-import static io.paxos.transport.netty.Fixtures.N2;
-import static io.paxos.transport.netty.Fixtures.introduction;
-import static io.paxos.transport.netty.Fixtures.lines;
-import static io.paxos.transport.netty.Fixtures.listenTo;
-import static io.paxos.transport.netty.Fixtures.stopListening;
-import static io.paxos.transport.netty.Fixtures.until;
+import static io.paxos.transport.netty.internal.member.Fixtures.CLUSTER;
+import static io.paxos.transport.netty.internal.member.Fixtures.N1;
+import static io.paxos.transport.netty.internal.member.Fixtures.N2;
+import static io.paxos.transport.netty.internal.member.Fixtures.introduction;
+import static io.paxos.transport.netty.internal.member.Fixtures.lines;
+import static io.paxos.transport.netty.internal.member.Fixtures.listenTo;
+import static io.paxos.transport.netty.internal.member.Fixtures.stopListening;
+import static io.paxos.transport.netty.internal.member.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,8 +18,10 @@ import ch.qos.logback.core.read.ListAppender;
 import io.paxos.PaxosNode;
 import io.paxos.model.NodeId;
 import io.paxos.transport.RestartHazard;
-import io.paxos.transport.netty.tls.CertificateReloader;
-import io.paxos.transport.netty.tls.SampleCa;
+import io.paxos.transport.netty.internal.member.TlsFailures;
+import io.paxos.transport.netty.internal.member.TransportLimits;
+import io.paxos.transport.netty.internal.tls.CertificateReloader;
+import io.paxos.transport.netty.internal.tls.SampleCa;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,7 @@ package io.paxos.transport.netty.admin;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
-import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.internal.connect.Address;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.transport.netty.admin.report.ServerHealth;
+import io.paxos.transport.netty.internal.report.ServerHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

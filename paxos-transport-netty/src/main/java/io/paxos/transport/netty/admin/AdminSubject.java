@@ -3,8 +3,8 @@ package io.paxos.transport.netty.admin;
 
 import io.paxos.Metric;
 import io.paxos.PaxosNode;
-import io.paxos.transport.netty.admin.report.InfoWriter;
-import io.paxos.transport.netty.admin.report.ServerHealth;
+import io.paxos.transport.netty.internal.report.InfoWriter;
+import io.paxos.transport.netty.internal.report.ServerHealth;
 import java.util.List;
 
 /** A node or a host, with everything that the admin port keeps about it. */

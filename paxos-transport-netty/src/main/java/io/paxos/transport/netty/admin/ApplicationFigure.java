@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.internal.connect.FailureText;
 import java.util.Objects;
 import java.util.function.DoubleSupplier;
 import java.util.regex.Pattern;

@@ -6,7 +6,7 @@ import io.paxos.HostedGroup;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosHost;
 import io.paxos.transport.netty.admin.ReplicaFigures.FollowerLag;
-import io.paxos.transport.netty.admin.report.GroupRates;
+import io.paxos.transport.netty.internal.report.GroupRates;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

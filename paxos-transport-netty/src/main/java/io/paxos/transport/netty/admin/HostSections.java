@@ -8,8 +8,8 @@ import static io.paxos.transport.netty.admin.StatusPage.tile;
 
 import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
-import io.paxos.transport.netty.admin.report.InfoFields;
-import io.paxos.transport.netty.admin.report.LayoutReport;
+import io.paxos.transport.netty.internal.report.InfoFields;
+import io.paxos.transport.netty.internal.report.LayoutReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.Metric;
 import io.paxos.transport.netty.admin.ActivityHistory.SeenLeader;
-import io.paxos.transport.netty.admin.report.InfoFields;
-import io.paxos.transport.netty.admin.report.LibraryVersion;
-import io.paxos.transport.netty.admin.report.Voters;
+import io.paxos.transport.netty.internal.report.InfoFields;
+import io.paxos.transport.netty.internal.report.LibraryVersion;
+import io.paxos.transport.netty.internal.report.Voters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

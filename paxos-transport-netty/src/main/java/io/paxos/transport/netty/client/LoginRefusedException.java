@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.client;
 
 import io.paxos.PaxosException;
+import io.paxos.transport.netty.internal.client.ClientFailures;
 
 /** Every node has refused the user and password of a {@link PaxosClient}, or a client that does not log in. */
 public final class LoginRefusedException extends PaxosException {

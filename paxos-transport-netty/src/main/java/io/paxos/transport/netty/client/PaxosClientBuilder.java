@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import io.paxos.callback.CallbackDispatcher;
+import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.Sockets;
-import io.paxos.transport.netty.client.wire.ClientMessage;
-import io.paxos.transport.netty.client.wire.TlsFactory;
-import io.paxos.transport.netty.connect.Address;
-import io.paxos.transport.netty.connect.AddressList;
-import io.paxos.transport.netty.connect.NettyVersion;
-import io.paxos.transport.netty.connect.SettingRange;
+import io.paxos.transport.netty.internal.client.CaFileTls;
+import io.paxos.transport.netty.internal.client.ClientSettings;
+import io.paxos.transport.netty.internal.client.HostAddresses;
+import io.paxos.transport.netty.internal.client.SeenTime;
+import io.paxos.transport.netty.internal.client.route.KeyFunctions;
+import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.connect.AddressList;
+import io.paxos.transport.netty.internal.connect.NettyVersion;
+import io.paxos.transport.netty.internal.connect.SettingRange;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
+import io.paxos.transport.netty.internal.wire.TlsFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.client;
 
 import io.paxos.Watch;
+import io.paxos.transport.netty.internal.client.RemoteWatch;
 import java.util.concurrent.CompletableFuture;
 
 /** A watch of a remote client. See {@link PaxosClient#watch}. Thread-safe. */

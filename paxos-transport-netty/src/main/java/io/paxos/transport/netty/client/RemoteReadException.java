@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.PaxosException;
 import io.paxos.ReadRefusal;
+import io.paxos.transport.netty.internal.client.ClientFailures;
 
 /** A read of a {@link PaxosClient} failed. It had no effect, and can be repeated. */
 public final class RemoteReadException extends PaxosException {

@@ -14,7 +14,7 @@ import io.paxos.StateMachine;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.transport.netty.Ports;
-import io.paxos.transport.netty.admin.report.LibraryVersion;
+import io.paxos.transport.netty.internal.report.LibraryVersion;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -15,34 +15,49 @@ import org.junit.jupiter.api.Test;
 /** The client and the endpoint share only the package {@code wire}, which depends on neither. */
 class ClientLayersTest {
     private static final Path SOURCES = Path.of("src/main/java/io/paxos/transport/netty");
+    private static final String CLIENT = "netty[.](internal[.])?client[.]";
+    private static final String ENDPOINT = "netty[.]internal[.]endpoint[.]";
 
     @Test
     void wireUsesNeitherTheClientNorTheEndpoint() throws IOException {
-        assertEquals(List.of(), filesThatMention("client/wire", "netty[.]client[.](?!wire)"));
+        assertEquals(List.of(), filesThatMention("internal/wire", "netty[.](internal[.])?(client|endpoint)[.]"));
     }
 
     @Test
     void endpointDoesNotUseTheClient() throws IOException {
-        assertEquals(List.of(), filesThatMention("client/endpoint", "netty[.]client[.](?!wire|endpoint)"));
+        assertEquals(List.of(), filesThatMention("internal/endpoint", CLIENT));
     }
 
     @Test
     void onlyThePublicEndpointAndItsBuilderUseTheEndpointPackage() throws IOException {
         assertEquals(
                 List.of("NettyClientEndpoint.java", "NettyClientEndpointBuilder.java"),
-                filesThatMention("client", "netty[.]client[.]endpoint"));
+                filesThatMention("client", ENDPOINT));
+        for (String directory : List.of("internal/client", "internal/client/route")) {
+            assertEquals(List.of(), filesThatMention(directory, ENDPOINT));
+        }
     }
 
     @Test
     void transportBetweenMembersUsesNoClientPackage() throws IOException {
-        for (String directory : List.of(".", "connect", "guard", "tls")) {
-            assertEquals(List.of(), filesThatMention(directory, "import .*netty[.]client[.]"));
+        for (String directory : List.of(".", "internal/member", "internal/connect", "internal/guard", "internal/tls")) {
+            assertEquals(
+                    List.of(), filesThatMention(directory, "import .*netty[.](internal[.])?(client|endpoint|wire)[.]"));
         }
     }
 
     @Test
     void onlyThePackageTlsReadsCertificatesAndKeys() throws IOException {
-        for (String directory : List.of(".", "connect", "guard", "client", "client/wire", "client/endpoint")) {
+        for (String directory : List.of(
+                ".",
+                "client",
+                "internal/member",
+                "internal/connect",
+                "internal/guard",
+                "internal/client",
+                "internal/client/route",
+                "internal/wire",
+                "internal/endpoint")) {
             assertEquals(List.of(), filesThatMention(directory, "SslContextBuilder|CertificateFactory|KeyFactory"));
         }
     }

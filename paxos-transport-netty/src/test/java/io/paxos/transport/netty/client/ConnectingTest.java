@@ -17,6 +17,7 @@ import io.paxos.ReadLevel;
 import io.paxos.session.SessionReceiver;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.internal.client.HostAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import static io.paxos.transport.netty.Fixtures.until;
 import static io.paxos.transport.netty.client.SocketHosts.answer;
 import static io.paxos.transport.netty.client.SocketHosts.bytesOf;
 import static io.paxos.transport.netty.client.SocketHosts.numberOf;
+import static io.paxos.transport.netty.internal.member.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 

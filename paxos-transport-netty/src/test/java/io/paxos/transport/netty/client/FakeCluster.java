@@ -6,14 +6,14 @@ import io.paxos.LogReader;
 import io.paxos.ReadLevel;
 import io.paxos.ReadReceiver;
 import io.paxos.ReadRefusal;
+import io.paxos.internal.node.client.ModelLog;
+import io.paxos.internal.protocol.Replica;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
-import io.paxos.protocol.Replica;
 import io.paxos.session.SessionReceiver;
-import io.paxos.session.client.ModelLog;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** Gateways to one {@link ModelLog}, on one thread. A test can make them lead, lag, refuse or lose commands. */
-final class FakeCluster implements AutoCloseable {
+public final class FakeCluster implements AutoCloseable {
     static final int COMMAND_BYTES_MAX = 100_000;
 
     private static final int READS_MAX = 1_000;
@@ -40,12 +40,12 @@ final class FakeCluster implements AutoCloseable {
     private final List<Node> nodes = new ArrayList<>();
     private volatile NodeId leader = new NodeId(1);
 
-    volatile boolean sharesAddresses;
-    volatile String name = "fake";
-    volatile FoundingId founding = FoundingId.NONE;
+    public volatile boolean sharesAddresses;
+    public volatile String name = "fake";
+    public volatile FoundingId founding = FoundingId.NONE;
     private final Map<NodeId, String> clientAddresses = new ConcurrentHashMap<>();
 
-    FakeCluster(int size) {
+    public FakeCluster(int size) {
         for (int i = 1; i <= size; i++) {
             nodes.add(new Node(new NodeId(i)));
         }
@@ -61,11 +61,11 @@ final class FakeCluster implements AutoCloseable {
         }
     }
 
-    Node node(int number) {
+    public Node node(int number) {
         return nodes.get(number - 1);
     }
 
-    void leads(int number) {
+    public void leads(int number) {
         leader = new NodeId(number);
         for (Node node : nodes) {
             node.watchers.forEach(watcher -> watcher.accept(Optional.of(leader)));
@@ -73,7 +73,7 @@ final class FakeCluster implements AutoCloseable {
     }
 
     /** Everything that took effect so far, in order. */
-    List<String> effects() throws Exception {
+    public List<String> effects() throws Exception {
         return thread.submit(() -> List.copyOf(log.effects)).get();
     }
 
@@ -93,22 +93,22 @@ final class FakeCluster implements AutoCloseable {
     }
 
     /** The gateway of one node. */
-    final class Node implements ClientGateway {
+    public final class Node implements ClientGateway {
         private final NodeId id;
         private final ModelLog.Replica replica = log.new Replica();
         private final Map<SessionId, SessionReceiver> receivers = new HashMap<>();
         private final List<Consumer<Optional<NodeId>>> watchers = new CopyOnWriteArrayList<>();
         volatile boolean hasNoRoom;
-        volatile boolean removed;
-        volatile boolean loses;
+        public volatile boolean removed;
+        public volatile boolean loses;
         volatile boolean standsStill;
         volatile SessionReceiver.Refusal refuses;
         volatile ReadRefusal refusesReads;
-        volatile boolean silentAboutReads;
-        volatile LogReader logReader;
+        public volatile boolean silentAboutReads;
+        public volatile LogReader logReader;
 
-        final AtomicInteger attached = new AtomicInteger();
-        final AtomicInteger submitted = new AtomicInteger();
+        public final AtomicInteger attached = new AtomicInteger();
+        public final AtomicInteger submitted = new AtomicInteger();
         final AtomicInteger submissions = new AtomicInteger();
         final AtomicInteger reads = new AtomicInteger();
 

@@ -1,28 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import static io.paxos.transport.netty.Fixtures.until;
 import static io.paxos.transport.netty.client.SocketHosts.TIMEOUT;
+import static io.paxos.transport.netty.internal.member.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.paxos.Outcome;
+import io.paxos.internal.base.GroupRange;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.session.SessionResult;
-import io.paxos.split.GroupRange;
-import io.paxos.transport.netty.client.wire.ClientMessage;
-import io.paxos.transport.netty.client.wire.ClientMessage.Group;
-import io.paxos.transport.netty.client.wire.ClientMessage.Join;
-import io.paxos.transport.netty.client.wire.ClientMessage.Joined;
-import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
-import io.paxos.transport.netty.client.wire.ClientMessage.Routes;
-import io.paxos.transport.netty.client.wire.ClientMessage.RoutesWanted;
-import io.paxos.transport.netty.client.wire.GroupRoute;
-import io.paxos.transport.netty.client.wire.HostRoute;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Group;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Join;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Joined;
+import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Routes;
+import io.paxos.transport.netty.internal.wire.ClientMessage.RoutesWanted;
+import io.paxos.transport.netty.internal.wire.GroupRoute;
+import io.paxos.transport.netty.internal.wire.HostRoute;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

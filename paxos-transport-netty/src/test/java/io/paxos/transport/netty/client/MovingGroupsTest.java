@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import static io.paxos.transport.netty.Fixtures.until;
 import static io.paxos.transport.netty.client.SocketHosts.HANG;
 import static io.paxos.transport.netty.client.SocketHosts.LOOPBACK;
 import static io.paxos.transport.netty.client.SocketHosts.TIMEOUT;
@@ -10,6 +9,7 @@ import static io.paxos.transport.netty.client.SocketHosts.bytesOf;
 import static io.paxos.transport.netty.client.SocketHosts.increment;
 import static io.paxos.transport.netty.client.SocketHosts.nodes;
 import static io.paxos.transport.netty.client.SocketHosts.numberOf;
+import static io.paxos.transport.netty.internal.member.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -25,7 +25,7 @@ import io.paxos.ReadLevel;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.Ports;
-import io.paxos.transport.netty.tls.SampleCa;
+import io.paxos.transport.netty.internal.tls.SampleCa;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

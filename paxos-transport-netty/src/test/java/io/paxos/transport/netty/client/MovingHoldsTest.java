@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import static io.paxos.transport.netty.Fixtures.until;
 import static io.paxos.transport.netty.client.SocketHosts.TIMEOUT;
 import static io.paxos.transport.netty.client.SocketHosts.answer;
 import static io.paxos.transport.netty.client.SocketHosts.increment;
 import static io.paxos.transport.netty.client.SocketHosts.nodes;
+import static io.paxos.transport.netty.internal.member.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.GroupHolds;
 import io.paxos.LogReader;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.transport.netty.admin.report.LayoutReport;
+import io.paxos.transport.netty.internal.report.LayoutReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

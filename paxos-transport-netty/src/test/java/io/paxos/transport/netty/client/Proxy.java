@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import io.paxos.transport.netty.client.wire.ClientCodec;
-import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.internal.wire.ClientCodec;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,7 +16,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** A proxy between clients and an endpoint. It can delay bytes and cut connections. */
-final class Proxy implements AutoCloseable {
+public final class Proxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final int target;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
@@ -25,9 +25,9 @@ final class Proxy implements AutoCloseable {
     private boolean holding;
 
     /** Whether to rewrite each hello, so that the connection uses protocol version 1. */
-    volatile boolean forcesVersionOne;
+    public volatile boolean forcesVersionOne;
 
-    Proxy(int target) throws IOException {
+    public Proxy(int target) throws IOException {
         this.target = target;
         daemon(this::accept);
     }
@@ -38,12 +38,12 @@ final class Proxy implements AutoCloseable {
         thread.start();
     }
 
-    int port() {
+    public int port() {
         return server.getLocalPort();
     }
 
     /** Pauses or resumes forwarding. The connections stay open. */
-    void hold(boolean on) {
+    public void hold(boolean on) {
         lock.lock();
         try {
             holding = on;

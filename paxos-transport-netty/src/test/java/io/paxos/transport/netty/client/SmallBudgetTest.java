@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.paxos.Eventually;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
-import io.paxos.transport.netty.client.endpoint.RegisterGateway;
+import io.paxos.transport.netty.internal.endpoint.RegisterGateway;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

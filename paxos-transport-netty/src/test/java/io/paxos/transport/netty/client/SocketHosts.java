@@ -37,12 +37,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A {@link TestHostCluster} whose hosts reach each other and their clients over sockets. */
-final class SocketHosts implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(30);
-    static final String LOOPBACK = "127.0.0.1";
+public final class SocketHosts implements AutoCloseable {
+    public static final Duration TIMEOUT = Duration.ofSeconds(30);
+    public static final String LOOPBACK = "127.0.0.1";
 
     /** A command with this amount blocks its group until {@link #release}. */
-    static final long HANG = -1;
+    public static final long HANG = -1;
 
     /** A result or answer is the sum plus the group's number times this value. */
     private static final long GROUP_UNIT = 1_000_000_000L;
@@ -132,7 +132,7 @@ final class SocketHosts implements AutoCloseable {
         }
     }
 
-    SocketHosts(Path root, int firstHosts, int groups, int replicas) {
+    public SocketHosts(Path root, int firstHosts, int groups, int replicas) {
         this(root, firstHosts, groups, replicas, replica -> {});
     }
 
@@ -149,15 +149,15 @@ final class SocketHosts implements AutoCloseable {
                 .build();
     }
 
-    static long answer(int group, long sum) {
+    public static long answer(int group, long sum) {
         return group * GROUP_UNIT + sum;
     }
 
-    static byte[] bytesOf(long number) {
+    public static byte[] bytesOf(long number) {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 
-    static long numberOf(byte[] bytes) {
+    public static long numberOf(byte[] bytes) {
         return ByteBuffer.wrap(bytes).getLong();
     }
 
@@ -186,7 +186,7 @@ final class SocketHosts implements AutoCloseable {
     }
 
     /** Adds 1, and returns the result. */
-    static long increment(PaxosClient group) {
+    public static long increment(PaxosClient group) {
         return numberOf(group.submitAndWait(bytesOf(1), TIMEOUT));
     }
 
@@ -204,7 +204,7 @@ final class SocketHosts implements AutoCloseable {
         return start(builder -> {});
     }
 
-    SocketHosts start(Consumer<NettyClientEndpointBuilder> settings) throws IOException {
+    public SocketHosts start(Consumer<NettyClientEndpointBuilder> settings) throws IOException {
         endpointSettings = settings;
         for (int number = 1; number <= firstHosts; number++) {
             startHost(number);
@@ -250,7 +250,7 @@ final class SocketHosts implements AutoCloseable {
                 .join();
     }
 
-    PaxosHost<Sum> host(int number) {
+    public PaxosHost<Sum> host(int number) {
         return cluster.host(number);
     }
 
@@ -262,7 +262,7 @@ final class SocketHosts implements AutoCloseable {
         }
     }
 
-    NettyClientEndpoint endpoint(int number) {
+    public NettyClientEndpoint endpoint(int number) {
         return endpoints.get(number);
     }
 
@@ -272,11 +272,11 @@ final class SocketHosts implements AutoCloseable {
     }
 
     /** Returns a client that is configured with only this host. */
-    PaxosClient connect(int number) {
+    public PaxosClient connect(int number) {
         return connect(number, builder -> {});
     }
 
-    PaxosClient connect(int number, Consumer<PaxosClientBuilder> settings) {
+    public PaxosClient connect(int number, Consumer<PaxosClientBuilder> settings) {
         PaxosClientBuilder builder = PaxosClient.builder()
                 .address(LOOPBACK, endpoint(number).localAddress().getPort())
                 .timeout(TIMEOUT);

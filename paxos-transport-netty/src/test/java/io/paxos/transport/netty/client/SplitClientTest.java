@@ -21,7 +21,7 @@ import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.GroupGuard;
 import io.paxos.transport.netty.Ports;
-import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import static io.paxos.transport.netty.Fixtures.until;
-import static io.paxos.transport.netty.tls.SampleCa.sample;
+import static io.paxos.transport.netty.internal.member.Fixtures.until;
+import static io.paxos.transport.netty.internal.tls.SampleCa.sample;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -13,7 +13,8 @@ import io.paxos.ClientGateway;
 import io.paxos.Outcome;
 import io.paxos.PaxosNode;
 import io.paxos.testing.TestCluster;
-import io.paxos.transport.netty.tls.SampleCa;
+import io.paxos.transport.netty.internal.client.CaFileTls;
+import io.paxos.transport.netty.internal.tls.SampleCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,35 +5,35 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.exchange.ExchangeCodec;
-import io.paxos.exchange.ExchangeCommand;
-import io.paxos.exchange.ExchangeCommand.Part;
+import io.paxos.internal.group.exchange.ExchangeCodec;
+import io.paxos.internal.group.exchange.ExchangeCommand;
+import io.paxos.internal.group.exchange.ExchangeCommand.Part;
 import io.paxos.model.Command;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionOpening;
-import io.paxos.transport.netty.client.wire.ClientMessage;
-import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
-import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
 import java.io.IOException;
 import java.util.List;
 
 /** The steps of a transaction, as single messages of a {@link WireClient}. */
-final class TransactionMessages {
-    static final SessionId SESSION = new SessionId(0, 42);
+public final class TransactionMessages {
+    public static final SessionId SESSION = new SessionId(0, 42);
 
     private TransactionMessages() {}
 
-    static ClientMessage hello(int version) {
+    public static ClientMessage hello(int version) {
         return new ClientMessage.Hello(1, version, 1 << 20, "", "wire");
     }
 
-    static Command transaction(long sequence, Part... parts) {
+    public static Command transaction(long sequence, Part... parts) {
         byte[] payload = ExchangeCodec.encode(new ExchangeCommand.Submission(List.of(parts)));
         return new Command(Command.Kind.TRANSACTION, SESSION, 1, sequence, sequence, payload);
     }
 
-    static void openSession(WireClient wire) throws IOException {
+    public static void openSession(WireClient wire) throws IOException {
         wire.send(new ClientMessage.Attach(SESSION, 1));
         long nowMillis = wire.expect(ClientMessage.Attached.class).agreedTimeMillis();
         byte[] opening = new SessionOpening(1, 2, 120_000, nowMillis + 120_000).encode();
@@ -42,7 +42,7 @@ final class TransactionMessages {
                 answerTo(wire, new Command(Command.Kind.SESSION_OPEN, SESSION, 1, 1, 1, opening)));
     }
 
-    static ClientMessage answerTo(WireClient wire, Command command) throws IOException {
+    public static ClientMessage answerTo(WireClient wire, Command command) throws IOException {
         ClientMessage answer;
         do {
             wire.send(new ClientMessage.Submit(List.of(command)));
@@ -52,7 +52,7 @@ final class TransactionMessages {
     }
 
     /** Returns the text of the rejection, and attaches the session again. */
-    static String rejectionOf(WireClient wire, Command command) throws IOException {
+    public static String rejectionOf(WireClient wire, Command command) throws IOException {
         var rejected = assertInstanceOf(ClientMessage.Rejected.class, answerTo(wire, command));
         assertTrue(rejected.neverForwarded());
         wire.send(new ClientMessage.Attach(SESSION, 1));
@@ -64,7 +64,7 @@ final class TransactionMessages {
         return rejected.text();
     }
 
-    static ReadAnswer await(WireClient wire, Position id, int timeoutMillis) throws IOException {
+    public static ReadAnswer await(WireClient wire, Position id, int timeoutMillis) throws IOException {
         ReadAnswer answer;
         do {
             wire.send(new ClientMessage.Await(1, id, timeoutMillis));

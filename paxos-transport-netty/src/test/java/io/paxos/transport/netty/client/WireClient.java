@@ -4,8 +4,8 @@ package io.paxos.transport.netty.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.paxos.transport.netty.client.wire.ClientCodec;
-import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.internal.wire.ClientCodec;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -14,12 +14,12 @@ import java.nio.ByteBuffer;
 import java.util.stream.Stream;
 
 /** A client that sends single messages of the client protocol over a socket. */
-final class WireClient implements AutoCloseable {
+public final class WireClient implements AutoCloseable {
 
     private final Socket socket;
     private int group;
 
-    WireClient(InetSocketAddress endpoint, ClientMessage... first) throws IOException {
+    public WireClient(InetSocketAddress endpoint, ClientMessage... first) throws IOException {
         this(new Socket(endpoint.getAddress(), endpoint.getPort()));
         send(first);
     }
@@ -32,14 +32,14 @@ final class WireClient implements AutoCloseable {
     }
 
     /** Sends the messages in one write. */
-    void send(ClientMessage... messages) throws IOException {
+    public void send(ClientMessage... messages) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Stream.of(messages).map(ClientCodec::encode).forEach(bytes::writeBytes);
         bytes.writeTo(socket.getOutputStream());
     }
 
     /** Returns the next message, skipping reports about the cluster. It must have the given type. */
-    <M extends ClientMessage> M expect(Class<M> type) throws IOException {
+    public <M extends ClientMessage> M expect(Class<M> type) throws IOException {
         byte[] header = socket.getInputStream().readNBytes(ClientCodec.HEADER_BYTES);
         assertEquals(ClientCodec.HEADER_BYTES, header.length, "the connection is closed");
         ByteBuffer frame = ByteBuffer.allocate(ClientCodec.lengthOf(ByteBuffer.wrap(header), 1 << 20))
@@ -65,7 +65,7 @@ final class WireClient implements AutoCloseable {
         socket.close();
     }
 
-    <M extends ClientMessage> M expect(int expectedGroup, Class<M> type) throws IOException {
+    public <M extends ClientMessage> M expect(int expectedGroup, Class<M> type) throws IOException {
         M message = expect(type);
         assertEquals(expectedGroup, group);
         return message;

@@ -1,8 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package io.paxos.driver;
-
-/** Where a node keeps its state. Selects the driver's {@link StatePolicy}. */
-public enum StateKind {
-    MEMORY,
-    STORE
-}

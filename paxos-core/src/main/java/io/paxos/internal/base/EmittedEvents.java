@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.base;
+
+import io.paxos.model.GroupMessage;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the events and messages of one command, within the limits. Not thread-safe. */
+public final class EmittedEvents extends AbstractList<byte[]> {
+
+    /** Maximum size of one command's events. Never change it, because a replay must refuse the same events. */
+    public static final int BYTES_MAX = 4 << 20;
+
+    /** The bytes that each event counts besides its own, so that empty events are bounded too. */
+    public static final int OVERHEAD_BYTES = Integer.BYTES;
+
+    /** The same for each message. */
+    private static final int MESSAGE_OVERHEAD_BYTES = 256;
+
+    /** The refusal of an event beyond {@link #BYTES_MAX}, a misplaced row or a text. It is equal on all replicas. */
+    public static final class LimitException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        /** Bounds the search, because causes can form a cycle. */
+        private static final int CAUSES_MAX = 16;
+
+        private transient @Nullable Object undoneBy;
+
+        private final EventOverflow endIfUndone;
+
+        private final boolean isOfText;
+
+        public LimitException(String message, EventOverflow endIfUndone) {
+            this(message, endIfUndone, false);
+        }
+
+        private LimitException(String message, EventOverflow endIfUndone, boolean isOfText) {
+            super(message);
+            this.endIfUndone = endIfUndone;
+            this.isOfText = isOfText;
+        }
+
+        /** Returns the refusal of a text. It shares the code that clients of all versions report as invalid. */
+        public static LimitException ofUnencodableText(String message) {
+            return new LimitException(message, EventOverflow.MISPLACED_ROW, true);
+        }
+
+        public boolean isOfText() {
+            return isOfText;
+        }
+
+        /**
+         * Returns the refusal that is or has caused the exception, or null. A suppressed exception is a second failure,
+         * which may differ between replicas, so the result is null then too.
+         */
+        public static @Nullable LimitException causing(Throwable thrown) {
+            Throwable cause = thrown;
+            for (int i = 0; i < CAUSES_MAX && cause instanceof Exception && cause.getSuppressed().length == 0; i++) {
+                if (cause instanceof LimitException limit) {
+                    return limit;
+                }
+                cause = cause.getCause();
+            }
+            return null;
+        }
+
+        /** Records that this state machine has kept no change of the command. */
+        public void markUndoneBy(Object machine) {
+            undoneBy = machine;
+        }
+
+        /** Calls {@link #markUndoneBy} on the refusal that has caused the exception, if there is one. */
+        public static void markCauseUndone(Throwable thrown, Object machine) {
+            LimitException limit = causing(thrown);
+            if (limit != null) {
+                limit.markUndoneBy(machine);
+            }
+        }
+
+        /**
+         * Returns how the command ends, or null if it must stop the node. It does not count as undone if only an inner
+         * state machine has undone its changes.
+         */
+        @SuppressWarnings("ReferenceEquality") // Two state machines may be equal.
+        public @Nullable EventOverflow endIn(Object machine) {
+            if (undoneBy == machine) {
+                return endIfUndone;
+            }
+            return endIfUndone == EventOverflow.UNDONE || isOfText ? EventOverflow.INCOMPLETE : null;
+        }
+    }
+
+    /** Null until the first event, so that a command without events allocates no more. */
+    private @Nullable List<byte[]> events;
+
+    private @Nullable List<GroupMessage> messages;
+
+    private int bytes;
+    private boolean isSealed;
+    private boolean isRefused;
+
+    /** Returns the size that counts against {@link #BYTES_MAX}. */
+    public static int bytesOf(List<byte[]> events) {
+        int bytes = 0;
+        for (int i = 0; i < events.size(); i++) {
+            bytes += OVERHEAD_BYTES + events.get(i).length;
+        }
+        return bytes;
+    }
+
+    /** Adds a copy of the event. */
+    @Override
+    public boolean add(byte[] event) {
+        requireUnsealed();
+        long total = (long) bytes + OVERHEAD_BYTES + Objects.requireNonNull(event, "event").length;
+        if (total > BYTES_MAX) {
+            throw new LimitException(
+                    "event: " + event.length + " bytes would take the events of this command to " + total
+                            + " bytes, above the limit of " + BYTES_MAX + "; emit a key instead of the data",
+                    EventOverflow.UNDONE);
+        }
+        if (events == null) {
+            events = new ArrayList<>(2);
+        }
+        bytes = (int) total;
+        return events.add(event.clone());
+    }
+
+    public void send(GroupMessage message) {
+        requireUnsealed();
+        long total = bytes + MESSAGE_OVERHEAD_BYTES + message.bytes();
+        if (message.bytes() > GroupMessage.BYTES_MAX || total > BYTES_MAX) {
+            throw new LimitException(
+                    "message: " + message.bytes() + " bytes exceed the limit of " + GroupMessage.BYTES_MAX
+                            + ", or take the events and messages of this command above " + BYTES_MAX,
+                    EventOverflow.UNDONE);
+        }
+        if (messages == null) {
+            messages = new ArrayList<>(2);
+        }
+        bytes = (int) total;
+        messages.add(message);
+    }
+
+    public List<GroupMessage> messages() {
+        return messages == null ? List.of() : List.copyOf(messages);
+    }
+
+    /** Withdraws all events and messages. */
+    @Override
+    public void clear() {
+        requireUnsealed();
+        events = null;
+        messages = null;
+        bytes = 0;
+    }
+
+    /** Records that the entry's command has refused itself, so that a transaction or a sender learns of that. */
+    public static void markRefused(List<byte[]> eventsOfEntry) {
+        if (eventsOfEntry instanceof EmittedEvents emitted) {
+            emitted.isRefused = true;
+        }
+    }
+
+    public boolean isRefused() {
+        return isRefused;
+    }
+
+    /** Refuses all later changes, which no reader would see. */
+    public void seal() {
+        isSealed = true;
+    }
+
+    private void requireUnsealed() {
+        if (isSealed) {
+            throw new IllegalStateException("the events of an entry can change only while apply handles that entry");
+        }
+    }
+
+    @Override
+    public byte[] get(int index) {
+        return (events == null ? List.<byte[]>of() : events).get(index);
+    }
+
+    @Override
+    public int size() {
+        return events == null ? 0 : events.size();
+    }
+}

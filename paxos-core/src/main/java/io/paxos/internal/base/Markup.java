@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.base;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Writes HTML that is also well-formed XML. It escapes text and attributes, and replaces characters that parsers
+ * refuse.
+ */
+public final class Markup {
+
+    private final StringBuilder out = new StringBuilder(1 << 16);
+    private final Deque<String> open = new ArrayDeque<>();
+
+    /** Opens an element. {@code attributes} alternates names and values. */
+    public Markup open(String tag, String... attributes) {
+        begin(tag, attributes).append('>');
+        open.push(tag);
+        return this;
+    }
+
+    /** Writes an element without content. */
+    public Markup leaf(String tag, String... attributes) {
+        begin(tag, attributes).append("/>");
+        return this;
+    }
+
+    /** Writes an element that contains only text. */
+    public Markup element(String tag, String text, String... attributes) {
+        return open(tag, attributes).text(text).close();
+    }
+
+    private StringBuilder begin(String tag, String... attributes) {
+        out.append('<').append(tag);
+        for (int i = 0; i < attributes.length; i += 2) {
+            out.append(' ').append(attributes[i]).append("=\"");
+            escape(attributes[i + 1]);
+            out.append('"');
+        }
+        return out;
+    }
+
+    /** Closes the element that was opened last. */
+    public Markup close() {
+        out.append("</").append(open.pop()).append('>');
+        return this;
+    }
+
+    /** Writes escaped text. */
+    public Markup text(String text) {
+        escape(text);
+        return this;
+    }
+
+    public Markup newLine() {
+        out.append('\n');
+        return this;
+    }
+
+    /** Writes markup without escaping. Never pass unescaped text from a run or a user. */
+    public Markup raw(String markup) {
+        out.append(markup);
+        return this;
+    }
+
+    private void escape(String text) {
+        int at = 0;
+        while (at < text.length()) {
+            int codePoint = text.codePointAt(at);
+            at += Character.charCount(codePoint);
+            switch (codePoint) {
+                case '&' -> out.append("&amp;");
+                case '<' -> out.append("&lt;");
+                case '>' -> out.append("&gt;");
+                case '"' -> out.append("&quot;");
+                case '\'' -> out.append("&#39;");
+                case '\n' -> out.append("&#10;");
+                case '\t' -> out.append("&#9;");
+                default -> appendOrReplace(codePoint);
+            }
+        }
+    }
+
+    private void appendOrReplace(int codePoint) {
+        boolean isControl = codePoint < 0x20 || (codePoint >= 0x7F && codePoint < 0xA0);
+        boolean isLoneSurrogate = codePoint >= 0xD800 && codePoint <= 0xDFFF;
+        if (isControl || isLoneSurrogate || codePoint == 0xFFFE || codePoint == 0xFFFF) {
+            out.append('\uFFFD');
+        } else {
+            out.appendCodePoint(codePoint);
+        }
+    }
+
+    /** Formats a number with at most one decimal, independently of the locale. */
+    public static String number(double value) {
+        long tenths = Math.round(value * 10);
+        String sign = tenths < 0 ? "-" : "";
+        long absoluteTenths = Math.abs(tenths);
+        return sign + absoluteTenths / 10 + (absoluteTenths % 10 == 0 ? "" : "." + absoluteTenths % 10);
+    }
+
+    /** Formats microseconds as milliseconds, such as {@code 1234.567}. */
+    public static String millis(long micros) {
+        String fraction = Long.toString(1_000 + Math.floorMod(micros, 1_000L));
+        return Math.floorDiv(micros, 1_000L) + "." + fraction.substring(1);
+    }
+
+    @Override
+    public String toString() {
+        return out.toString();
+    }
+}

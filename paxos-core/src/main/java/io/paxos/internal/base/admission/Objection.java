@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.base.admission;
+
+/** Why a command must not enter the log now. */
+public record Objection(Cause cause, String reason) {
+
+    /** Begins the reason if a transaction is refused for its size. Its sender recognizes this text. */
+    public static final String TOO_LARGE = "the transaction is too large: ";
+
+    /** Decides what happens to the command. */
+    public enum Cause {
+        /** No later attempt can succeed. A message is returned to its sender. */
+        INVALID,
+
+        /** An upgrade or a repair must come first. A caller gets the refusal, and a message waits. */
+        BLOCKED,
+
+        /** A member will soon report its release. The command waits, or is sent again. */
+        UNDECIDED
+    }
+
+    public static Objection invalid(String reason) {
+        return new Objection(Cause.INVALID, reason);
+    }
+
+    /** Returns the objection to a command for which these members may be too old. */
+    public static Objection needsRelease(int release, String members) {
+        return new Objection(
+                Cause.BLOCKED,
+                "the command needs release " + release + " of the state machine; first upgrade " + members);
+    }
+
+    /**
+     * Returns the release that a member is taken to have before its first report. That is the lowest one from which an
+     * upgrade can start. Applications declare release 1 for their ordinary commands, and those must not wait.
+     */
+    public static int assumedRelease(int own) {
+        return own > 1 ? 1 : 0;
+    }
+
+    public boolean isInvalid() {
+        return cause == Cause.INVALID;
+    }
+
+    public boolean isUndecided() {
+        return cause == Cause.UNDECIDED;
+    }
+}

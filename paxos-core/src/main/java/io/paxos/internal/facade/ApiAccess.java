@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade;
+
+import io.paxos.ClusterLayout;
+import io.paxos.CommandTooLargeException;
+import io.paxos.InvalidCommandException;
+import io.paxos.MembershipChange;
+import io.paxos.Metric;
+import io.paxos.NoLeaderException;
+import io.paxos.NodeBuilder;
+import io.paxos.NodeClosedException;
+import io.paxos.NodeFailedException;
+import io.paxos.NodeHealth;
+import io.paxos.NodeStatus;
+import io.paxos.OverloadedException;
+import io.paxos.PaxosNode;
+import io.paxos.ReadRefusedException;
+import io.paxos.ReadTimedOutException;
+import io.paxos.ResultGoneException;
+import io.paxos.UnknownOutcomeException;
+import io.paxos.internal.facade.node.CheckedConfiguration;
+import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.member.MembershipEdits;
+import io.paxos.internal.node.runtime.report.StallReport;
+import io.paxos.journal.JournalDamage;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
+import io.paxos.model.SlotRange;
+import io.paxos.transport.Transport;
+import java.lang.invoke.MethodHandles;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the library call the package-private members of the API types. Making them public would enlarge the API. The
+ * only subclass lies in the package of those types, and each of its methods calls one member.
+ */
+public abstract class ApiAccess {
+    private static volatile @Nullable ApiAccess installed;
+
+    protected ApiAccess() {}
+
+    public static ApiAccess api() {
+        if (installed == null) {
+            try {
+                MethodHandles.lookup().ensureInitialized(PaxosNode.class);
+            } catch (IllegalAccessException impossible) {
+                throw new IllegalStateException(impossible);
+            }
+        }
+        return Objects.requireNonNull(installed);
+    }
+
+    /** The initializer of {@link PaxosNode} calls this method. */
+    public static void install(ApiAccess access) {
+        installed = access;
+    }
+
+    public abstract PaxosNode export(LocalNode node);
+
+    public abstract CheckedConfiguration check(NodeBuilder builder);
+
+    public abstract MembershipEdits editsOf(MembershipChange change, Transport transport);
+
+    public abstract ClusterLayout layout(
+            Placement placement, @Nullable MembershipHistory members, @Nullable ClusterLayout earlier);
+
+    public abstract NodeHealth health(boolean live, boolean ready, List<String> reasons);
+
+    public abstract NodeStatus status(
+            DriverStatus report,
+            boolean live,
+            List<JournalDamage> damage,
+            List<SlotRange> unknownSlots,
+            StallReport stalls,
+            long snapshotAgeMillis,
+            Set<NodeId> reachable);
+
+    public abstract DriverStatus driverStatusOf(NodeStatus status);
+
+    public abstract List<String> stallReasonsOf(NodeStatus status);
+
+    public abstract Metric metric(
+            String name,
+            boolean isCounter,
+            String unit,
+            Map<String, String> tags,
+            String description,
+            DoubleSupplier value);
+
+    public abstract NoLeaderException noLeader(String message);
+
+    public abstract OverloadedException overloaded(String message);
+
+    public abstract ReadTimedOutException readTimedOut(String message);
+
+    public abstract ReadRefusedException readRefused(String message);
+
+    public abstract CommandTooLargeException tooLarge(String message);
+
+    public abstract InvalidCommandException invalid(String message);
+
+    public abstract InvalidCommandException invalid(String message, Throwable cause);
+
+    public abstract NodeClosedException closed(String detail);
+
+    public abstract NodeClosedException closed(String message, boolean isRemoved);
+
+    public abstract NodeFailedException failed(String message, @Nullable Throwable cause, boolean mayHaveBeenApplied);
+
+    public abstract ResultGoneException resultGone();
+
+    public abstract UnknownOutcomeException unknownOutcome(String message, SessionId session, long boot, long sequence);
+}

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.backup;
+
+import io.paxos.Backup;
+import io.paxos.BackupInfo;
+import io.paxos.BackupListener;
+import io.paxos.BackupOption;
+import io.paxos.RestoreReport;
+import io.paxos.internal.facade.node.DirectoryProbes;
+import io.paxos.internal.host.agent.HostIdentity;
+import io.paxos.internal.node.backup.BackupFile;
+import io.paxos.internal.node.backup.BackupWriter;
+import io.paxos.internal.node.backup.RestoreWriter;
+import io.paxos.internal.node.backup.RestoredSlots;
+import io.paxos.internal.node.runtime.WallClock;
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
+import io.paxos.model.SnapshotId;
+import io.paxos.snapshot.SnapshotException;
+import io.paxos.snapshot.SnapshotSource;
+import io.paxos.storage.DirectoryTree;
+import io.paxos.storage.FileStorage;
+import io.paxos.storage.PathCheck;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Copies and restores the directory of one log. Implements {@link Backup}. */
+public final class DirectoryBackups {
+    private DirectoryBackups() {}
+
+    /** @param epochMicros the date of the backup */
+    public static BackupInfo copy(
+            Path nodeDirectory, Path target, BackupListener listener, long epochMicros, BackupOption... options)
+            throws IOException {
+        return infoOf(writerOf(nodeDirectory, listener, epochMicros, options)
+                .writeToFile(PathCheck.locate(nodeDirectory), target));
+    }
+
+    public static BackupInfo copy(
+            Path nodeDirectory, OutputStream target, BackupListener listener, BackupOption... options)
+            throws IOException {
+        return infoOf(writerOf(nodeDirectory, listener, WallClock.epochMicros(), options)
+                .writeToStream(target));
+    }
+
+    private static BackupWriter writerOf(
+            Path nodeDirectory, BackupListener listener, long epochMicros, BackupOption... options) throws IOException {
+        if (!Files.isDirectory(PathCheck.resolve(nodeDirectory))) {
+            throw new IOException(nodeDirectory + " is not a directory");
+        }
+        requireOneLog(nodeDirectory, "Use PaxosHost.backup or Backup.copyGroups");
+        return new BackupWriter(
+                new FileStorage(nodeDirectory),
+                new ListenerObserver(listener),
+                epochMicros / 1_000,
+                List.of(options).contains(BackupOption.ALLOW_STALE));
+    }
+
+    private static BackupInfo infoOf(SnapshotId written) {
+        return new BackupInfo(written.slot(), written.bytes());
+    }
+
+    /** @param setup configures the writer */
+    public static RestoreReport restoreAt(
+            long epochMicros,
+            Path source,
+            Path newDirectory,
+            ClusterId cluster,
+            NodeId node,
+            BackupListener listener,
+            Consumer<RestoreWriter> setup)
+            throws IOException {
+        Path target = PathCheck.resolve(newDirectory);
+        if (Files.exists(target) && !Files.isDirectory(target)) {
+            throw new IOException(newDirectory + " is not a directory");
+        }
+        RestoreWriter writer = new RestoreWriter(
+                new FileStorage(target, false),
+                cluster,
+                node,
+                new SecureRandom(),
+                epochMicros,
+                new ListenerObserver(listener));
+        setup.accept(writer);
+        if (Files.isDirectory(PathCheck.resolve(source))) {
+            requireOneLog(source, "Name the directory of one replica, which is in its subdirectory groups");
+            DirectoryTree stores = DirectoryProbes.hasStore(source) ? DirectoryProbes.storesIn(source) : null;
+            return finishRestore(target, writer.restoreDirectory(new FileStorage(source), stores));
+        }
+        try (SnapshotSource backup = BackupFile.open(source)) {
+            return finishRestore(target, writer.restoreBackup(backup));
+        } catch (SnapshotException unusable) {
+            throw BackupFile.explain(source, unusable);
+        }
+    }
+
+    /** Throws if a group cannot be restored from this directory, whose node may be running. */
+    static void checkDirectory(Path source, ClusterId cluster, NodeId node, Consumer<ClusterId> groupCheck)
+            throws IOException {
+        FileStorage files = new FileStorage(source);
+        var writer = new RestoreWriter(
+                files, cluster, node, new SecureRandom(), 0, new ListenerObserver(new BackupListener() {}));
+        writer.restoreAsGroup(groupCheck);
+        writer.checkDirectory(files, DirectoryProbes.hasStore(source));
+    }
+
+    private static void requireOneLog(Path directory, String advice) throws IOException {
+        try {
+            if (HostIdentity.read(new FileStorage(directory)) == null) {
+                return;
+            }
+        } catch (IOException notOfAHost) {
+            return;
+        }
+        throw new IOException(directory + " is the directory of a host with groups. " + advice);
+    }
+
+    /** Creates the empty directory for a store, from which an application can see which state machine it needs. */
+    private static RestoreReport finishRestore(Path target, RestoredSlots slots) throws IOException {
+        String name = SnapshotSource.fileOf(slots.firstNew() - 1);
+        try (SnapshotSource restored = SnapshotSource.open(new FileStorage(target), name)) {
+            if (restored.meta().isArchive()) {
+                DirectoryProbes.storesIn(target).createDirectory(DirectoryTree.ROOT);
+            }
+        }
+        return reportOf(slots);
+    }
+
+    public static RestoreReport reportOf(RestoredSlots slots) {
+        return new RestoreReport(slots.certain(), slots.uncertainCount(), slots.last(), slots.firstNew());
+    }
+}

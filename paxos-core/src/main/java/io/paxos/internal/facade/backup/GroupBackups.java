@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.backup;
+
+import io.paxos.Backup;
+import io.paxos.BackupInfo;
+import io.paxos.BackupListener;
+import io.paxos.BackupOption;
+import io.paxos.BackupReport;
+import io.paxos.GroupLayout;
+import io.paxos.PaxosHost;
+import io.paxos.internal.facade.host.HostRuntime;
+import io.paxos.internal.facade.host.RunningHost;
+import io.paxos.internal.facade.node.NodeBackup;
+import io.paxos.internal.host.backup.BackupCollection;
+import io.paxos.internal.host.backup.BackupCollection.GroupBackup;
+import io.paxos.internal.host.backup.BackupManifest;
+import io.paxos.internal.host.backup.HostBackupWriter;
+import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.runtime.HostFiles;
+import io.paxos.journal.SurvivingLog;
+import io.paxos.model.GroupName;
+import io.paxos.storage.FileStorage;
+import io.paxos.storage.IoFailures;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Writes or verifies the backups of many groups, and collects the report. An instance serves one call. */
+public final class GroupBackups {
+    /**
+     * How many groups ask their quorums at once. A cut-off host waits for one timeout per this many groups, and a host
+     * with sleeping groups wakes no more at once.
+     */
+    private static final int CONFIRMATIONS_MAX = 256;
+
+    /** The most failures whose reasons one message contains. */
+    private static final int REASONS_MAX = 3;
+
+    /** Returns null if the group is skipped. */
+    private interface GroupSource {
+        @Nullable
+        BackupInfo copy(int group, Path file) throws IOException, InterruptedException;
+    }
+
+    private record GroupWarnings(int group) implements BackupListener {
+        @Override
+        public void warning(String text) {
+            BackupListener.super.warning("group " + group + ": " + text);
+        }
+    }
+
+    private final Map<Path, BackupInfo> files = new LinkedHashMap<>();
+    private final SortedSet<Integer> covered = new TreeSet<>();
+    private final SortedMap<Integer, IOException> failures = new TreeMap<>();
+    private final Map<Integer, NodeBackup> begun = new TreeMap<>();
+
+    /** Implements {@link PaxosHost#backup}. */
+    public BackupReport write(RunningHost<?> host, Path target) throws IOException, InterruptedException {
+        HostRuntime<?> runtime = host.runtime;
+        runtime.placementNode.prepareToBlock();
+        if (runtime.end() != null || !runtime.readiness.hasLoaded()) {
+            throw new IOException(
+                    host.node() + " has stopped, or has not loaded its groups yet: " + host.health.judge());
+        }
+        var writer = new HostBackupWriter(target, runtime.configuration.cluster(), host.node());
+        writer.prepare(runtime.configuration.directory());
+        NavigableSet<Integer> own =
+                groupsOf(host).filter(group -> votes(host, group)).collect(Collectors.toCollection(TreeSet::new));
+        writeAll(writer, own, (group, file) -> {
+            if (!begun.containsKey(group)) {
+                beginNext(runtime, own.tailSet(group));
+            }
+            return copyRunning(host, group, file);
+        });
+        return reportOf(groupsOf(host).toList());
+    }
+
+    private static Stream<Integer> groupsOf(RunningHost<?> host) {
+        return host.layout().groups().stream().map(GroupLayout::number);
+    }
+
+    private static boolean votes(RunningHost<?> host, int group) {
+        GroupRecord known = host.runtime.placement().groups().get(group);
+        return known != null && known.fullVoters().contains(host.node());
+    }
+
+    private void beginNext(HostRuntime<?> runtime, SortedSet<Integer> groups) {
+        groups.stream().limit(CONFIRMATIONS_MAX).forEach(group -> runtime.group(group)
+                .ifPresent(replica -> begun.computeIfAbsent(group, key -> NodeBackup.begin(replica.node()))));
+    }
+
+    /** A group that has moved away meanwhile is skipped, because another host now covers it. */
+    private @Nullable BackupInfo copyRunning(RunningHost<?> host, int group, Path file)
+            throws IOException, InterruptedException {
+        try {
+            NodeBackup backup = begun.remove(group);
+            if (backup == null) {
+                throw new IOException(host.runtime.problems().getOrDefault(group, "its replica does not run"));
+            }
+            return backup.writeTo(file, new GroupWarnings(group));
+        } catch (IOException failed) {
+            if (votes(host, group)) {
+                throw failed;
+            }
+            return null;
+        }
+    }
+
+    /** Implements {@link Backup#copyGroups}. */
+    public BackupReport copy(Path hostDirectory, Path target, BackupOption... options)
+            throws IOException, InterruptedException {
+        HostFiles host = HostFiles.require(hostDirectory);
+        var writer = new HostBackupWriter(target, host.cluster(), host.host());
+        writer.prepare(hostDirectory);
+        writeAll(writer, host.replicas().keySet(), (group, file) -> {
+            Path replica = Objects.requireNonNull(host.replicas().get(group));
+            return Backup.copy(replica, file, new GroupWarnings(group), options);
+        });
+        if (covered.isEmpty()) {
+            throw new IOException(hostDirectory + " holds no replica");
+        }
+        Path any = Objects.requireNonNull(host.replicas().get(covered.first()));
+        int hashSlotGroups = GroupName.parse(
+                        SurvivingLog.ownerOf(new FileStorage(any)).cluster())
+                .map(GroupName::hashSlotGroups)
+                .orElseThrow(() -> new IOException(any + " holds a cluster with one log, and no group"));
+        return reportOf(IntStream.rangeClosed(1, hashSlotGroups).boxed().toList());
+    }
+
+    /** Implements {@link Backup#verifyGroups}. */
+    public BackupReport verify(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            throw new IOException(directory + " is not a directory");
+        }
+        BackupManifest manifest = BackupManifest.in(directory);
+        BackupCollection collection = BackupCollection.in(directory);
+        List<GroupBackup> backups = new ArrayList<>();
+        GroupBackup first = null;
+        for (int group : collection.files().keySet()) {
+            GroupBackup newest = collection.newestOf(group, new GroupWarnings(group)::warning);
+            backups.add(newest);
+            first = first == null ? newest : first;
+            BackupCollection.requireSameCluster(first, newest);
+            files.put(newest.file(), new BackupInfo(newest.slot(), newest.bytes()));
+            covered.add(group);
+        }
+        if (first == null) {
+            throw new IOException(directory + " holds no backups of groups");
+        }
+        BackupCollection.requireChildren(backups);
+        if (manifest != null) {
+            manifest.requireMatch(backups);
+        }
+        return reportOf(collection.missingGroups(first));
+    }
+
+    private void writeAll(HostBackupWriter writer, Set<Integer> groups, GroupSource source)
+            throws IOException, InterruptedException {
+        try {
+            var unused = writer.writeAll(groups, new HostBackupWriter.GroupCopy() {
+                @Override
+                public boolean write(int group, Path file) throws IOException, InterruptedException {
+                    BackupInfo info = source.copy(group, file);
+                    if (info != null) {
+                        files.put(file, info);
+                        covered.add(group);
+                    }
+                    return info != null;
+                }
+
+                @Override
+                public void onFailure(int group, IOException failure) {
+                    failures.put(group, failure);
+                }
+            });
+        } catch (IOException summary) {
+            String reasons = failures.entrySet().stream()
+                    .limit(REASONS_MAX)
+                    .map(each -> ". Group " + each.getKey() + ": " + IoFailures.describe(each.getValue()))
+                    .collect(Collectors.joining());
+            throw new IOException(summary.getMessage() + reasons, failures.get(failures.firstKey()));
+        }
+    }
+
+    private BackupReport reportOf(List<Integer> wanted) {
+        return new BackupReport(
+                files,
+                List.copyOf(covered),
+                wanted.stream().filter(group -> !covered.contains(group)).toList());
+    }
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.backup;
+
+import io.paxos.Backup;
+import io.paxos.BackupListener;
+import io.paxos.PaxosNode;
+import io.paxos.internal.facade.host.HostDirectory;
+import io.paxos.internal.facade.host.PlacementStateMachine;
+import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.placement.Placement;
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
+import io.paxos.storage.FileTree;
+import io.paxos.transport.InProcessNetwork;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Reads the placement in the directory of a stopped host, which stays unchanged. */
+final class SurvivingPlacement {
+    private static final String COPY = "copy";
+
+    private SurvivingPlacement() {}
+
+    /** Returns the first hash slot of each group that a split has created, by group. */
+    static SortedMap<Integer, Integer> childrenIn(Placement placement) {
+        SortedMap<Integer, Integer> starts = new TreeMap<>();
+        for (GroupRecord group : placement.groups().values()) {
+            if (group.lineage().origin() != null && !group.isUnborn()) {
+                starts.put(group.number(), group.hashSlots().first());
+            }
+        }
+        return starts;
+    }
+
+    /** Restores the log into a temporary node, which has no network. */
+    static Placement read(Path hostDirectory, Duration timeout) throws IOException {
+        Path source = HostDirectory.placementIn(hostDirectory);
+        Path scratch = Files.createTempDirectory("paxos-placement");
+        try {
+            ClusterId cluster = new ClusterId(scratch.getFileName().toString());
+            NodeId only = new NodeId(1);
+            var unused = Backup.restore(source, scratch.resolve(COPY), cluster, only, new BackupListener() {});
+            PlacementStateMachine machine = new PlacementStateMachine(() -> {});
+            try (PaxosNode node = PaxosNode.builder()
+                    .cluster(cluster)
+                    .node(only)
+                    .voters(only)
+                    .directory(scratch.resolve(COPY))
+                    .transport(new InProcessNetwork().transport(only))
+                    .stateMachine(machine)
+                    .start()) {
+                node.awaitReady(timeout);
+                return machine.placement();
+            }
+        } finally {
+            new FileTree(scratch).delete(COPY);
+            Files.delete(scratch);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.host;
+
+import io.paxos.ClientGateway;
+import io.paxos.ClusterLayout;
+import io.paxos.EndpointStatus;
+import io.paxos.HostGateway;
+import io.paxos.ReadLevel;
+import io.paxos.internal.facade.routed.HostRelay;
+import io.paxos.internal.node.apply.NodeAddress;
+import io.paxos.internal.node.runtime.request.WildcardHosts;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Implements the {@link HostGateway} of a host. */
+public record HostClientGateway(RunningHost<?> host) implements HostGateway {
+    @Override
+    public Optional<ClientGateway> group(int number) {
+        return host.group(number).map(group -> group.node().gateway);
+    }
+
+    @Override
+    public void runAtEnd(int group, ClientGateway replica, Runnable action) {
+        host.group(group)
+                .map(NodeHandle::node)
+                .filter(node -> node.gateway == replica)
+                .ifPresentOrElse(node -> node.runtime().runAtEnd(action), action);
+    }
+
+    @Override
+    public ClientGateway placement() {
+        return host.runtime.placementNode.gateway;
+    }
+
+    @Override
+    public CompletableFuture<ClusterLayout> confirmedLayout() {
+        return host.runtime
+                .placementNode
+                .read(ReadLevel.LINEARIZABLE, () -> true)
+                .thenApply(confirmed -> host.layout());
+    }
+
+    @Override
+    public boolean hasTransactions() {
+        return host.runtime.placement().hasExchange();
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> prepareTransactions(Duration timeout) {
+        CompletableFuture<Optional<String>> obstacle = new CompletableFuture<>();
+        HostRelay relay = host.runtime.relay;
+        relay.executeInExchange(() -> relay.port()
+                .loadRoutes(
+                        true,
+                        relay.port().nowMillis() + timeout.toMillis(),
+                        routes -> relay.runCallback(() -> obstacle.complete(Optional.empty())),
+                        refusal -> relay.runCallback(() -> obstacle.complete(Optional.of(refusal.detail())))));
+        return obstacle;
+    }
+
+    @Override
+    public ClusterLayout layout() {
+        return host.layout();
+    }
+
+    @Override
+    public void advertiseClientAddress(String address) {
+        String member = host.runtime
+                .placementNode
+                .configuration()
+                .transport()
+                .advertisedAddress()
+                .orElse("");
+        String resolved =
+                WildcardHosts.resolve(new NodeAddress(member, address)).client();
+        if (!resolved.isEmpty()) {
+            host.advertise(CLIENT_SERVICE, resolved, false);
+        }
+    }
+
+    @Override
+    public Runnable register(EndpointStatus endpoint) {
+        return placement().register(endpoint);
+    }
+}

@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.host;
+
+import static io.paxos.internal.facade.ApiAccess.api;
+
+import io.paxos.ClusterLayout;
+import io.paxos.GroupLayout;
+import io.paxos.NodeEnd;
+import io.paxos.NodeHealth;
+import io.paxos.internal.facade.node.HealthReasons;
+import io.paxos.internal.facade.node.MemberChecks;
+import io.paxos.internal.facade.node.UnknownNodes;
+import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.host.placement.PlacementSettings;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.model.NodeId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Judges the health of a host. A failed group adds a reason, but leaves the host ready for its other groups. */
+public final class HostHealth {
+    /** The most groups that one reason names, and the most reasons about groups. */
+    private static final int NAMED_MAX = 20;
+
+    /** The command that the advice names. Operators change the members of every group through its hosts. */
+    private static final String COMMAND = "host";
+
+    /** Asking all replicas takes long. So their reasons are reused for one second per this many groups. */
+    private static final int GROUPS_PER_REUSE_SECOND = 2_000;
+
+    private static final Pattern SILENT_VOTERS =
+            Pattern.compile("(; )?voters \\[[^\\]]*]" + Pattern.quote(MemberChecks.SILENT_ADVICE));
+
+    private record RecentReasons(List<String> reasons, long untilNanos) {}
+
+    private final HostRuntime<?> host;
+    private final NodeId self;
+    private final PlanSubmitter plans;
+    private final Supplier<ClusterLayout> layouts;
+    private volatile RecentReasons recent = new RecentReasons(List.of(), 0);
+
+    HostHealth(HostRuntime<?> host, PlanSubmitter plans, Supplier<ClusterLayout> layouts) {
+        this.plans = plans;
+        this.layouts = layouts;
+        this.host = host;
+        this.self = host.configuration.node();
+    }
+
+    public boolean isReady() {
+        return host.end() == null && host.readiness.servesSomeCommands() && !isDrained(host.placement());
+    }
+
+    public NodeHealth judge() {
+        NodeEnd end = host.end();
+        if (end != null) {
+            return api().health(false, false, List.of(end.reason()));
+        }
+        Placement placement = host.placement();
+        List<String> reasons = new ArrayList<>();
+        boolean isDrained = isDrained(placement);
+        boolean isReady = host.readiness.servesSomeCommands();
+        if (isDrained) {
+            reasons.add(self + " is drained. Stop it, and " + disposal());
+        } else {
+            if (!isReady && host.readiness.hasLoaded()) {
+                reasons.add("no group can serve commands on this host");
+            }
+            addHosts(placement, reasons);
+            Optional.of(host.core.roleProblem())
+                    .filter(problem -> !problem.isEmpty())
+                    .ifPresent(reasons::add);
+            reasons.addAll(host.core.commitClock().problems());
+            reasons.addAll(host.tasks.reasons());
+        }
+        List<String> ofGroups = new ArrayList<>(host.problems().values());
+        ofGroups.addAll(host.unlistedDirectories());
+        ofGroups.addAll(recentReasonsOfGroups(placement));
+        reasons.addAll(ofGroups.subList(0, Math.min(NAMED_MAX, ofGroups.size())));
+        if (ofGroups.size() > NAMED_MAX) {
+            reasons.add((ofGroups.size() - NAMED_MAX) + " further reasons concern groups");
+        }
+        return api().health(true, isReady && !isDrained, reasons);
+    }
+
+    private boolean isDrained(Placement placement) {
+        return !placement.hosts().containsKey(self)
+                && placementStatus().replica().role() == ReplicaStatus.Role.REMOVED;
+    }
+
+    /** The files that a drained host has kept may be the last copy of acknowledged commands. */
+    private String disposal() {
+        try {
+            if (host.directory.keptReplicas().isEmpty() && host.replicas().isEmpty()) {
+                return "delete its directory";
+            }
+        } catch (IOException ignored) {
+            // The careful advice is right in this case too.
+        }
+        return "check whether a restore needs the replicas that remain in its directory";
+    }
+
+    private DriverStatus placementStatus() {
+        return host.placementNode.runtime().status();
+    }
+
+    private void addHosts(Placement placement, List<String> reasons) {
+        List<NodeId> silent = placement.hosts().keySet().stream()
+                .filter(node -> !host.isReachable(node) && !placement.isAbandoned(node))
+                .toList();
+        for (String reason : host.placementNode.health(COMMAND, List.of()).reasons()) {
+            // The reason about the silent hosts names the placement's voters too.
+            String rest =
+                    silent.isEmpty() ? reason : SILENT_VOTERS.matcher(reason).replaceAll("");
+            if (!rest.isEmpty()) {
+                reasons.add("placement: " + rest);
+            }
+        }
+        if (placement.settings() == null && placementStatus().ready()) {
+            reasons.add("the groups are planned once all of the cluster's first hosts run");
+        }
+        if (!silent.isEmpty()) {
+            reasons.add("hosts " + silent + " cannot be reached: " + adviceFor(silent, placement));
+        }
+        ClusterLayout layout = layouts.get();
+        layout.capacityWaits().entrySet().stream()
+                .findFirst()
+                .ifPresent(first ->
+                        reasons.add(name(List.copyOf(layout.capacityWaits().keySet()))
+                                + ": the move waits for capacity: " + first.getValue()));
+        List<Integer> held = layout.groups().stream()
+                .filter(group -> !group.holds().blocking().isEmpty())
+                .map(GroupLayout::number)
+                .toList();
+        if (!held.isEmpty()) {
+            reasons.add(name(held) + ": the move waits for the holds that group list names");
+        }
+        reasons.addAll(layout.zoneWarnings());
+        if (placement.settings() != null && placement.hosts().containsKey(self)) {
+            reasons.addAll(UnknownNodes.ofLocalReaders(
+                    host.configuration.localReaders(), placement.hosts().keySet()));
+        }
+    }
+
+    /** A drain needs the placement's leader, and enough other hosts for the replicas. */
+    private String adviceFor(Collection<NodeId> absent, Placement placement) {
+        PlacementSettings settings = placement.settings();
+        if (settings == null || host.placementNode.leader().isEmpty()) {
+            return "start them, or check the network";
+        }
+        List<NodeId> others = placement.hosts().keySet().stream()
+                .filter(other -> placement.isServing(other) && !absent.contains(other))
+                .toList();
+        long witnesses = others.stream().filter(placement::isWitness).count();
+        long remaining = others.size() - Math.max(0, witnesses - PlacementSettings.witnessesMax(settings.replicas()));
+        return remaining >= settings.replicas()
+                ? "start them, or run host drain"
+                : "start them, or run host replace with a new host";
+    }
+
+    private List<String> recentReasonsOfGroups(Placement placement) {
+        RecentReasons known = recent;
+        long nowNanos = host.placementNode.runtime().instruments().uptimeNanos();
+        if (nowNanos >= known.untilNanos) {
+            List<String> reasons = new ArrayList<>();
+            reasonsOfGroups(placement).forEach((reason, groups) -> reasons.add(name(groups) + ": " + reason));
+            known = new RecentReasons(
+                    reasons,
+                    nowNanos + TimeUnit.SECONDS.toNanos(placement.groups().size() / GROUPS_PER_REUSE_SECOND));
+            recent = known;
+        }
+        return known.reasons;
+    }
+
+    /** Groups often share a reason, so each reason appears once. */
+    private Map<String, List<Integer>> reasonsOfGroups(Placement placement) {
+        Map<String, List<Integer>> groupsByReason = new LinkedHashMap<>();
+        Set<Integer> failed = host.problems().keySet();
+        for (GroupRecord group : placement.groups().values()) {
+            List<String> reasons = new ArrayList<>(reasonsInPlacement(placement, group));
+            boolean votes = group.voters().contains(self) && !group.hasLostVote(self);
+            NodeHandle<?> local = host.replica(group.number()).orElse(null);
+            if (local != null && (votes || HostReadiness.hangs(local))) {
+                reasons.addAll(HealthReasons.of(local.node().status(), COMMAND));
+                reasons.addAll(local.node().runtime().witnessProblems());
+                ExchangeFigures exchange = ExchangeFigures.of(local.node());
+                if (exchange != null) {
+                    reasons.addAll(exchange.reasons(
+                            placement.hasExchange() ? List.of() : plans.possiblyOlderHosts(placement)));
+                }
+            } else if (votes && !failed.contains(group.number())) {
+                reasons.add("the replica is starting");
+            }
+            if (local != null) {
+                reasons.addAll(local.node().runtime().tasks().reasons());
+            }
+            for (String reason : reasons) {
+                groupsByReason.computeIfAbsent(reason, key -> new ArrayList<>()).add(group.number());
+            }
+        }
+        return groupsByReason;
+    }
+
+    private List<String> reasonsInPlacement(Placement placement, GroupRecord group) {
+        if (group.isUnborn()) {
+            boolean awaitsDeadHost = !group.target().stream().allMatch(host::isReachable);
+            String advice = "; start the hosts that are down, or run group split with --cancel";
+            return List.of(GroupSplits.describeWait(group) + (awaitsDeadHost ? advice : ""));
+        }
+        return switch (group.phase()) {
+            case FOUNDING ->
+                List.of("waiting for the first start on " + group.unreportedHosts() + "; "
+                        + adviceFor(group.unreportedHosts(), placement));
+            case STOPPED, RESTORING -> List.of("stopped for a restore; run group restore");
+            case RUNNING ->
+                group.replicas().keySet().stream()
+                        .filter(node -> group.hasLostVote(node) && !placement.isBeingReplaced(node))
+                        .map(node -> node + " has lost its vote with its directory; run host replace " + node)
+                        .toList();
+        };
+    }
+
+    /** Returns {@code group 1} or {@code groups 1, 2, 3}. */
+    public static String name(List<Integer> groups) {
+        String named = groups.stream().limit(NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "));
+        String more = groups.size() > NAMED_MAX ? " and " + (groups.size() - NAMED_MAX) + " more" : "";
+        return (groups.size() == 1 ? "group " : "groups ") + named + more;
+    }
+}

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.host;
+
+import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.model.NodeId;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Decides whether a host is ready. It must have loaded its replicas once, and must be able to serve a group now.
+ *
+ * <p>No single group keeps a host from being ready. Loading ends when each replica has loaded, failed or stalled.
+ */
+public final class HostReadiness {
+    /** A state machine that has not returned for this long no longer keeps the host from being ready. */
+    private static final long HANG_MILLIS_MIN = 2_000;
+
+    /** How many election timeouts the loading replicas may make no progress. They may lack a majority. */
+    private static final int STALL_TIMEOUTS = 5;
+
+    private final HostRuntime<?> host;
+    private final NodeId self;
+    private volatile boolean hasLoaded;
+
+    /** The group at which the last search ended. The next one begins there, so that polling seldom visits all. */
+    private volatile int lastFound;
+
+    // Only the agent's thread uses these fields.
+    private long progress = -1;
+    private long progressMillis;
+    private long nextMeasurementMillis;
+
+    HostReadiness(HostRuntime<?> host) {
+        this.host = host;
+        this.self = host.configuration.node();
+    }
+
+    /**
+     * Follows the loading, after each step of the agent.
+     *
+     * @param isStartingReplicas whether a start is queued or in progress, and has not missed its deadline
+     */
+    void observe(boolean isStartingReplicas, long nowMillis) {
+        Placement placement = host.placement();
+        if (hasLoaded || !isInPlacement(placement)) {
+            return;
+        }
+        Predicate<GroupRecord> isLoading = lacks(status -> !status.loading());
+        long timeoutMillis = host.configuration.agentSettings().electionTimeoutMillis();
+        if (isStartingReplicas) {
+            progressMillis = nowMillis;
+        }
+        if (!hasGroup(placement, isLoading)) {
+            hasLoaded = true;
+        } else if (nowMillis >= nextMeasurementMillis) {
+            nextMeasurementMillis = nowMillis + timeoutMillis;
+            long reached = placement.groups().values().stream()
+                    .filter(isLoading)
+                    .mapToLong(group -> 1
+                            + host.replica(group.number())
+                                    .map(HostReadiness::progressOf)
+                                    .orElse(0L))
+                    .sum();
+            if (reached != progress) {
+                progress = reached;
+                progressMillis = nowMillis;
+            }
+            hasLoaded = nowMillis - progressMillis >= STALL_TIMEOUTS * timeoutMillis;
+        }
+    }
+
+    private static long progressOf(NodeHandle<?> replica) {
+        DriverStatus status = replica.node().runtime().status();
+        return status.applied() + status.snapshots().fetchedBytes();
+    }
+
+    public boolean hasLoaded() {
+        return hasLoaded;
+    }
+
+    /** Returns whether a command is likely to succeed in some group. A host without a vote needs only the placement. */
+    boolean servesSomeCommands() {
+        return hasLoaded
+                && (host.core.hasReplica(local ->
+                                local.status().ready() && local.node().status().isReady())
+                        || (host.placementNode.status().isReady()
+                                && host.placement().groups().values().stream().noneMatch(this::isNeeded)));
+    }
+
+    /** Returns whether a command is likely to succeed in every group that has not failed. */
+    boolean servesAllCommands() {
+        Placement placement = host.placement();
+        return isInPlacement(placement)
+                && !hasGroup(placement, lacks(DriverStatus::ready).or(group -> !hasHadLeader(group)));
+    }
+
+    static boolean hangs(NodeHandle<?> replica) {
+        return replica.node().status().applyStalledMillis() >= HANG_MILLIS_MIN;
+    }
+
+    private boolean isInPlacement(Placement placement) {
+        return placement.hosts().containsKey(self)
+                && !host.placementNode.runtime().status().loading();
+    }
+
+    private static boolean hasHadLeader(GroupRecord group) {
+        GroupRecord.Log log = group.log();
+        return log == null ? !isAwaited(group) : !log.leader().isNone();
+    }
+
+    /** A group from {@code createGroup} is not awaited, because it may wait for a dead host indefinitely. */
+    private static boolean isAwaited(GroupRecord group) {
+        return group.phase() == GroupRecord.Phase.FOUNDING && group.hashSlots().count() > 0;
+    }
+
+    private boolean isNeeded(GroupRecord group) {
+        return group.voters().contains(self)
+                || (isAwaited(group) && group.target().contains(self));
+    }
+
+    /** Selects the groups that should vote here, and whose replica has not failed, does not hang, and is not done. */
+    private Predicate<GroupRecord> lacks(Predicate<DriverStatus> isDone) {
+        Set<Integer> failed = host.problems().keySet();
+        return group -> host.replica(group.number())
+                        .filter(local -> isDone.test(local.node().runtime().status()) || hangs(local))
+                        .isEmpty()
+                && isNeeded(group)
+                && !failed.contains(group.number());
+    }
+
+    private boolean hasGroup(Placement placement, Predicate<GroupRecord> condition) {
+        int first = lastFound;
+        for (var part :
+                List.of(placement.groups().tailMap(first), placement.groups().headMap(first))) {
+            for (GroupRecord group : part.values()) {
+                if (condition.test(group)) {
+                    lastFound = group.number();
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.host;
+
+import io.paxos.PaxosHost;
+import io.paxos.StateMachine;
+import io.paxos.internal.base.health.MonitoredTask;
+import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.host.agent.CapacitySource;
+import io.paxos.internal.node.driver.DriverStatus;
+import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Measures the replicas and the volume of a running host. Thread-safe. */
+final class MeasuredCapacity<M extends StateMachine> implements CapacitySource {
+    private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
+
+    private final HostRuntime<M> host;
+    private volatile boolean hasWarned;
+
+    MeasuredCapacity(HostRuntime<M> host) {
+        this.host = host;
+    }
+
+    @Override
+    public long stateBytesMax() {
+        return host.configuration.stateBytesMax();
+    }
+
+    @Override
+    public long diskFreeBytes() {
+        return host.placementNode.diskFreeBytes().orElse(Long.MAX_VALUE);
+    }
+
+    @Override
+    public OptionalLong stateBytes(int group) {
+        NodeHandle<M> replica = host.group(group).orElse(null);
+        DriverStatus status = replica == null ? null : replica.node().runtime().status();
+        if (replica == null || status == null || status.loading()) {
+            return OptionalLong.empty();
+        }
+        ToLongFunction<? super M> measure = host.configuration.stateBytes();
+        if (measure == null) {
+            return OptionalLong.of(status.snapshots().bytes());
+        }
+        TaskHealth tasks = replica.node().runtime().tasks();
+        try {
+            long bytes = tasks.call(MonitoredTask.STATE_SIZE, () -> measure.applyAsLong(replica.stateMachine()));
+            tasks.onSuccess(MonitoredTask.STATE_SIZE);
+            return OptionalLong.of(bytes);
+        } catch (RuntimeException thrown) {
+            tasks.onFailure(MonitoredTask.STATE_SIZE, thrown);
+            if (!hasWarned) {
+                hasWarned = true;
+                LOG.warn(
+                        "{}: the function of stateBytesMax failed for group {}",
+                        host.configuration.node(),
+                        group,
+                        thrown);
+            }
+            return OptionalLong.empty();
+        }
+    }
+}

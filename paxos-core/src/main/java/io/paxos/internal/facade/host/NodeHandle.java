@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.host;
+
+import io.paxos.HostedGroup;
+import io.paxos.StateMachine;
+import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.host.HostCore;
+import io.paxos.internal.host.agent.HostedNode;
+import io.paxos.internal.node.apply.Fork;
+import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.member.MembershipEdits;
+import io.paxos.internal.node.runtime.NodeRuntime;
+import io.paxos.model.NodeId;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Presents a running node to the {@link HostCore}.
+ *
+ * @param exported the application's view of the node; null for a witness or the placement
+ */
+public record NodeHandle<M extends StateMachine>(
+        int number, LocalNode node, @Nullable HostedGroup<M> exported, HostRuntime<?> host) implements HostedNode {
+
+    NodeRuntime runtime() {
+        return node.runtime();
+    }
+
+    boolean isRunning() {
+        return runtime().stopOutcome() == null;
+    }
+
+    /** Returns whether the node runs a state machine of the application. */
+    boolean hasState() {
+        return exported != null;
+    }
+
+    /** Needs {@link #hasState}. */
+    public M stateMachine() {
+        return Objects.requireNonNull(exported).stateMachine();
+    }
+
+    @Override
+    public DriverStatus status() {
+        return runtime().status();
+    }
+
+    @Override
+    public @Nullable Failure failure() {
+        CommandOutcome stopOutcome = runtime().stopOutcome();
+        if (stopOutcome == null) {
+            return null;
+        }
+        return stopOutcome instanceof CommandOutcome.Failed failed
+                ? new Failure(failed.reason(), node.needsOperator(), failed.cause())
+                : new Failure("it was closed", false, null);
+    }
+
+    @Override
+    public boolean hasStoppedAsCopy() {
+        return runtime().stopOutcome() instanceof CommandOutcome.Failed
+                && runtime().isMarkedAsCopy();
+    }
+
+    @Override
+    public boolean hasApplyLackedMemory() {
+        return runtime().hasApplyLackedMemory();
+    }
+
+    @Override
+    public boolean isRestoring() {
+        return runtime().isRestoring();
+    }
+
+    @Override
+    public long applyStalledMillis() {
+        return node.status().applyStalledMillis();
+    }
+
+    @Override
+    public long lastDamagedSlot() {
+        return runtime().events().lastDamagedSlot();
+    }
+
+    @Override
+    public CompletableFuture<?> changeMembership(MembershipEdits request, long timeoutMillis) {
+        return runtime().changes().request(request, timeoutMillis);
+    }
+
+    @Override
+    public void transferLeadership(NodeId target) {
+        var unused = runtime().transferLeadership(target); // The agent sees the result in the status.
+    }
+
+    @Override
+    public @Nullable GroupRange range() {
+        return node.rules().ranges().range();
+    }
+
+    @Override
+    public @Nullable Fork takeFork() {
+        return node.rules().ranges().takeFork();
+    }
+
+    @Override
+    public void submitRange(GroupRange step) {
+        runtime().clients().submitRange(step);
+    }
+
+    @Override
+    public void setCourier(Runnable wake) {
+        node.rules().exchange().setCourier(wake);
+    }
+
+    @Override
+    public @Nullable String splitObstacle(List<NodeId> olderHosts) {
+        return hasState() ? SplitObstacles.ofReplica(this, host, olderHosts) : null;
+    }
+
+    @Override
+    public void close() {
+        runtime().close();
+    }
+}

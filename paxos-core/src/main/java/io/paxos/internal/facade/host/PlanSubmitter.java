@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.host;
+
+import io.paxos.ReadLevel;
+import io.paxos.internal.facade.Timeouts;
+import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.host.agent.PlacementMachine;
+import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.host.placement.PlacementCodec;
+import io.paxos.internal.host.placement.PlacementPlanner;
+import io.paxos.internal.host.placement.PlacementSettings;
+import io.paxos.internal.host.placement.Plan;
+import io.paxos.message.FrameCodec;
+import io.paxos.model.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Stores an operator's command in the placement. Plans again if another plan came first. */
+public record PlanSubmitter(LocalNode node, PlacementMachine machine, Predicate<NodeId> isReachable) {
+    private static final int ATTEMPTS_MAX = 20;
+
+    /** @param timeout bounds each read and each command */
+    public CompletableFuture<Void> submit(Function<PlacementPlanner, Plan> command, Duration timeout) {
+        return change(command, timeout).thenApply(hasChanged -> null);
+    }
+
+    /** Like {@link #submit}. The result is false if the goal was already stored. */
+    public CompletableFuture<Boolean> change(Function<PlacementPlanner, Plan> command, Duration timeout) {
+        Timeouts.require("timeout", timeout);
+        return attempt(command, timeout, ATTEMPTS_MAX);
+    }
+
+    private CompletableFuture<Boolean> attempt(Function<PlacementPlanner, Plan> command, Duration timeout, int left) {
+        // An old placement could wrongly show the command as impossible, or as done.
+        return node.read(ReadLevel.LINEARIZABLE, machine::placement, timeout).thenCompose(read -> {
+            Plan plan = command.apply(new PlacementPlanner(read.value(), isReachable));
+            if (plan.isEmpty()) {
+                return CompletableFuture.completedFuture(false);
+            }
+            if (plan.needsLevel2() && !read.value().needsLevel2()) {
+                requireThisRelease(read.value(), plan);
+            }
+            return node.submitter.submit(PlacementCodec.encode(plan), timeout).thenCompose(result -> {
+                if (PlacementMachine.isAccepted(result)) {
+                    return CompletableFuture.completedFuture(true);
+                }
+                if (left == 1) {
+                    throw new IllegalStateException("other commands keep changing the placement; try again");
+                }
+                return attempt(command, timeout, left - 1);
+            });
+        });
+    }
+
+    /** Level 2 of the placement came in the same release as this frame version. */
+    private boolean hasThisRelease(NodeId host) {
+        return host.equals(node.configuration().node())
+                || (isReachable.test(host)
+                        && node.configuration().transport().frameVersion(host) >= FrameCodec.HOST_VERSION);
+    }
+
+    /** Returns the hosts that run an earlier release, or cannot be asked. */
+    List<NodeId> possiblyOlderHosts(Placement placement) {
+        return placement.hostsFailing(this::hasThisRelease);
+    }
+
+    /** The first plan of level 2 would stop each host of an earlier release. */
+    private void requireThisRelease(Placement placement, Plan plan) {
+        List<NodeId> unsure = possiblyOlderHosts(placement);
+        if (!unsure.isEmpty()) {
+            String subject = plan.isLarge()
+                    ? "more than " + PlacementSettings.LEVEL_1_GROUPS_MAX + " groups need"
+                    : "the first " + (plan.concernsSplits() ? "split" : "witness") + " needs";
+            throw new IllegalArgumentException(subject + " this release on all hosts; start or upgrade " + unsure);
+        }
+    }
+}

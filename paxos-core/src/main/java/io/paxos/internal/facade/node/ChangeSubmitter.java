@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import static io.paxos.internal.facade.ApiAccess.api;
+
+import io.paxos.MembershipChange;
+import io.paxos.MembershipOutcome;
+import io.paxos.MembershipOutcome.Reason;
+import io.paxos.internal.facade.Timeouts;
+import io.paxos.internal.node.driver.member.ChangeOutcome;
+import io.paxos.internal.node.driver.member.MembershipEdits;
+import io.paxos.internal.node.runtime.NodeRuntime;
+import io.paxos.transport.Transport;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Checks a membership change, passes it to the runtime and converts its outcome. */
+record ChangeSubmitter(NodeRuntime runtime, Transport transport) {
+
+    CompletableFuture<MembershipOutcome> submit(MembershipChange change, Duration timeout) {
+        long timeoutMillis = Timeouts.millisOf(timeout);
+        MembershipEdits request;
+        try {
+            request = api().editsOf(change, transport);
+        } catch (IllegalArgumentException invalid) {
+            return CompletableFuture.completedFuture(
+                    new MembershipOutcome.Refused(Reason.INVALID, String.valueOf(invalid.getMessage())));
+        }
+        return runtime.changes()
+                .request(request, timeoutMillis)
+                .thenApply(outcome -> convert(change, outcome.orElse(null)));
+    }
+
+    private static MembershipOutcome convert(MembershipChange change, @Nullable ChangeOutcome outcome) {
+        if (outcome instanceof ChangeOutcome.Done done) {
+            return new MembershipOutcome.Done(done.membership().version(), done.slot());
+        }
+        if (outcome instanceof ChangeOutcome.Refused refused) {
+            return new MembershipOutcome.Refused(Reason.valueOf(refused.reason().name()), refused.detail());
+        }
+        if (outcome instanceof ChangeOutcome.Open open) {
+            return new MembershipOutcome.Unknown(
+                    change, Reason.valueOf(open.reason().name()), open.detail());
+        }
+        // The node has stopped. Report Unknown instead of Refused, because an earlier attempt may still take effect.
+        return new MembershipOutcome.Unknown(
+                change, Reason.CLOSED, "this node has stopped; submit the same change through another member");
+    }
+}

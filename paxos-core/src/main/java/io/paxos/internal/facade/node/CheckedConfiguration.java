@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import io.paxos.NodeConfiguration;
+import io.paxos.NodeListener;
+import io.paxos.StateMachine;
+import io.paxos.internal.node.driver.DiskTimeouts;
+import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.internal.node.driver.command.NodeOutcomes;
+import io.paxos.internal.node.driver.state.SnapshotOptions;
+import io.paxos.internal.node.runtime.NodeSettings;
+import io.paxos.internal.node.time.CommitClock;
+import io.paxos.internal.node.time.TimeSettings;
+import io.paxos.internal.protocol.LeaseTerms;
+import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.internal.protocol.Timing;
+import io.paxos.model.Batch;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Command;
+import io.paxos.model.FoundingPlan;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Transport;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The values of a {@link NodeConfiguration}, including those that the API hides. */
+public record CheckedConfiguration(
+        NodeId node,
+        NodeSettings settings,
+        Path directory,
+        boolean directWrites,
+        boolean formatIfEmpty,
+        boolean rejoin,
+        String clientAddress,
+        Transport transport,
+        StateMachine stateMachine,
+        @Nullable Executor completionExecutor,
+        NodeListener listener,
+        Duration submitTimeout,
+        TimeSettings time,
+        Supplier<CommitClock> commitClocks) {
+
+    public ClusterId cluster() {
+        return settings.cluster();
+    }
+
+    public List<NodeId> voters() {
+        return settings.plan().voters();
+    }
+
+    public List<NodeId> localReaders() {
+        return settings.options().leases().localReaders();
+    }
+
+    public int commandBytesMax() {
+        return settings.options().limits().batchBytesMax() - Batch.HEADER_BYTES - Command.OVERHEAD_BYTES;
+    }
+
+    public boolean isWitness() {
+        return stateMachine instanceof WitnessMachine;
+    }
+
+    /** Throws for a witness, whose empty tables would give wrong answers about sessions and entries. */
+    void requireState() {
+        if (isWitness()) {
+            throw new IllegalStateException(NodeOutcomes.WITNESS.detail());
+        }
+    }
+
+    CommitClock newCommitClock() {
+        return commitClocks.get();
+    }
+
+    @Override
+    public String toString() {
+        FoundingPlan plan = settings.plan();
+        DriverOptions options = settings.options();
+        Timing timing = options.timing();
+        ProtocolLimits limits = options.limits();
+        DiskTimeouts diskTimeouts = options.disk();
+        SnapshotOptions snapshots = options.snapshots();
+        LeaseTerms leases = options.leases();
+        return "cluster=" + cluster() + ", node=" + node + ", voters=" + plan.voters() + ", learners="
+                + plan.learners() + ", quorums=" + plan.quorums()
+                + ", alpha=" + plan.alpha() + ", directory=" + directory + ", directWrites=" + directWrites
+                + ", formatIfEmpty=" + formatIfEmpty
+                + ", rejoin=" + rejoin + (settings.joining() ? ", join=true" : "")
+                + (clientAddress.isEmpty() ? "" : ", clientAddress=" + clientAddress)
+                + (time.isWanted() ? ", commitTime=true, clockErrorMax=" + time.errorMicrosMax() + " µs" : "")
+                + ", transport=" + transport.getClass().getName() + ", stateMachine="
+                + stateMachine.getClass().getName() + ", completionExecutor="
+                + (completionExecutor == null
+                        ? "the library's"
+                        : completionExecutor.getClass().getName())
+                + ", listener=" + listener.getClass().getName() + ", submitTimeout=" + submitTimeout + ", heartbeat="
+                + Duration.ofMillis(timing.heartbeatMillis()) + ", electionTimeoutMin="
+                + Duration.ofMillis(timing.electionTimeoutMinMillis()) + ", electionTimeoutMax="
+                + Duration.ofMillis(timing.electionTimeoutMaxMillis()) + ", retransmit="
+                + Duration.ofMillis(timing.retransmitMillis()) + ", inFlightSlotsMax=" + limits.inFlightSlotsMax()
+                + ", batchBytesMax=" + limits.batchBytesMax() + ", batchCommandsMax=" + limits.batchCommandsMax()
+                + ", leaderPendingBytesMax=" + limits.pendingBytesMax() + ", pageBytesMax=" + limits.pageBytesMax()
+                + ", pageSlotsMax=" + limits.pageSlotsMax() + ", openVotesMax=" + limits.openVotesMax()
+                + ", submittedCommandsMax=" + settings.submittedCommandsMax() + ", submittedBytesMax="
+                + settings.submittedBytesMax()
+                + ", readsMax=" + settings.readsMax()
+                + ", leases=" + (leases.equals(LeaseTerms.OFF) ? "off" : leases)
+                + ", inboxBytesMax=" + settings.inboxBytesMax() + ", applyBacklogBytesMax="
+                + options.applyBacklogBytesMax()
+                + ", journalBacklogBytesMax=" + options.journalBacklogBytesMax() + ", diskResignAfter="
+                + Duration.ofMillis(diskTimeouts.resignAfterMillis()) + ", diskWellAfter="
+                + Duration.ofMillis(diskTimeouts.healthyAfterMillis()) + ", diskStopAfter="
+                + Duration.ofMillis(diskTimeouts.stopAfterMillis()) + ", snapshotEveryBytes=" + snapshots.everyBytes()
+                + ", snapshotEverySlots=" + snapshots.everySlots() + ", snapshotRetainedBytesMax="
+                + snapshots.retainedBytesMax() + ", snapshotFetchBytesPerSecond=" + snapshots.bytesPerSecond()
+                + ", snapshotWritePercentMax=" + settings.snapshotWritePercentMax()
+                + ", logRetainedBytes=" + options.retention().bytes() + ", logRetainedAge="
+                + Duration.ofMillis(options.retention().ageMillis()) + ", logRetainedBytesMax="
+                + options.retention().bytesMax()
+                + ", preferredLeaders=" + options.preferredLeaders().order() + ", preferredLeaderWait="
+                + Duration.ofMillis(options.preferredLeaders().waitMillis());
+    }
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import static io.paxos.internal.facade.ApiAccess.api;
+
+import io.paxos.CommandToken;
+import io.paxos.InvalidCommandException;
+import io.paxos.Outcome;
+import io.paxos.internal.facade.Timeouts;
+import io.paxos.internal.node.driver.command.NodeOutcomes;
+import io.paxos.internal.node.driver.command.SubmittedCommand;
+import io.paxos.internal.node.runtime.NodeRuntime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Checks and copies the commands of local callers, and creates their futures. */
+public final class CommandSubmitter {
+
+    private final CheckedConfiguration configuration;
+    private final NodeRuntime runtime;
+    private final OutcomeMapper outcomeMapper;
+    private final CommandValidator validator;
+
+    CommandSubmitter(
+            CheckedConfiguration configuration,
+            NodeRuntime runtime,
+            OutcomeMapper outcomeMapper,
+            CommandValidator validator) {
+        this.configuration = configuration;
+        this.runtime = runtime;
+        this.outcomeMapper = outcomeMapper;
+        this.validator = validator;
+    }
+
+    public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
+        return submit(command, Timeouts.millisOf(timeout), true);
+    }
+
+    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
+        long timeoutMillis = Timeouts.millisOf(timeout);
+        List<CompletableFuture<byte[]>> futures = new ArrayList<>(commands.size());
+        for (byte[] command : List.copyOf(commands)) { // the copy rejects a null before any command is submitted
+            futures.add(submit(command, timeoutMillis, false));
+        }
+        runtime.flushSubmissions();
+        return Collections.unmodifiableList(futures);
+    }
+
+    private CompletableFuture<byte[]> submit(byte[] command, long timeoutMillis, boolean flushes) {
+        if (command.length > configuration.commandBytesMax()) {
+            runtime.instruments().commands().onRefused();
+            return CompletableFuture.failedFuture(api().tooLarge(tooLargeMessage(command)));
+        }
+        byte[] copy = command.clone();
+        CommandValidator.Verdict verdict = validator.check(copy);
+        InvalidCommandException invalid = verdict.refusal();
+        if (invalid != null) {
+            runtime.instruments().commands().onRefused();
+            return CompletableFuture.failedFuture(invalid);
+        }
+        CompletableFuture<byte[]> future = new CompletableFuture<>();
+        SubmittedCommand.Completion completion = outcome -> outcomeMapper.complete(future, outcome);
+        var submission = new SubmittedCommand(copy, timeoutMillis, verdict.requiredRelease(), completion);
+        var refusal = flushes ? runtime.submit(submission) : runtime.submitWithoutFlush(submission);
+        return refusal == null ? future : CompletableFuture.failedFuture(outcomeMapper.exceptionOf(refusal, false));
+    }
+
+    public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
+        long timeoutMillis = Timeouts.millisOf(timeout);
+        if (command.length > configuration.commandBytesMax()) {
+            runtime.instruments().commands().onRefused();
+            return CompletableFuture.completedFuture(
+                    new Outcome.Refused(Outcome.Reason.TOO_LARGE, tooLargeMessage(command)));
+        }
+        byte[] copy = command.clone();
+        CommandValidator.Verdict verdict = validator.check(copy);
+        InvalidCommandException invalid = verdict.refusal();
+        if (invalid != null) {
+            runtime.instruments().commands().onRefused();
+            return CompletableFuture.completedFuture(
+                    new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(invalid.getMessage())));
+        }
+        CompletableFuture<Outcome> future = new CompletableFuture<>();
+        var refusal = runtime.submit(new SubmittedCommand(
+                copy,
+                timeoutMillis,
+                verdict.requiredRelease(),
+                outcome -> future.complete(outcomeMapper.outcomeOf(outcome, true))));
+        return refusal == null ? future : CompletableFuture.completedFuture(outcomeMapper.outcomeOf(refusal, false));
+    }
+
+    public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
+        long timeoutMillis = Timeouts.millisOf(timeout);
+        CompletableFuture<Outcome> future = new CompletableFuture<>();
+        runtime.lookUpOutcome(token.session(), token.boot(), token.sequence(), timeoutMillis, outcome -> {
+            future.complete(
+                    NodeOutcomes.settlesLookup(outcome)
+                            ? outcomeMapper.outcomeOf(outcome, true)
+                            : new Outcome.Unknown(
+                                    Optional.of(token), "this node does not know the outcome of the command"));
+        });
+        return future;
+    }
+
+    private String tooLargeMessage(byte[] command) {
+        return "command: " + command.length + " bytes is outside the allowed range 0.."
+                + configuration.commandBytesMax();
+    }
+}

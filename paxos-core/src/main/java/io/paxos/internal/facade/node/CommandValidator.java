@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import static io.paxos.internal.facade.ApiAccess.api;
+
+import io.paxos.InvalidCommandException;
+import io.paxos.StateMachine;
+import io.paxos.internal.base.admission.Objection;
+import io.paxos.internal.base.health.CallTimer;
+import io.paxos.internal.base.health.MonitoredTask;
+import io.paxos.internal.node.driver.member.MemberReleases;
+import io.paxos.internal.node.driver.member.MembersView;
+import io.paxos.internal.node.runtime.NodeRuntime;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Calls {@link StateMachine#validate} for the commands of local callers and remote clients. Thread-safe. */
+public final class CommandValidator {
+
+    /**
+     * Maximum length of the reason for a refusal. The reason is the text of an exception, which may quote the whole
+     * command and would then be too long to send to a client.
+     */
+    private static final int REASON_CHARS_MAX = 200;
+
+    private final StateMachine machine;
+    private final MachineKeys keys;
+    private final NodeRuntime runtime;
+
+    CommandValidator(StateMachine machine, MachineKeys keys, NodeRuntime runtime) {
+        this.keys = keys;
+        this.machine = machine;
+        this.runtime = runtime;
+    }
+
+    /**
+     * The result of a check. Without an objection, the command may enter the log.
+     *
+     * @param requiredRelease the release that the command needs, if that is the cause of the objection
+     * @param cause what the state machine has thrown
+     */
+    public record Verdict(
+            @Nullable Objection objection,
+            int requiredRelease,
+            @Nullable Throwable cause) {
+        static final Verdict VALID = new Verdict(null, 0, null);
+
+        /** Returns the exception for a local caller. Returns null if the command is valid, or can wait in the node. */
+        @Nullable
+        InvalidCommandException refusal() {
+            if (objection == null || objection.isUndecided()) {
+                return null;
+            }
+            return cause == null ? api().invalid(objection.reason()) : api().invalid(objection.reason(), cause);
+        }
+    }
+
+    public Verdict check(byte[] command) {
+        CallTimer.Calls calls = runtime.tasks().begin(MonitoredTask.VALIDATION);
+        try {
+            machine.validate(command);
+            keys.validate(command);
+            return checkRelease(command);
+        } catch (Throwable thrown) {
+            // Catch Error too, because a malformed command can cause a StackOverflowError or an OutOfMemoryError.
+            String reason = thrown.toString();
+            if (reason.length() > REASON_CHARS_MAX) {
+                reason = reason.substring(0, REASON_CHARS_MAX) + "...";
+            }
+            String text = "the state machine refused the command: " + reason.replaceAll("\\p{Cc}", " ");
+            return new Verdict(Objection.invalid(text), 0, thrown);
+        } finally {
+            calls.end();
+        }
+    }
+
+    List<byte[]> keysOf(byte[] command) {
+        return runtime.tasks().call(MonitoredTask.VALIDATION, () -> MachineKeys.of(machine, command));
+    }
+
+    private Verdict checkRelease(byte[] command) {
+        MemberReleases releases = releases();
+        int own = runtime.clients().release();
+        if (releases.common() >= own) {
+            return Verdict.VALID;
+        }
+        int required = Math.min(own, machine.requiredRelease(command));
+        Objection objection = releases.objectionTo(required);
+        return objection == null ? Verdict.VALID : new Verdict(objection, required, null);
+    }
+
+    public MemberReleases releases() {
+        MembersView members = runtime.status().cluster().members();
+        return members == null ? MemberReleases.NONE : members.releases();
+    }
+}

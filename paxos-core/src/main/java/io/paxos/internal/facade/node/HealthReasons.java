@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import static io.paxos.internal.facade.ApiAccess.api;
+
+import io.paxos.JournalFinding;
+import io.paxos.NodeStatus;
+import io.paxos.SnapshotProgress;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.member.ClusterView;
+import io.paxos.internal.node.driver.member.MembersView;
+import io.paxos.internal.node.driver.state.SnapshotStatus;
+import io.paxos.internal.protocol.PlanMismatch;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Explains to the operator why a running node is not ready, and lists its other problems. */
+public final class HealthReasons {
+
+    private HealthReasons() {}
+
+    /** Returns the reasons that the status shows. */
+    public static List<String> of(NodeStatus status, String command) {
+        return of(status, List.of(), false, command);
+    }
+
+    /** Returns the reasons that the status, the configuration and the connections show. */
+    static List<String> of(NodeStatus status, CheckedConfiguration configuration, String command) {
+        MemberChecks checks = MemberChecks.of(configuration);
+        Membership membership = api().driverStatusOf(status).cluster().membership();
+        List<String> unreachable = membership == null ? List.of() : checks.unreachableVoters(membership);
+        List<String> reasons = of(status, unreachable, configuration.settings().joining(), command);
+        if (!configuration.settings().joining() || membership == null) {
+            reasons.addAll(checks.mistakes(membership));
+        }
+        reasons.addAll(configuration.transport().problems());
+        return reasons;
+    }
+
+    /**
+     * @param unreachable sentences that name the voters that the transport cannot reach
+     * @param command the operator command that the advice names: {@code member} or {@code host}
+     */
+    private static List<String> of(NodeStatus status, List<String> unreachable, boolean joining, String command) {
+        DriverStatus driver = api().driverStatusOf(status);
+        List<String> reasons = new ArrayList<>(status.diskReasons());
+        if (!driver.ready() && status.mayVote()) {
+            reasons.add(0, describeNotReady(status, unreachable, joining, command));
+        }
+        reasons.addAll(0, api().stallReasonsOf(status));
+        if (!status.unknownSlots().isEmpty()) {
+            reasons.add(describeDamage(status));
+        }
+        MembersView members = driver.cluster().members();
+        if (members != null && !members.history().isComplete()) {
+            reasons.add("the change to membership version "
+                    + members.history().current().version() + " is not complete: keep "
+                    + members.history().voterNodes() + " running");
+        }
+        if (driver.ready() && status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE) {
+            reasons.add("has no vote, so the cluster tolerates fewer failures: run `" + command + " replace "
+                    + status.node() + "`");
+        }
+        if (members != null && status.leader().isPresent()) { // without a leader, the first reason names the voters
+            reasons.addAll(describeMissingVotes(status, members, unreachable, command));
+        }
+        List<NodeId> slowPeers = driver.cluster().slowPeers();
+        if (!slowPeers.isEmpty()) {
+            reasons.add("slow link: data to or from " + slowPeers
+                    + " is queued, and delays elections and commands; write less, or add bandwidth");
+        }
+        status.divergence().ifPresent(reasons::add);
+        return reasons;
+    }
+
+    /** Names the other voters with which this voter could not form a quorum if the leader failed. */
+    private static List<String> describeMissingVotes(
+            NodeStatus status, MembersView members, List<String> unreachable, String command) {
+        if (!members.history().current().isVoter(api().driverStatusOf(status).self())) {
+            return List.of();
+        }
+        List<String> reasons = new ArrayList<>(unreachable);
+        for (NodeId voter : members.wipedVoters()) {
+            reasons.add(voter + " has lost its vote, because it runs on a new directory: start it with rejoin, and run"
+                    + " `" + command + " replace " + voter + "`");
+        }
+        return reasons;
+    }
+
+    private static String describeDamage(NodeStatus status) {
+        List<JournalFinding> unrepaired = status.journalDamage().stream()
+                .filter(each -> !each.unknown().isEmpty())
+                .toList();
+        return "the log is damaged, slots " + status.unknownSlots() + " are unknown here until other members send them"
+                + (unrepaired.isEmpty() ? "" : "; " + unrepaired.get(0))
+                + (unrepaired.size() < 2 ? "" : "; and " + (unrepaired.size() - 1) + " more places");
+    }
+
+    /** Returns whether the node asks for a snapshot, or receives one. */
+    private static boolean isFetching(SnapshotStatus snapshots) {
+        return !snapshots.from().isNone() || !snapshots.fetching().isNone();
+    }
+
+    private static String describeFetch(SnapshotProgress progress) {
+        return progress.isInstalling()
+                ? "installing a snapshot of " + progress.bytes() + " bytes from " + progress.from()
+                : progress.storedBytes() + " of " + progress.bytes() + " bytes of a snapshot came from "
+                        + progress.from();
+    }
+
+    private static String describeMissingLeader(ClusterView cluster, List<String> unreachable) {
+        String reason = "no leader is known";
+        if (!unreachable.isEmpty()) {
+            reason += "; " + String.join("; ", unreachable);
+        }
+        if (!cluster.replacedVoters().isEmpty()) {
+            reason += "; voters " + cluster.replacedVoters() + " run on new directories and have no vote";
+        }
+        return reason;
+    }
+
+    private static String describeNotReady(
+            NodeStatus status, List<String> unreachable, boolean joining, String command) {
+        ClusterView cluster = api().driverStatusOf(status).cluster();
+        if (status.role() == NodeStatus.Role.REMOVED) {
+            return "this node was removed from the cluster: stop it and delete its directory";
+        }
+        if (!cluster.rivals().isEmpty()) {
+            return cluster.rivalReason(command);
+        }
+        if (joining && cluster.membership() == null) {
+            return "waits to be added: run `" + command + " add " + status.node() + " HOST:PORT"
+                    + (status.incarnation().isWitness() ? " --witness" : "") + "` on a member; asking "
+                    + status.waitingFor();
+        }
+        if (status.role() == NodeStatus.Role.FOUNDING && status.refusedBy().isPresent()) {
+            if (cluster.refusingMembership() != null) {
+                return PlanMismatch.ofNewNode(
+                        status.node(), status.refusedBy().get(), cluster.refusingMembership(), command);
+            }
+            return "this directory was wiped or replaced: " + status.refusedBy().get()
+                    + " reports that this node is not part of"
+                    + " its founding, so its votes do not count; start it with rejoin to follow without a vote,"
+                    + " then run `" + command + " replace " + status.node() + "`";
+        }
+        if (status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE
+                && !status.waitingFor().isEmpty()) {
+            return "follows without a vote, and no member has answered yet; asking " + status.waitingFor();
+        }
+        if (status.role() == NodeStatus.Role.LEARNER && !status.waitingFor().isEmpty()) {
+            return "a learner, and no voter has answered yet; asking " + status.waitingFor();
+        }
+        if (status.role() == NodeStatus.Role.FOUNDING) {
+            return "the cluster is not founded yet; waiting for " + status.waitingFor();
+        }
+        long slot = status.heldUpAt().orElse(Long.MAX_VALUE);
+        if (slot > status.knownChosen() && slot < Long.MAX_VALUE) {
+            return "too many members lost their votes in slot " + slot + " to damage; nothing may be proposed there";
+        }
+        if (status.applied() < status.knownChosen() && slot == status.applied() + 1) {
+            return "the value of slot " + slot
+                    + " was lost here to damage, and no other member has sent it yet; nothing"
+                    + " above it can be applied";
+        }
+        if (status.applied() < status.floor()
+                || isFetching(api().driverStatusOf(status).snapshots())) {
+            String gap = status.applied() < status.floor()
+                    ? "the local log begins after slot " + status.floor()
+                    : "the other members have trimmed their logs";
+            return gap + ", and the state machine is at slot "
+                    + status.applied() + ": "
+                    + status.snapshotProgress()
+                            .map(HealthReasons::describeFetch)
+                            .orElse("waiting for a snapshot from another member. If the others have their state on"
+                                    + " disk, a node in memory needs a store too");
+        }
+        if (status.leader().isEmpty()) {
+            return describeMissingLeader(cluster, unreachable);
+        }
+        if (status.applied() < status.knownChosen()) {
+            return "the state machine is behind: " + status.applied() + " of " + status.knownChosen()
+                    + " slots are applied";
+        }
+        return "this node's session is not open yet";
+    }
+}

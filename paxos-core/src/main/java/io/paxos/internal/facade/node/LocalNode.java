@@ -1,0 +1,355 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import static io.paxos.internal.facade.ApiAccess.api;
+
+import io.paxos.DiskStateMachine;
+import io.paxos.LeaderTask;
+import io.paxos.LogReader;
+import io.paxos.MembershipChange;
+import io.paxos.MembershipOutcome;
+import io.paxos.MembershipStatus;
+import io.paxos.NodeCounts;
+import io.paxos.NodeEnd;
+import io.paxos.NodeFailedException;
+import io.paxos.NodeHealth;
+import io.paxos.NodeStatus;
+import io.paxos.NodeTimings;
+import io.paxos.PaxosException;
+import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
+import io.paxos.ReadResult;
+import io.paxos.Watch;
+import io.paxos.internal.base.health.MonitoredTask;
+import io.paxos.internal.facade.Timeouts;
+import io.paxos.internal.facade.backup.ServedBackup;
+import io.paxos.internal.group.GroupRules;
+import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.node.runtime.NodeRuntime;
+import io.paxos.internal.node.runtime.WallClock;
+import io.paxos.internal.node.runtime.report.CommandMeter;
+import io.paxos.internal.node.runtime.report.ProtocolMeter;
+import io.paxos.model.CommitTimes;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
+import io.paxos.transport.RestartHazard;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@link PaxosNode}, whose methods state the contracts. Translates each call for the {@link NodeRuntime}.
+ * Thread-safe.
+ */
+public final class LocalNode {
+    private final CheckedConfiguration configuration;
+    private final NodeRuntime runtime;
+    private final GroupRules rules;
+    private final boolean isHosted;
+    private final OutcomeMapper outcomeMapper;
+    public final CommandSubmitter submitter;
+    public final MachineKeys keys;
+    public final CommandValidator validator;
+    public final NodeLogReader logReader;
+    public final NodeClientGateway gateway;
+    public final ServedBackup servedBackup = new ServedBackup(this);
+    private final StatusSource statusSource;
+    private final Semaphore watchCapacity = new Semaphore(NodeWatch.WATCHES_MAX);
+
+    public LocalNode(CheckedConfiguration configuration, StartedLog started, boolean isHosted) {
+        this.isHosted = isHosted;
+        this.configuration = configuration;
+        this.runtime = started.runtime();
+        this.rules = started.rules();
+        this.statusSource = new StatusSource(runtime, configuration.transport());
+        this.outcomeMapper = new OutcomeMapper(this::health);
+        this.keys = new MachineKeys(
+                configuration.stateMachine(),
+                configuration.cluster(),
+                rules.ranges(),
+                rules.exchange().reads(),
+                runtime.inFlight());
+        this.validator = new CommandValidator(configuration.stateMachine(), keys, runtime);
+        this.submitter = new CommandSubmitter(configuration, runtime, outcomeMapper, validator);
+        this.logReader = new NodeLogReader(this, runtime, outcomeMapper);
+        this.gateway = new NodeClientGateway(
+                configuration,
+                () -> runtime.status().replica().founding(),
+                runtime.clients(),
+                validator,
+                logReader,
+                rules.exchange(),
+                runtime.commitClock(),
+                (level, queries, timeoutMillis, receiver) -> runtime.read(
+                        LocalRead.taskOf(level, timeoutMillis, new QueryBatch(keys, queries, receiver, outcomeMapper)),
+                        false));
+        runtime.tasks().include(MonitoredTask.ENDPOINT, gateway::endpointProblems);
+    }
+
+    /** Starts a node that belongs to no host. */
+    public static LocalNode start(CheckedConfiguration configuration) {
+        return new LocalNode(configuration, NodeStarter.start(configuration), false);
+    }
+
+    public CheckedConfiguration configuration() {
+        return configuration;
+    }
+
+    public NodeRuntime runtime() {
+        return runtime;
+    }
+
+    public GroupRules rules() {
+        return rules;
+    }
+
+    public NodeId node() {
+        return configuration.node();
+    }
+
+    // ---- commands and reads ----
+
+    public byte[] submitAndWait(byte[] command, Duration timeout) {
+        prepareToBlock();
+        try {
+            return submitter.submit(command, timeout).get();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            NodeStatus status = status();
+            MemberId self = new MemberId(status.node(), status.incarnation());
+            throw api().unknownOutcome(
+                            "the caller was interrupted while it waited for the result",
+                            SessionId.ofNode(self),
+                            status.boot(),
+                            OutcomeMapper.SEQUENCE_UNKNOWN);
+        } catch (ExecutionException failed) {
+            throw (PaxosException) failed.getCause();
+        }
+    }
+
+    public void prepareToBlock() {
+        if (runtime.isCoreHeldByCurrentThread()) {
+            throw new IllegalStateException("this thread runs the node and cannot wait for it; chain the next step to"
+                    + " the future, or do not use completeInline()");
+        }
+        CallbackDispatcher.beforeBlocking();
+    }
+
+    public static <T> T await(CompletableFuture<T> future) throws InterruptedException {
+        try {
+            return future.get();
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : new CompletionException(failed.getCause());
+        }
+    }
+
+    public <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(ReadLevel level, Supplier<R> reader) {
+        return read(level, reader, configuration.submitTimeout());
+    }
+
+    public <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(
+            ReadLevel level, Supplier<R> reader, Duration timeout) {
+        long timeoutMillis = Timeouts.millisOf(timeout);
+        LocalRead<R> read = new LocalRead<>(reader, outcomeMapper);
+        runtime.read(LocalRead.taskOf(level, timeoutMillis, read), true);
+        return read.future();
+    }
+
+    public void dependOnlyOn(Supplier<List<byte[]>> keys) {
+        if (runtime.inFlight().isGuarding()) {
+            runtime.inFlight().dependOn(keys.get());
+        }
+    }
+
+    public CompletableFuture<ReadResult<@Nullable Void>> catchUp() {
+        return catchUp(configuration.submitTimeout());
+    }
+
+    public CompletableFuture<ReadResult<@Nullable Void>> catchUp(Duration timeout) {
+        return this.<@Nullable Void>read(
+                ReadLevel.LINEARIZABLE,
+                () -> {
+                    rules.exchange().reads().useNoKeys();
+                    return null;
+                },
+                timeout);
+    }
+
+    public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
+        byte[] copy = query.clone();
+        return read(level, () -> keys.query(copy.clone()), timeout);
+    }
+
+    public Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
+        byte[] copy = query.clone();
+        Supplier<byte[]> reader = () -> keys.query(copy.clone());
+        return new NodeWatch(runtime, outcomeMapper, reader, Objects.requireNonNull(listener, "listener"))
+                .start(watchCapacity);
+    }
+
+    public LogReader reader() {
+        configuration.requireState();
+        return logReader;
+    }
+
+    // ---- administration ----
+
+    public Runnable whileLeading(LeaderTask task) {
+        Objects.requireNonNull(task, "task");
+        return runtime.leaderTasks()
+                .add((token, isActive, ended) -> task.start(new TaskLeadership(token, isActive, ended)));
+    }
+
+    public CompletableFuture<Long> snapshot() {
+        return runtime.snapshot();
+    }
+
+    public CompletableFuture<NodeId> transferLeadership(NodeId target) {
+        MembershipStatus membership = status().membership();
+        List<NodeId> voters = membership.version() == 0 ? configuration.voters() : membership.voters();
+        if (target.equals(configuration.node()) || !voters.contains(target)) {
+            throw new IllegalArgumentException("target: " + target + " is not one of the other voters of " + voters);
+        }
+        return runtime.transferLeadership(target);
+    }
+
+    public CompletableFuture<MembershipOutcome> changeMembership(MembershipChange change, Duration timeout) {
+        requireNotHosted("use addHost, drainHost or moveGroup");
+        return new ChangeSubmitter(runtime, configuration.transport()).submit(change, timeout);
+    }
+
+    public void close() {
+        requireNotHosted("close the host");
+        runtime.close();
+    }
+
+    private void requireNotHosted(String remedy) {
+        if (isHosted) {
+            throw new UnsupportedOperationException("this node belongs to a PaxosHost; " + remedy);
+        }
+    }
+
+    // ---- monitoring ----
+
+    public void awaitReady(Duration timeout) {
+        boolean interrupted = false;
+        try {
+            if (runtime.awaitReady(Timeouts.millisOf(timeout))) {
+                return;
+            }
+        } catch (InterruptedException interruption) {
+            Thread.currentThread().interrupt();
+            interrupted = true;
+        }
+        var stopOutcome = runtime.stopOutcome();
+        if (stopOutcome != null) {
+            throw OutcomeMapper.stopExceptionOf(stopOutcome);
+        }
+        throw api().noLeader(outcomeMapper.withHealth(
+                interrupted ? "interrupted before the node was ready" : "not ready within " + timeout));
+    }
+
+    public NodeEnd awaitEnd() throws InterruptedException {
+        PaxosException stopReason = OutcomeMapper.stopExceptionOf(runtime.awaitEnd());
+        return new NodeEnd(
+                stopReason instanceof NodeFailedException,
+                String.valueOf(stopReason.getMessage()),
+                Optional.ofNullable(stopReason.getCause()));
+    }
+
+    public boolean needsOperator() {
+        return runtime.needsOperator(configuration.stateMachine() instanceof DiskStateMachine);
+    }
+
+    public NodeStatus status() {
+        return statusSource.get();
+    }
+
+    public Optional<NodeId> leader() {
+        return status().leader();
+    }
+
+    public NodeCounts counts() {
+        CommandMeter commands = runtime.instruments().commands();
+        ProtocolMeter protocol = runtime.instruments().protocol();
+        return new NodeCounts(
+                runtime.instruments().uptimeNanos(),
+                protocol.elections(),
+                commands.done(),
+                commands.refused(),
+                commands.unknown(),
+                runtime.waitingCommands(),
+                protocol.proposals(),
+                protocol.rejections(),
+                runtime.instruments().appliedCommands());
+    }
+
+    public Runnable observe(NodeTimings timings) {
+        Objects.requireNonNull(timings, "timings");
+        return runtime.instruments().observers().add(new TimingsAdapter(timings, this::counts));
+    }
+
+    public Optional<Instant> timeOfDay() {
+        long micros = runtime.commitClock().timeOfDayMicros();
+        return micros <= 0 ? Optional.empty() : Optional.of(CommitTimes.toInstant(micros));
+    }
+
+    /** Returns the confirmed time of day, or else this machine's. Backups and restores must work without a majority. */
+    public long epochMicros() {
+        return timeOfDay().map(CommitTimes::toMicros).orElseGet(WallClock::epochMicros);
+    }
+
+    public OptionalLong diskFreeBytes() {
+        return runtime.diskFreeBytes();
+    }
+
+    public NodeHealth health() {
+        List<String> further = new ArrayList<>(runtime.commitClock().problems());
+        further.addAll(runtime.witnessProblems());
+        further.addAll(UnknownNodes.ofNode(configuration, status().membership()));
+        return health("member", further);
+    }
+
+    /**
+     * @param command the operator command that the advice names
+     * @param further reasons that change neither liveness nor readiness
+     */
+    public NodeHealth health(String command, List<String> further) {
+        var stopOutcome = runtime.stopOutcome();
+        NodeStatus status = status();
+        List<String> reasons = new ArrayList<>();
+        if (stopOutcome == null) {
+            reasons.addAll(HealthReasons.of(status, configuration, command));
+            reasons.addAll(runtime.tasks().reasons());
+        } else {
+            reasons.add(
+                    String.valueOf(OutcomeMapper.stopExceptionOf(stopOutcome).getMessage()));
+        }
+        reasons.addAll(further);
+        return api().health(stopOutcome == null, stopOutcome == null && status.isReady(), reasons);
+    }
+
+    public Set<RestartHazard> restartHazards() {
+        Set<RestartHazard> hazards = EnumSet.noneOf(RestartHazard.class);
+        hazards.addAll(configuration.transport().restartHazards());
+        gateway.endpointHazards().forEach(hazards::add);
+        return Collections.unmodifiableSet(hazards);
+    }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import io.paxos.internal.protocol.PlanMismatch;
+import io.paxos.model.FoundingPlan;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Transport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the configured members with the stored membership and with the transport. Thread-safe. */
+public record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
+
+    /** Follows the list of the voters that do not answer. */
+    public static final String SILENT_ADVICE = " cannot be reached: start them, or check the network";
+
+    static MemberChecks of(CheckedConfiguration configuration) {
+        return new MemberChecks(configuration.node(), configuration.settings().plan(), configuration.transport());
+    }
+
+    /**
+     * Returns a sentence for each mistake in the configuration. None of them prevents a start, because the cluster may
+     * need this node for its quorum.
+     *
+     * @param stored the membership in the directory, or null if the cluster's first start has not stored one yet
+     */
+    public List<String> mistakes(@Nullable Membership stored) {
+        if (stored != null && stored.version() > 1) {
+            return List.of(); // After a change, the log provides the members and their addresses.
+        }
+        List<String> mistakes = new ArrayList<>();
+        if (stored != null && !plan.matches(stored)) {
+            mistakes.add(PlanMismatch.ofMember(plan, stored));
+        }
+        List<NodeId> missing = nodesWithoutAddress(stored == null ? plan : FoundingPlan.of(stored));
+        if (!missing.isEmpty()) {
+            mistakes.add(
+                    "the transport has no address for " + missing + ". Add each member as a peer of the transport");
+        }
+        return mistakes;
+    }
+
+    private List<NodeId> nodesWithoutAddress(FoundingPlan effectivePlan) {
+        Optional<Set<NodeId>> nodesWithAddress = transport.addressedNodes();
+        if (nodesWithAddress.isEmpty()) {
+            return List.of();
+        }
+        List<NodeId> needed = new ArrayList<>(effectivePlan.voters());
+        if (!effectivePlan.isLearner(self)) { // a learner needs no address of another learner
+            needed.addAll(effectivePlan.learners());
+        }
+        needed.remove(self);
+        needed.removeAll(nodesWithAddress.get());
+        return needed;
+    }
+
+    /** Returns one sentence for each cause that keeps the transport from reaching other voters. */
+    List<String> unreachableVoters(Membership membership) {
+        List<NodeId> silent = new ArrayList<>();
+        List<NodeId> failingTls = new ArrayList<>();
+        for (MemberId voter : membership.voters()) {
+            if (!voter.node().equals(self) && !transport.isReachable(voter.node())) {
+                (transport.failsTlsWith(voter.node()) ? failingTls : silent).add(voter.node());
+            }
+        }
+        List<String> sentences = new ArrayList<>();
+        if (!failingTls.isEmpty()) {
+            sentences.add("voters " + failingTls + " cannot be reached, because TLS fails");
+        }
+        if (!silent.isEmpty()) {
+            sentences.add("voters " + silent + SILENT_ADVICE);
+        }
+        return sentences;
+    }
+
+    /** Returns why the node cannot start on a directory that belongs to no cluster yet, or null if it can. */
+    public @Nullable String firstStartObstacle(boolean join, boolean rejoin) {
+        if (self.isNone() || !(join || plan.voters().contains(self) || plan.isLearner(self))) {
+            return "node: " + self + " is not one of the founding voters " + plan.voters()
+                    + (plan.learners().isEmpty() ? "" : ", nor of the founding learners " + plan.learners());
+        }
+        if (rejoin && !join && plan.isLearner(self)) {
+            return "rejoin: true, but " + self + " is one of the founding learners " + plan.learners()
+                    + ", which have no vote to lose: call formatIfEmpty(true) if its directory was lost";
+        }
+        if ((join || rejoin) && plan.voters().equals(List.of(self))) {
+            return (join ? "join" : "rejoin") + ": true, but " + self
+                    + " is the only voter, so no other member can provide the log";
+        }
+        return null;
+    }
+}

@@ -1,0 +1,314 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import io.paxos.ClientGateway;
+import io.paxos.EndpointStatus;
+import io.paxos.HostGateway;
+import io.paxos.InvalidCommandException;
+import io.paxos.LogReader;
+import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
+import io.paxos.ReadReceiver;
+import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.base.admission.CommandRules;
+import io.paxos.internal.base.admission.Objection;
+import io.paxos.internal.group.exchange.Exchange;
+import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
+import io.paxos.internal.group.exchange.ExchangeValidator;
+import io.paxos.internal.host.relay.PartReleases;
+import io.paxos.internal.node.apply.NodeAddress;
+import io.paxos.internal.node.runtime.request.ClientSessions;
+import io.paxos.internal.node.time.CommitClock;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionCensus;
+import io.paxos.session.SessionReceiver;
+import io.paxos.transport.RestartHazard;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link PaxosNode#clients()}. Checks the requests of remote clients and passes them to the runtime. */
+public final class NodeClientGateway implements ClientGateway {
+
+    /**
+     * The boot number (count of starts) of every client. A client that restarts uses a new session instead of a higher
+     * number.
+     */
+    private static final long CLIENT_BOOT = 1;
+
+    private final CheckedConfiguration configuration;
+    private final Supplier<FoundingId> founding;
+    private final ClientSessions sessions;
+    private final Reader reader;
+    private final CommandValidator validator;
+    private final LogReader logReader;
+    private final Exchange exchange;
+    private final CommitClock clock;
+    private final List<EndpointStatus> endpoints = new CopyOnWriteArrayList<>();
+
+    /** Null unless a host runs this node. */
+    private volatile @Nullable HostTransactions hostTransactions;
+
+    /** @param areEnabled reads {@link HostGateway#hasTransactions} */
+    private record HostTransactions(BooleanSupplier areEnabled, PartReleases releases) {}
+
+    /** Executes the queries of one call. */
+    @FunctionalInterface
+    interface Reader {
+        void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver);
+    }
+
+    NodeClientGateway(
+            CheckedConfiguration configuration,
+            Supplier<FoundingId> founding,
+            ClientSessions sessions,
+            CommandValidator validator,
+            LogReader logReader,
+            Exchange exchange,
+            CommitClock clock,
+            Reader reader) {
+        this.configuration = configuration;
+        this.founding = founding;
+        this.sessions = sessions;
+        this.reader = reader;
+        this.validator = validator;
+        this.logReader = logReader;
+        this.exchange = exchange;
+        this.clock = clock;
+    }
+
+    public void admitTransactionsIf(BooleanSupplier condition, PartReleases releases) {
+        hostTransactions = new HostTransactions(condition, releases);
+    }
+
+    @Override
+    public long presentMicros() {
+        return clock.presentMicros();
+    }
+
+    @Override
+    public void observeTime(long micros) {
+        clock.observeFromClient(micros);
+    }
+
+    @Override
+    public ClusterId cluster() {
+        return configuration.cluster();
+    }
+
+    @Override
+    public FoundingId founding() {
+        return founding.get();
+    }
+
+    @Override
+    public NodeId node() {
+        return configuration.node();
+    }
+
+    @Override
+    public int commandBytesMax() {
+        return configuration.commandBytesMax();
+    }
+
+    @Override
+    public void attach(SessionId session, long boot, SessionReceiver receiver) {
+        configuration.requireState();
+        requireClient(session, boot);
+        sessions.attach(session, boot, receiver);
+    }
+
+    @Override
+    public void detach(SessionId session, SessionReceiver receiver) {
+        sessions.detach(session, receiver);
+    }
+
+    @Override
+    public boolean submit(List<Command> commands) {
+        for (Command command : commands) {
+            requireClient(command.session(), command.boot());
+            if (!CommandRules.of(command.kind()).mayComeFrom(CommandRules.Sender.CLIENT)) {
+                throw new IllegalArgumentException("kind: a client cannot send " + command);
+            }
+            AllowedRange.require("command", command.payload().length, "bytes", 0, commandBytesMax());
+            if (!passesChecks(command)) {
+                return false;
+            }
+        }
+        return commands.isEmpty() || sessions.submit(List.copyOf(commands));
+    }
+
+    /** Returns false if the client must send the command again. Throws if the command is refused. */
+    private boolean passesChecks(Command command) {
+        CommandValidator.Verdict verdict =
+                switch (CommandRules.of(command.kind()).content()) {
+                    case NOTHING -> CommandValidator.Verdict.VALID;
+                    case ONE_COMMAND -> validator.check(command.payload());
+                    case CARRIED_COMMANDS -> new CommandValidator.Verdict(objectionToTransaction(command), 0, null);
+                };
+        InvalidCommandException refusal = verdict.refusal();
+        if (refusal != null) {
+            throw new IllegalArgumentException(refusal.getMessage(), refusal);
+        }
+        return verdict.objection() == null;
+    }
+
+    @Override
+    public Optional<String> validate(byte[] command) {
+        return reasonOf(validator.check(command).objection());
+    }
+
+    @Override
+    public Optional<String> validateTransaction(Command transaction) {
+        return reasonOf(objectionToTransaction(transaction));
+    }
+
+    /** {@link #submit} makes the client repeat an undecided command. */
+    private static Optional<String> reasonOf(@Nullable Objection objection) {
+        return Optional.ofNullable(objection)
+                .filter(each -> !each.isUndecided())
+                .map(Objection::reason);
+    }
+
+    private @Nullable Objection objectionToTransaction(Command transaction) {
+        HostTransactions host = hostTransactions;
+        if (host == null) {
+            return Objection.invalid("a transaction needs groups, but this cluster has one log");
+        }
+        if (!host.areEnabled.getAsBoolean()) {
+            return Objection.invalid("the cluster has not enabled transactions yet");
+        }
+        var rules = new ExchangeValidator(
+                command -> validator.check(command).objection(), exchange.isTransactional(), commandBytesMax());
+        return rules.objectionTo(
+                transaction,
+                decoded -> decoded instanceof Submission submission
+                        ? host.releases.objectionTo(submission.parts())
+                        : null);
+    }
+
+    @Override
+    public Runnable awaitTransaction(Position id, BiConsumer<List<Integer>, byte[]> receiver) {
+        return exchange.await(id, outcome -> receiver.accept(outcome.participants(), outcome.encode()));
+    }
+
+    @Override
+    public List<byte[]> keys(byte[] command) {
+        return validator.keysOf(command);
+    }
+
+    private static void requireClient(SessionId session, long boot) {
+        if (session.owner() != 0 || session.isNone() || boot != CLIENT_BOOT) {
+            throw new IllegalArgumentException(
+                    "session: " + session + " at boot " + boot + " is invalid; a client needs owner 0 and boot 1");
+        }
+    }
+
+    @Override
+    public int readsMax() {
+        return configuration.settings().readsMax();
+    }
+
+    @Override
+    public void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver) {
+        AllowedRange.require("queries", queries.size(), 1, readsMax());
+        reader.read(level, List.copyOf(queries), timeoutMillis, receiver);
+    }
+
+    @Override
+    public Optional<NodeId> leader() {
+        return optional(sessions.leader());
+    }
+
+    @Override
+    public Runnable watchLeader(Consumer<Optional<NodeId>> watcher) {
+        return sessions.watchLeader(leader -> watcher.accept(optional(leader)));
+    }
+
+    private static Optional<NodeId> optional(NodeId leader) {
+        return leader.isNone() ? Optional.empty() : Optional.of(leader);
+    }
+
+    @Override
+    public int sessionCount() {
+        return sessions.sessionCount();
+    }
+
+    @Override
+    public SessionCensus sessionCensus() {
+        return sessions.sessionCensus();
+    }
+
+    @Override
+    public long agreedTimeMillis() {
+        return sessions.agreedTimeMillis();
+    }
+
+    @Override
+    public Optional<Runnable> watchApplied(LongConsumer watcher) {
+        return Optional.of(sessions.watchApplied(watcher));
+    }
+
+    @Override
+    public Optional<LogReader> logReader() {
+        // A witness has no sessions, so it would deliver repeated commands twice.
+        return configuration.isWitness() ? Optional.empty() : Optional.of(logReader);
+    }
+
+    @Override
+    public Optional<String> clientAddress(NodeId node) {
+        return MembershipViews.ifKnown(sessions.addressOf(node).client());
+    }
+
+    @Override
+    public void advertiseClientAddress(String address) {
+        NodeAddress update = new NodeAddress("", address);
+        if (configuration.clientAddress().isEmpty()) {
+            sessions.advertise(update);
+        }
+    }
+
+    @Override
+    public Runnable register(EndpointStatus endpoint) {
+        endpoints.add(endpoint);
+        return () -> endpoints.remove(endpoint);
+    }
+
+    /** Returns the problems of all registered endpoints. */
+    List<String> endpointProblems() {
+        return endpoints.stream()
+                .flatMap(endpoint -> endpoint.problems().stream())
+                .toList();
+    }
+
+    Stream<RestartHazard> endpointHazards() {
+        return endpoints.stream().flatMap(endpoint -> endpoint.restartHazards().stream());
+    }
+
+    /** Returns the first expiry among the certificates of the transport and of all registered endpoints. */
+    Optional<Instant> firstCertificateExpiry() {
+        return Stream.concat(
+                        Stream.of(configuration.transport().certificateExpiry()),
+                        endpoints.stream().map(EndpointStatus::certificateExpiry))
+                .flatMap(Optional::stream)
+                .min(Instant::compareTo);
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return sessions.isRemoved();
+    }
+}

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import static io.paxos.internal.facade.ApiAccess.api;
+
+import io.paxos.HoldResult;
+import io.paxos.LogFollowers;
+import io.paxos.LogOrigin;
+import io.paxos.LogPage;
+import io.paxos.LogReader;
+import io.paxos.LogTrimmedException;
+import io.paxos.MemberStatus;
+import io.paxos.PaxosException;
+import io.paxos.PaxosNode;
+import io.paxos.internal.facade.routed.CallValues;
+import io.paxos.internal.node.apply.LogRules;
+import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.node.driver.Driver;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.read.LogAnswer;
+import io.paxos.internal.node.event.EventLog;
+import io.paxos.internal.node.runtime.NodeRuntime;
+import io.paxos.internal.node.runtime.report.StatusObserver;
+import io.paxos.internal.node.runtime.request.RetryTimer;
+import io.paxos.internal.node.work.ReplicaReader;
+import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
+import io.paxos.model.HoldName;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.storage.IoFailures;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the log of this process's node, with a {@link ReplicaReader}. The completion executor decodes the pages. */
+public final class NodeLogReader implements LogReader {
+    /** Bounds the memory of the pages that wait for the completion executor. */
+    public static final int READS_MAX = 256;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
+    private static final long STATUS_POLL_MILLIS = 10;
+
+    private final LocalNode node;
+    private final NodeRuntime runtime;
+    private final OutcomeMapper outcomeMapper;
+    private final Semaphore capacity = new Semaphore(READS_MAX);
+    private final LogFollowers followers;
+    private final boolean completesInline;
+    private final AtomicBoolean observesStop = new AtomicBoolean();
+    private final AtomicBoolean hasWarnedOfEvents = new AtomicBoolean();
+    private final ReplicaReader reader = new ReplicaReader(new RunningReplica());
+
+    /** Only the placement knows the origin, so a host supplies it for its replicas. */
+    private volatile Supplier<CompletableFuture<Optional<LogOrigin>>> origin = LogReader.super::origin;
+
+    NodeLogReader(LocalNode node, NodeRuntime runtime, OutcomeMapper outcomeMapper) {
+        this.node = node;
+        this.runtime = runtime;
+        this.outcomeMapper = outcomeMapper;
+        this.completesInline =
+                CallbackDispatcher.INLINE.equals(node.configuration().completionExecutor());
+        this.followers = new LogFollowers((from, wait) -> startRead(from, wait, false), runtime::runCallback);
+    }
+
+    @Override
+    public CompletableFuture<LogPage> read(Position from, Duration wait) {
+        PageReads.requireValid(from, wait);
+        if (!capacity.tryAcquire()) {
+            return CompletableFuture.failedFuture(api().overloaded(node.configuration()
+                            .node() + " has " + READS_MAX + " open reads of its log; try again later"));
+        }
+        return startRead(from, wait, true);
+    }
+
+    /** @param hasPermit false for a read of the subscribers, which have their own limit */
+    private CompletableFuture<LogPage> startRead(Position from, Duration wait, boolean hasPermit) {
+        AtomicBoolean keepsPermit = new AtomicBoolean(hasPermit);
+        return reader.read(from, wait, CallValues::pageOf, () -> {
+            if (keepsPermit.getAndSet(false)) {
+                capacity.release();
+            }
+        });
+    }
+
+    @Override
+    public Flow.Publisher<Entry> follow(Position from) {
+        if (!observesStop.getAndSet(true)) {
+            runtime.observeStatus(new StatusObserver() {
+                @Override
+                public void onStatus(DriverStatus status) {}
+
+                @Override
+                public void onStop() {
+                    followers.end(OutcomeMapper.stopExceptionOf(Objects.requireNonNull(runtime.stopOutcome())));
+                }
+            });
+        }
+        return followers.follow(from);
+    }
+
+    @Override
+    public LogPage readAndWait(Position from, Duration wait) throws InterruptedException {
+        node.prepareToBlock();
+        return PageReads.await(read(from, wait));
+    }
+
+    @Override
+    public CompletableFuture<FoundingId> logId() {
+        CompletableFuture<FoundingId> id = new CompletableFuture<>();
+        completeLogId(id);
+        return id;
+    }
+
+    public void useOrigin(Supplier<CompletableFuture<Optional<LogOrigin>>> ofGroup) {
+        origin = ofGroup;
+    }
+
+    @Override
+    public CompletableFuture<Optional<LogOrigin>> origin() {
+        return origin.get();
+    }
+
+    /** A node that can find the end of the log has adopted the id, but may not have published it yet. */
+    private void completeLogId(CompletableFuture<FoundingId> id) {
+        FoundingId founding = node.status().founding();
+        if (founding.isNone()) {
+            reader.checkEnd(
+                    Position.FIRST,
+                    () -> RetryTimer.schedule(STATUS_POLL_MILLIS, RetryTimer.POOL, () -> completeLogId(id)),
+                    id::completeExceptionally);
+        } else {
+            id.complete(founding);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Position> first() {
+        return reader.first();
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles every outcome.
+    public CompletableFuture<Position> end() {
+        CompletableFuture<Position> end = new CompletableFuture<>(); // A derived future would wrap the failure.
+        node.catchUp().whenComplete((state, thrown) -> {
+            if (thrown == null) {
+                end.complete(new Position(state.slot() + 1, 0));
+            } else {
+                end.completeExceptionally(thrown);
+            }
+        });
+        return end;
+    }
+
+    @Override
+    public CompletableFuture<HoldResult> hold(String name, Position from) {
+        return reader.hold(new HoldName(name), from, () -> new HoldResult(otherMembers()));
+    }
+
+    @Override
+    public CompletableFuture<HoldResult> release(String name) {
+        return reader.release(new HoldName(name), () -> new HoldResult(otherMembers()));
+    }
+
+    private List<NodeId> otherMembers() {
+        return node.status().membership().members().stream()
+                .map(MemberStatus::node)
+                .filter(member -> !member.equals(node.configuration().node()))
+                .sorted()
+                .toList();
+    }
+
+    private final class RunningReplica implements ReplicaReader.Port {
+
+        @Override
+        public void request(BiConsumer<Driver, Consumer<LogAnswer>> request, Consumer<LogAnswer> receiver) {
+            runtime.requestLog(request, receiver);
+        }
+
+        @Override
+        public CompletableFuture<Position> end() {
+            return NodeLogReader.this.end();
+        }
+
+        @Override
+        public long nowNanos() {
+            return runtime.instruments().uptimeNanos();
+        }
+
+        @Override
+        public long timeoutMillis() {
+            return node.configuration().submitTimeout().toMillis();
+        }
+
+        @Override
+        public EventLog events() {
+            return runtime.events();
+        }
+
+        @Override
+        public LogRules rules() {
+            return node.rules();
+        }
+
+        @Override
+        public void decode(Runnable task) {
+            if (completesInline && !runtime.events().isEmpty()) {
+                RetryTimer.schedule(0, RetryTimer.POOL, task); // The core must not wait for a file.
+            } else {
+                task.run();
+            }
+        }
+
+        @Override
+        public PaxosException exceptionOf(Position from, LogAnswer answer) {
+            return answer instanceof LogAnswer.Trimmed trimmed
+                    ? new LogTrimmedException(
+                            from,
+                            trimmed.firstSlot(),
+                            List.of(node.configuration().node()),
+                            otherMembers())
+                    : outcomeMapper.exceptionOf(((LogAnswer.Failed) answer).failure());
+        }
+
+        @Override
+        public PaxosException onEventsUnreadable(Position from, IOException failure) {
+            NodeId self = node.configuration().node();
+            if (!hasWarnedOfEvents.getAndSet(true)) {
+                LOG.warn("{}: cannot read its events: {}", self, IoFailures.describe(failure));
+            }
+            return api().readTimedOut("the events from " + from + " cannot be read on " + self
+                    + "; read from another node: " + IoFailures.describe(failure));
+        }
+    }
+}

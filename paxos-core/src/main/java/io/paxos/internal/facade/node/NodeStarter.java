@@ -1,0 +1,336 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import io.paxos.DiskStateMachine;
+import io.paxos.NodeStartException;
+import io.paxos.PaxosNode;
+import io.paxos.StateMachine;
+import io.paxos.internal.base.jvm.UsedMachines;
+import io.paxos.internal.group.GroupRules;
+import io.paxos.internal.group.exchange.ExchangeLimits;
+import io.paxos.internal.host.HostPlatform;
+import io.paxos.internal.host.runtime.RelayThread;
+import io.paxos.internal.node.apply.NodeAddress;
+import io.paxos.internal.node.runtime.NodeComponents;
+import io.paxos.internal.node.runtime.NodeRuntime;
+import io.paxos.internal.node.runtime.ThreadSource;
+import io.paxos.internal.node.runtime.report.FreeSpace;
+import io.paxos.internal.node.runtime.report.FreeSpaceGauge;
+import io.paxos.internal.node.time.NodeTime;
+import io.paxos.internal.node.work.NodeEnvironment;
+import io.paxos.internal.node.work.NodeStart;
+import io.paxos.journal.Journal;
+import io.paxos.journal.JournalDamage;
+import io.paxos.journal.JournalException;
+import io.paxos.journal.JournalOptions;
+import io.paxos.journal.SegmentedJournal;
+import io.paxos.model.ClusterId;
+import io.paxos.model.DurableState;
+import io.paxos.model.Founding;
+import io.paxos.model.Incarnation;
+import io.paxos.model.NodeId;
+import io.paxos.snapshot.DivergenceMarker;
+import io.paxos.storage.FileStorage;
+import io.paxos.storage.Storage;
+import io.paxos.storage.UnusableStateException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a node: formats its directory if allowed, opens the journal and assembles the runtime. On failure, it closes
+ * the opened resources and throws {@link NodeStartException}.
+ */
+public final class NodeStarter {
+
+    private NodeStarter() {}
+
+    /** Starts a lone node. */
+    static StartedLog start(CheckedConfiguration configuration) {
+        StartedLog started = start(
+                configuration,
+                NodeEnvironment.alone(configuration.node()).with(NodeTime.alone(configuration.newCommitClock())),
+                JournalOptions.DEFAULT,
+                configuration.directory());
+        StateMachine machine = configuration.stateMachine();
+        UsedMachines.reassign(machine, "the node in " + configuration.directory());
+        if (machine instanceof DiskStateMachine) { // Its next open() replaces its state.
+            started.runtime().runAtEnd(() -> UsedMachines.forget(machine));
+        }
+        return started;
+    }
+
+    /**
+     * Refuses a state machine that a node has used. A failed start has applied nothing, so it may be repeated.
+     */
+    private static void claimMachine(CheckedConfiguration configuration) {
+        StateMachine machine = configuration.stateMachine();
+        String first = UsedMachines.tryClaim(machine, "a start in " + configuration.directory(), true);
+        if (first != null) {
+            throw new IllegalArgumentException("stateMachine: " + first + " has used this instance of "
+                    + machine.getClass().getName() + ". Pass a new one, because each start applies the log again");
+        }
+    }
+
+    /** Starts a node with its own threads, whose configuration decides about its directory and its vote. */
+    public static StartedLog start(
+            CheckedConfiguration configuration,
+            NodeEnvironment environment,
+            JournalOptions options,
+            Path measuredDirectory) {
+        Storage storage = new FileStorage(configuration.directory(), configuration.directWrites());
+        Journal journal = openJournal(configuration, storage, (start, hasStore) -> {
+            prepare(start, configuration);
+            return start.open(options, hasStore);
+        });
+        return run(configuration, journal, () -> {
+            checkRole(configuration, journal.recovered());
+            checkMembers(configuration, journal.recovered());
+            claimMachine(configuration);
+            var freeSpace = new FreeSpaceGauge(DirectoryProbes.freeBytes(measuredDirectory));
+            StartedLog started = assemble(
+                    configuration,
+                    new FileStorage(configuration.directory()),
+                    journal,
+                    freeSpace,
+                    environment,
+                    ThreadSource.OWN);
+            recordStoreVolume(configuration);
+            return started;
+        });
+    }
+
+    /** Starts a node on a directory that its host has prepared. */
+    public static StartedLog startReplica(
+            CheckedConfiguration configuration,
+            Storage storage,
+            HostPlatform.ReplicaParts parts,
+            FreeSpace freeSpace,
+            ThreadSource threads) {
+        Journal journal = openJournal(configuration, storage, parts.journal());
+        return run(
+                configuration,
+                journal,
+                () -> assemble(configuration, storage, journal, freeSpace, parts.environment(), threads));
+    }
+
+    private static StartedLog run(CheckedConfiguration configuration, Journal journal, Supplier<StartedLog> assembly) {
+        NodeRuntime runtime = null;
+        try {
+            StartedLog started = assembly.get();
+            runtime = started.runtime();
+            DirectoryProbes.newestSnapshotMillis(configuration.directory())
+                    .ifPresent(runtime.instruments()::onSnapshotFound);
+            runtime.clients().advertise(new NodeAddress("", configuration.clientAddress()));
+            runtime.start();
+            return started;
+        } catch (IOException failed) {
+            throw new NodeStartException("the transport cannot be opened: " + messageOf(failed), failed);
+        } catch (UncheckedIOException failed) {
+            throw new NodeStartException("the node cannot start: " + failed.getMessage(), failed);
+        } finally {
+            if (runtime == null) {
+                closeQuietly(journal);
+            }
+        }
+    }
+
+    /** A failure must not stop a node whose disk is full. */
+    private static void recordStoreVolume(CheckedConfiguration configuration) {
+        if (configuration.stateMachine() instanceof DiskStateMachine) {
+            try {
+                StoreVolume.record(configuration.directory());
+            } catch (IOException failed) {
+                LoggerFactory.getLogger(PaxosNode.class)
+                        .warn("{}: cannot record the store's volume: {}", configuration.node(), messageOf(failed));
+            }
+        }
+    }
+
+    private static void checkMembers(CheckedConfiguration configuration, DurableState recovered) {
+        MemberChecks checks = MemberChecks.of(configuration);
+        Founding founding = recovered.founding();
+        String obstacle = checks.firstStartObstacle(configuration.settings().joining(), configuration.rejoin());
+        boolean rejoinsAsFoundingVoter = founding != null
+                && configuration.rejoin()
+                && founding.membership().isVoter(recovered.self());
+        if (obstacle != null && (founding == null || rejoinsAsFoundingVoter)) {
+            throw new IllegalArgumentException(obstacle);
+        }
+        if (recovered.history() != null
+                || (founding != null && configuration.settings().joining())) {
+            return;
+        }
+        for (String mistake : checks.mistakes(founding == null ? null : founding.membership())) {
+            LoggerFactory.getLogger(PaxosNode.class).warn("{}: {}", configuration.node(), mistake);
+        }
+    }
+
+    private static StartedLog assemble(
+            CheckedConfiguration configuration,
+            Storage storage,
+            Journal journal,
+            FreeSpace freeSpace,
+            NodeEnvironment environment,
+            ThreadSource threads) {
+        try {
+            var machine = StateMachineAdapter.of(configuration.stateMachine(), configuration.directory());
+            var rules = new GroupRules(machine, configuration.cluster(), ExchangeLimits.STANDARD);
+            var runtime = new NodeRuntime(new NodeComponents(
+                    configuration.settings(),
+                    journal,
+                    storage,
+                    configuration.transport(),
+                    machine,
+                    rules,
+                    configuration.completionExecutor(),
+                    new ListenerAdapter(configuration.listener(), configuration.transport()),
+                    freeSpace,
+                    environment,
+                    threads));
+            machine.reportTo(runtime.tasks());
+            rules.exchange().setClock(RelayThread::nowMillis);
+            runtime.runAtEnd(rules.ranges()::releaseFork);
+            return new StartedLog(runtime, rules);
+        } catch (DivergenceMarker.MarkedStoreException refused) {
+            throw new NodeStartException("directory " + refused.getMessage());
+        } catch (IOException failed) {
+            throw new NodeStartException(
+                    "the state cannot be restored from directory " + configuration.directory() + ": "
+                            + messageOf(failed),
+                    new UnusableStateException(failed));
+        }
+    }
+
+    /** Only logs a failure to close, so that it does not hide why the start failed. */
+    private static void closeQuietly(Journal journal) {
+        try {
+            journal.close();
+        } catch (IOException closeFailure) {
+            LoggerFactory.getLogger(PaxosNode.class).warn("the journal cannot be closed", closeFailure);
+        }
+    }
+
+    private static Journal openJournal(
+            CheckedConfiguration configuration, Storage storage, HostPlatform.JournalOpener opener) {
+        Path directory = configuration.directory();
+
+        try {
+            boolean formatted = SegmentedJournal.isFormatted(storage);
+            boolean hasStore = DirectoryProbes.hasStore(directory);
+            if (hasStore && !(configuration.stateMachine() instanceof DiskStateMachine)) {
+                throw new NodeStartException("directory " + directory + " holds a store, but the state machine is in"
+                        + " memory; use a DiskStateMachine, or move the store away");
+            }
+            if (!formatted) {
+                requireNoStore(directory);
+            } else if (!hasStore) {
+                StoreVolume.requireMounted(directory, configuration.formatIfEmpty());
+            }
+            Journal journal =
+                    opener.open(new NodeStart(storage, configuration.cluster(), configuration.node()), hasStore);
+            for (JournalDamage each : journal.damage()) {
+                LoggerFactory.getLogger(PaxosNode.class).warn("damage in {}: {}", directory, each);
+            }
+            return journal;
+        } catch (IOException failed) {
+            throw new NodeStartException("directory " + directory + " cannot be opened: " + messageOf(failed), failed);
+        }
+    }
+
+    private static void checkRole(CheckedConfiguration configuration, DurableState recovered) {
+        if (recovered.self().isWitness() != configuration.isWitness()) {
+            throw new NodeStartException("directory " + configuration.directory() + " belongs to a "
+                    + (configuration.isWitness() ? "full member" : "witness")
+                    + "; a change of role needs a new directory, and member replace");
+        }
+    }
+
+    private static void prepare(NodeStart start, CheckedConfiguration configuration) throws IOException {
+        NodeStart.Intent intent = intentOf(configuration, SegmentedJournal.isFormatted(start.directory()));
+        NodeStart.Preparation result;
+        try {
+            result = start.prepare(
+                    intent,
+                    configuration.isWitness()
+                            ? Incarnation.ofWitness(new SecureRandom().nextInt())
+                            : freshIncarnation());
+        } catch (IOException failed) {
+            if (intent == NodeStart.Intent.FOUND) {
+                throw formatFailure(configuration.directory(), failed);
+            }
+            throw failed;
+        }
+        if (result == NodeStart.Preparation.FORMATTED) {
+            logFormatted(start.directory(), start.cluster(), start.node());
+        } else if (result == NodeStart.Preparation.LACKS_LOG) {
+            throw new NodeStartException("directory " + configuration.directory() + " holds no log of a node. If this"
+                    + " member is new, call formatIfEmpty(true) on the builder, or PaxosNode.format once; if it ran"
+                    + " before, its disk is lost or not mounted, and must not be formatted: mount it, or call"
+                    + " rejoin(true) to follow without a vote");
+        }
+    }
+
+    private static NodeStart.Intent intentOf(CheckedConfiguration configuration, boolean isFormatted) {
+        boolean joins = configuration.settings().joining();
+        if (!joins && !configuration.rejoin()) {
+            return configuration.formatIfEmpty() ? NodeStart.Intent.FOUND : NodeStart.Intent.RESTART;
+        }
+        if (isFormatted && MemberChecks.of(configuration).firstStartObstacle(joins, configuration.rejoin()) != null) {
+            return NodeStart.Intent.RESTART; // A start that checkMembers may refuse must leave the vote untouched.
+        }
+        return configuration.rejoin() ? NodeStart.Intent.REJOIN : NodeStart.Intent.JOIN;
+    }
+
+    /** Implements {@link PaxosNode#format}. */
+    public static void format(Path directory, ClusterId cluster, NodeId node) {
+        FileStorage storage = new FileStorage(directory);
+        try {
+            if (!SegmentedJournal.isFormatted(storage)) {
+                requireNoStore(directory);
+            }
+            SegmentedJournal.format(storage, cluster, node, freshIncarnation());
+        } catch (IOException failed) {
+            throw formatFailure(directory, failed);
+        }
+        logFormatted(storage, cluster, node);
+    }
+
+    private static NodeStartException formatFailure(Path directory, IOException failed) {
+        return new NodeStartException("directory " + directory + " cannot be formatted: " + messageOf(failed), failed);
+    }
+
+    /** The store may be on another disk than the log. Formatting would then hide that the log's disk is missing. */
+    private static void requireNoStore(Path directory) throws IOException {
+        if (DirectoryProbes.hasStore(directory)) {
+            throw new NodeStartException("directory " + directory + " holds a store, but no log; mount the log's disk,"
+                    + " or move the store away");
+        }
+    }
+
+    private static void logFormatted(Storage storage, ClusterId cluster, NodeId node) {
+        LoggerFactory.getLogger(PaxosNode.class).info("{}: formatted {} for cluster {}", node, storage, cluster);
+    }
+
+    private static Incarnation freshIncarnation() {
+        SecureRandom random = new SecureRandom();
+        long bits = random.nextLong();
+        while (bits == 0 || new Incarnation(bits).isWitness()) {
+            bits = random.nextLong();
+        }
+        return new Incarnation(bits);
+    }
+
+    /** Adds the exception's type where needed, because a file system's message is often only a file name. */
+    private static String messageOf(IOException failed) {
+        if (failed.getMessage() == null) {
+            return failed.getClass().getSimpleName();
+        }
+        return failed instanceof JournalException || failed.getClass() == IOException.class
+                ? failed.getMessage()
+                : failed.getClass().getSimpleName() + ": " + failed.getMessage();
+    }
+}

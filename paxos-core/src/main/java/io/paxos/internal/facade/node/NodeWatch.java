@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import static io.paxos.internal.facade.ApiAccess.api;
+
+import io.paxos.NodeFailedException;
+import io.paxos.PaxosException;
+import io.paxos.ReadResult;
+import io.paxos.Watch;
+import io.paxos.internal.node.apply.ReadTask;
+import io.paxos.internal.node.callback.WatchDelivery;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.runtime.NodeRuntime;
+import io.paxos.internal.node.runtime.report.StatusObserver;
+import io.paxos.internal.protocol.ReplicaStatus;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A watch inside a node. It repeats its query after the node has applied a slot, at most once per published status.
+ * Busy nodes therefore spend little time on it, and the watch of an idle node reacts at once. Thread-safe.
+ */
+public final class NodeWatch implements Watch, StatusObserver {
+
+    public static final int WATCHES_MAX = 1_024;
+    private static final long READ_TIMEOUT_MILLIS = 2_000;
+
+    private final NodeRuntime runtime;
+    private final OutcomeMapper outcomeMapper;
+    private final Supplier<byte[]> query;
+    private final WatchDelivery<ReadResult<byte[]>> delivery;
+
+    /** Whether the state may have changed since the last read began. */
+    private volatile boolean stale = true;
+
+    private final Queue<Runnable> cleanups = new ConcurrentLinkedQueue<>();
+
+    private volatile boolean answered;
+    private volatile boolean knowsLeader;
+
+    // Guarded by this object's monitor.
+    private boolean reading;
+    private boolean paused;
+
+    NodeWatch(
+            NodeRuntime runtime,
+            OutcomeMapper outcomeMapper,
+            Supplier<byte[]> query,
+            Consumer<ReadResult<byte[]>> listener) {
+        this.runtime = runtime;
+        this.outcomeMapper = outcomeMapper;
+        this.query = query;
+        this.delivery = new WatchDelivery<>(ReadResult::value, listener, this::unregister);
+    }
+
+    /** @param capacity the node's free places for watches */
+    Watch start(Semaphore capacity) {
+        if (!capacity.tryAcquire()) {
+            delivery.end(api().overloaded("this node has its maximum of " + WATCHES_MAX + " watches"));
+            return this;
+        }
+        knowsLeader = !runtime.status().replica().leader().isNone();
+        cleanups.add(capacity::release);
+        cleanups.add(runtime.clients().watchApplied(slot -> onApplied()));
+        cleanups.add(runtime.observeStatus(this));
+        if (delivery.isClosed()) { // The node has stopped meanwhile.
+            unregister();
+        }
+        readIfDue();
+        return this;
+    }
+
+    private void unregister() {
+        for (Runnable cleanup = cleanups.poll(); cleanup != null; cleanup = cleanups.poll()) {
+            cleanup.run();
+        }
+    }
+
+    private void onApplied() {
+        if (!stale) {
+            stale = true;
+            readIfDue();
+        }
+    }
+
+    @Override
+    public void onStatus(DriverStatus status) {
+        knowsLeader = !status.replica().leader().isNone();
+        if (status.replica().role() == ReplicaStatus.Role.REMOVED) {
+            end(api().closed("this node was removed from the cluster", true));
+            return;
+        }
+        synchronized (this) {
+            paused = false;
+        }
+        readIfDue();
+    }
+
+    @Override
+    public void onStop() {
+        PaxosException reason = OutcomeMapper.stopExceptionOf(Objects.requireNonNull(runtime.stopOutcome()));
+        end(reason instanceof NodeFailedException ? reason : null);
+    }
+
+    private void readIfDue() {
+        synchronized (this) {
+            if (!stale || reading || paused) {
+                return;
+            }
+            stale = false;
+            reading = true;
+            paused = true;
+        }
+        LocalRead<byte[]> read = new LocalRead<>(query, outcomeMapper);
+        var unused = read.future().whenComplete(this::onRead);
+        ReadTask.Kind kind = answered ? ReadTask.Kind.LOCAL : ReadTask.Kind.LINEARIZABLE;
+        runtime.read(new ReadTask(kind, 0, 0, READ_TIMEOUT_MILLIS, read), false);
+    }
+
+    /** Runs on a thread of the node, so the application's code must run elsewhere. */
+    private void onRead(@Nullable ReadResult<byte[]> result, @Nullable Throwable failure) {
+        if (result != null) {
+            answered = true;
+            if (delivery.offer(result)) {
+                runtime.runCallback(delivery::deliver);
+            }
+        } else if (failure instanceof PaxosException) {
+            stale = true; // The next status repeats the read, unless the node has stopped.
+        } else {
+            end(failure);
+            return;
+        }
+        synchronized (this) {
+            reading = false;
+        }
+    }
+
+    private void end(@Nullable Throwable failure) {
+        runtime.runCallback(() -> delivery.end(failure));
+    }
+
+    @Override
+    public boolean isConnected() {
+        return answered && knowsLeader && !delivery.isClosed();
+    }
+
+    @Override
+    public CompletableFuture<Void> ended() {
+        return delivery.ended();
+    }
+
+    @Override
+    public void close() {
+        delivery.end(null);
+    }
+}

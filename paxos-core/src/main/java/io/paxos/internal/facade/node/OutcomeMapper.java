@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import static io.paxos.internal.facade.ApiAccess.api;
+
+import io.paxos.KeyMovedException;
+import io.paxos.NodeFailedException;
+import io.paxos.NodeHealth;
+import io.paxos.Outcome;
+import io.paxos.Outcome.Reason;
+import io.paxos.PaxosException;
+import io.paxos.ReadAtTimeException;
+import io.paxos.UnknownOutcomeException;
+import io.paxos.internal.facade.PublicOutcomes;
+import io.paxos.internal.node.apply.ReadFailure;
+import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.model.SessionId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Converts internal outcomes to public outcomes and exceptions. The message of a timeout also lists the problems that
+ * {@link NodeHealth} reports, because they are the likely cause.
+ */
+public final class OutcomeMapper {
+    /** See {@link UnknownOutcomeException#sequence}. */
+    public static final long SEQUENCE_UNKNOWN = 0;
+
+    private final Supplier<NodeHealth> health;
+
+    public OutcomeMapper(Supplier<NodeHealth> health) {
+        this.health = health;
+    }
+
+    /** Completes the future of a command that the node accepted. */
+    void complete(CompletableFuture<byte[]> future, CommandOutcome outcome) {
+        if (outcome instanceof CommandOutcome.Applied applied) {
+            future.complete(applied.result().clone()); // The session table keeps the original.
+        } else {
+            future.completeExceptionally(exceptionOf(outcome, true));
+        }
+    }
+
+    /**
+     * Returns the exception for an outcome other than {@link CommandOutcome.Applied}.
+     *
+     * @param accepted whether the node had accepted the command
+     */
+    public PaxosException exceptionOf(CommandOutcome outcome, boolean accepted) {
+        if (outcome instanceof CommandOutcome.Refused refused) {
+            CommandOutcome.Move move = refused.move();
+            if (move != null) {
+                return new KeyMovedException(refused.detail(), move.range().isChanging());
+            }
+            return switch (refused.reason()) {
+                case NO_LEADER -> api().noLeader(detailOf(refused));
+                case OVERLOADED -> api().overloaded(detailOf(refused));
+                case CLOSED -> api().closed(detailOf(refused));
+                case INVALID -> api().invalid(detailOf(refused));
+                case TOO_LARGE, SESSION_EXPIRED, LOST ->
+                    throw new IllegalStateException("a node's session cannot refuse a submission with " + refused);
+            };
+        }
+        if (outcome instanceof CommandOutcome.ResultGone gone) {
+            return gone.earlyEnd() == null ? api().resultGone() : exceptionOf(gone.earlyEnd());
+        }
+        if (outcome instanceof CommandOutcome.Unknown unknown) {
+            String message = "the command was sent as " + unknown.session() + ", boot " + unknown.boot() + ", sequence "
+                    + unknown.sequence() + ", and " + unknown.detail();
+            return api().unknownOutcome(
+                            unknown.isNodeTimeout() ? withHealth(message) : message,
+                            unknown.session(),
+                            unknown.boot(),
+                            unknown.sequence());
+        }
+        if (outcome instanceof CommandOutcome.Failed failed) {
+            return failureOf(failed, accepted);
+        }
+        throw new IllegalStateException("the outcome " + outcome + " has no exception");
+    }
+
+    /**
+     * Returns the public form of an outcome.
+     *
+     * @param accepted whether the node had accepted the command
+     */
+    public Outcome outcomeOf(CommandOutcome outcome, boolean accepted) {
+        if (outcome instanceof CommandOutcome.Applied applied) {
+            return new Outcome.Done(applied.result().clone(), applied.position());
+        }
+        if (outcome instanceof CommandOutcome.ResultGone) {
+            return PublicOutcomes.of(outcome, null);
+        }
+        if (outcome instanceof CommandOutcome.Refused refused) {
+            return PublicOutcomes.of(outcome, detailOf(refused));
+        }
+        PaxosException exception = exceptionOf(outcome, accepted);
+        String detail = String.valueOf(exception.getMessage());
+        return exception.mayHaveBeenApplied()
+                ? PublicOutcomes.of(outcome, detail)
+                : new Outcome.Refused(Reason.FAILED, detail);
+    }
+
+    private static PaxosException exceptionOf(CommandOutcome.EarlyEnd end) {
+        return end.isUndone()
+                ? api().tooLarge(end.detail())
+                : api().unknownOutcome(end.detail(), SessionId.NONE, 0, SEQUENCE_UNKNOWN);
+    }
+
+    private String detailOf(CommandOutcome.Refused refused) {
+        return refused.reason() == CommandOutcome.Reason.NO_LEADER ? withHealth(refused.detail()) : refused.detail();
+    }
+
+    /** Returns the message for a failed read. */
+    String detailOf(ReadFailure failure) {
+        return switch (failure.kind()) {
+            case NO_LEADER, TIMED_OUT -> withHealth(failure.detail());
+            case OVERLOADED, CLOSED, FAILED, TIME_PASSED, LOCKED_AT_TIME, NO_COMMIT_TIME -> failure.detail();
+        };
+    }
+
+    /** Appends the node's current problems to a message. */
+    String withHealth(String message) {
+        List<String> reasons = health.get().reasons();
+        return reasons.isEmpty() ? message : message + ": " + String.join("; ", reasons);
+    }
+
+    /** Returns the exception that describes a stopped node without reference to a command. */
+    static PaxosException stopExceptionOf(CommandOutcome stopOutcome) {
+        return stopOutcome instanceof CommandOutcome.Failed failed
+                ? failureOf(failed, false)
+                : api().closed("the node was closed");
+    }
+
+    private static NodeFailedException failureOf(CommandOutcome.Failed failed, boolean accepted) {
+        return api().failed("the node stopped permanently: " + failed.reason(), failed.cause(), accepted);
+    }
+
+    PaxosException exceptionOf(ReadFailure failure) {
+        String detail = detailOf(failure);
+        return switch (failure.kind()) {
+            case NO_LEADER -> api().noLeader(detail);
+            case TIMED_OUT -> api().readTimedOut(detail);
+            case OVERLOADED -> api().overloaded(detail);
+            case CLOSED -> api().closed(detail);
+            case FAILED -> api().failed(detail, failure.cause(), false);
+            case TIME_PASSED, LOCKED_AT_TIME, NO_COMMIT_TIME ->
+                new ReadAtTimeException(LocalRead.refusalOf(failure), detail);
+        };
+    }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import io.paxos.LogPage;
+import io.paxos.LogReader;
+import io.paxos.model.Position;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** The steps of a read that a node's {@link LogReader} and a host's have in common. */
+public final class PageReads {
+
+    private static final Duration WAIT_MAX = Duration.ofDays(1);
+
+    private PageReads() {}
+
+    /** Checks the arguments of {@link LogReader#read}. */
+    public static void requireValid(Position from, Duration wait) {
+        Objects.requireNonNull(from, "from");
+        if (wait.isNegative() || wait.compareTo(WAIT_MAX) > 0) {
+            throw new IllegalArgumentException("wait: " + wait + " is outside the allowed range PT0S.." + WAIT_MAX);
+        }
+    }
+
+    /** Waits for the page. An interrupt ends the read. */
+    public static LogPage await(CompletableFuture<LogPage> page) throws InterruptedException {
+        try {
+            return LocalNode.await(page);
+        } finally {
+            page.cancel(false);
+        }
+    }
+}

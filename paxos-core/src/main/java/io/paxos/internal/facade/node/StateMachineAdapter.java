@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.node;
+
+import io.paxos.DiskStateMachine;
+import io.paxos.HistoricStateMachine;
+import io.paxos.KeyedStateMachine;
+import io.paxos.NodeStartException;
+import io.paxos.PaxosNode;
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.TransactionalStateMachine;
+import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.base.EventOverflow;
+import io.paxos.internal.base.health.MonitoredTask;
+import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.node.apply.Application;
+import io.paxos.internal.node.apply.CapturedState;
+import io.paxos.internal.node.apply.EventOverflowException;
+import io.paxos.model.Entry;
+import io.paxos.model.HashSlotRange;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Adapts the application's {@link StateMachine} to the driver. */
+public sealed class StateMachineAdapter implements Application permits DiskMachineAdapter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
+
+    private final StateMachine machine;
+    private volatile TaskHealth tasks = new TaskHealth(() -> 0); // Until reportTo, no node reads it.
+    private long digestFailures;
+    private long eventOverflows;
+
+    /** @param directory the node's directory */
+    public static StateMachineAdapter of(StateMachine machine, Path directory) {
+        return machine instanceof DiskStateMachine onDisk
+                ? new DiskMachineAdapter(onDisk, DirectoryProbes.storesIn(directory))
+                : new StateMachineAdapter(machine);
+    }
+
+    StateMachineAdapter(StateMachine machine) {
+        this.machine = machine;
+    }
+
+    /** Sets where the failures that the node survives are reported. */
+    void reportTo(TaskHealth ofNode) {
+        tasks = ofNode;
+    }
+
+    @Override
+    public byte[] apply(Entry entry) {
+        try {
+            return machine.apply(entry);
+        } catch (RuntimeException thrown) {
+            EmittedEvents.LimitException limit = EmittedEvents.LimitException.causing(thrown);
+            EventOverflow overflow = limit == null ? null : limit.endIn(machine);
+            if (overflow == null) {
+                throw thrown;
+            }
+            throw endWithoutResult(entry, overflow, thrown);
+        }
+    }
+
+    /** Clients can cause oversized events. So passing the exception on would let one command stop the whole cluster. */
+    private EventOverflowException endWithoutResult(Entry entry, EventOverflow overflow, Throwable cause) {
+        if (overflow != EventOverflow.INCOMPLETE) {
+            entry.events().clear();
+        }
+        if (Long.bitCount(++eventOverflows) == 1) {
+            LOG.warn(
+                    "the command at position {} has no result ({} so far): {}",
+                    entry.position(),
+                    eventOverflows,
+                    overflow.describe(),
+                    cause);
+        }
+        return new EventOverflowException(overflow);
+    }
+
+    @Override
+    public boolean appliesQuickly() {
+        return machine.appliesQuickly();
+    }
+
+    @Override
+    public void validate(byte[] command) {
+        machine.validate(command);
+    }
+
+    @Override
+    public boolean isKeyed() {
+        return machine instanceof KeyedStateMachine;
+    }
+
+    @Override
+    public List<byte[]> keys(byte[] command) {
+        return MachineKeys.of(machine, command);
+    }
+
+    @Override
+    public boolean isTransactional() {
+        return machine instanceof TransactionalStateMachine transactional && transactional.isTransactional();
+    }
+
+    @Override
+    public Optional<String> check(List<byte[]> commands) {
+        return machine instanceof TransactionalStateMachine transactional && transactional.isTransactional()
+                ? Objects.requireNonNull(transactional.check(commands), "check() returned null")
+                : Optional.empty();
+    }
+
+    @Override
+    public long historyMicros() {
+        return machine instanceof HistoricStateMachine historic
+                ? Math.max(0, TimeUnit.MICROSECONDS.convert(historic.history()))
+                : 0;
+    }
+
+    @Override
+    public Consumer<Runnable> keep() {
+        return ((HistoricStateMachine) machine).keep()::read;
+    }
+
+    @Override
+    public void retain(HashSlotRange range) {
+        ((KeyedStateMachine) machine).retain(range);
+    }
+
+    @Override
+    public int release() {
+        int release = machine.release();
+        if (release < 0) {
+            throw new NodeStartException("the state machine's release() returned " + release + "; use 0 or more");
+        }
+        return release;
+    }
+
+    /**
+     * Returns the digest, or empty if the state machine throws. All members compute a digest at the same slot, so
+     * passing the exception on would stop the whole cluster.
+     */
+    @Override
+    public OptionalLong digest() {
+        try {
+            OptionalLong digest = Objects.requireNonNull(machine.digest(), "digest() returned null");
+            tasks.onSuccess(MonitoredTask.DIGEST);
+            return digest;
+        } catch (Exception | AssertionError | LinkageError | StackOverflowError thrown) {
+            digestFailures++;
+            tasks.onFailure(MonitoredTask.DIGEST, thrown);
+            if (Long.bitCount(digestFailures) == 1) { // logs failures 1, 2, 4, 8 and so on
+                LOG.warn(
+                        "{}.digest() failed (failure {}). The node continues without comparing this digest",
+                        machine.getClass().getName(),
+                        digestFailures,
+                        thrown);
+            }
+            return OptionalLong.empty();
+        }
+    }
+
+    @Override
+    public CapturedState capture() {
+        Snapshot snapshot = machine.snapshot();
+        if (snapshot == null) {
+            throw new IllegalStateException("the state machine's snapshot() returned null");
+        }
+        return new Capture(snapshot, tasks);
+    }
+
+    @Override
+    public void restore(DataInput in) throws IOException {
+        machine.restore(in);
+    }
+
+    @Override
+    public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+        return Objects.requireNonNull(machine.prepareRestore(in), "prepareRestore() returned null");
+    }
+
+    private record Capture(Snapshot snapshot, TaskHealth tasks) implements CapturedState {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            snapshot.writeTo(out);
+        }
+
+        @Override
+        public void release() {
+            try {
+                snapshot.releaseCapture();
+                tasks.onSuccess(MonitoredTask.CAPTURE_RELEASE);
+            } catch (Exception | AssertionError | LinkageError | StackOverflowError thrown) {
+                tasks.onFailure(MonitoredTask.CAPTURE_RELEASE, thrown);
+                LOG.warn(
+                        "{}.releaseCapture() failed. The node continues",
+                        snapshot.getClass().getName(),
+                        thrown);
+            }
+        }
+    }
+}

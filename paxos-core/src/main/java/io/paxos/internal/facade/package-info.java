@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Joins the API to the layers below: it checks arguments, creates futures, turns outcomes into exceptions, and judges
+ * health. It is the only layer that may use {@code io.paxos}. {@code ApiAccess} reaches the hidden members of those
+ * types.
+ *
+ * <p>What must never happen: a decision of the protocol is made here, because the simulator does not run this layer.
+ */
+@NullMarked
+package io.paxos.internal.facade;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,359 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.routed;
+
+import static io.paxos.internal.facade.ApiAccess.api;
+
+import io.paxos.CommandToken;
+import io.paxos.OtherLogException;
+import io.paxos.PaxosException;
+import io.paxos.ReadLevel;
+import io.paxos.ReplicatedGroups;
+import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.facade.TransactionBuilder;
+import io.paxos.internal.facade.host.GroupSplits;
+import io.paxos.internal.facade.host.HostConfiguration;
+import io.paxos.internal.facade.host.HostRuntime;
+import io.paxos.internal.facade.node.NodeWatch;
+import io.paxos.internal.group.sender.TransactionPort;
+import io.paxos.internal.group.sender.TransactionRun;
+import io.paxos.internal.host.agent.HostedNode;
+import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.placement.PlacementSettings;
+import io.paxos.internal.host.relay.Relay;
+import io.paxos.internal.host.relay.RelayCall;
+import io.paxos.internal.host.relay.ReplicaCall;
+import io.paxos.internal.host.runtime.RelayThread;
+import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.client.OutcomeQuery;
+import io.paxos.internal.node.client.PendingCommand;
+import io.paxos.internal.node.driver.command.SubmissionLimiter;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.transaction.TransactionOutcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Gives the {@link Relay} of a host its thread, its limits, and the executor of its futures. Thread-safe. */
+public final class HostRelay implements RelayThread.Work, TransactionBuilder.Runner {
+
+    /** Maximum number of open reads of all groups together. */
+    private static final int CALLS_MAX = 65_536;
+
+    final HostRuntime<?> host;
+    final Semaphore watchCapacity = new Semaphore(NodeWatch.WATCHES_MAX);
+
+    private final RelayThread thread;
+    private final CallbackDispatcher callbacks;
+    private final Map<Integer, RelayedLog> logs = new ConcurrentHashMap<>();
+    private final SubmissionLimiter allCommands;
+    private final SubmissionLimiter allCalls;
+    private final SubmissionLimiter transactions;
+    private final TimedOutCommands timedOut;
+    private final AtomicLong lastCallId = new AtomicLong();
+
+    /** The completions of the current run. Only the relay's inputs and runs use this list. */
+    private List<Runnable> completions = new ArrayList<>();
+
+    /** The latest time that the relay has seen. It is used like {@link #completions}. */
+    private long runMillis = Long.MIN_VALUE;
+
+    public HostRelay(HostRuntime<?> host, HostConfiguration<?> configuration) {
+        this.host = host;
+        this.thread = new RelayThread(configuration.node().toString(), this);
+        this.callbacks = new CallbackDispatcher(
+                "paxos-" + configuration.node() + "-relay", configuration.relayExecutor(), this::onFailure);
+        this.allCommands = new SubmissionLimiter(Integer.MAX_VALUE, configuration.backlogBytesMax());
+        this.allCalls = new SubmissionLimiter(CALLS_MAX, configuration.backlogBytesMax());
+        this.transactions = new SubmissionLimiter(CALLS_MAX, configuration.backlogBytesMax());
+        this.timedOut = new TimedOutCommands(
+                allCommands, (group, query) -> execute(() -> host.core.relay().query(group, query)));
+    }
+
+    public RelayedLog log(int group) {
+        RelayedLog known = logs.get(group);
+        if (known != null) {
+            return known;
+        }
+        AllowedRange.require("group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
+        return logs.computeIfAbsent(group, number -> new RelayedLog(this, number));
+    }
+
+    /** See {@link ReplicatedGroups#groupNumbers}. */
+    public CompletableFuture<List<Integer>> groupNumbers() {
+        return listGroups(roots -> List.copyOf(roots.keySet()));
+    }
+
+    /** @param answer gets the root of each group, in ascending order of the groups */
+    public <T> CompletableFuture<T> listGroups(Function<Map<Integer, Integer>, T> answer) {
+        CompletableFuture<T> numbers = new CompletableFuture<>(); // A derived future would wrap failures.
+        var unused = host.placementNode
+                .read(ReadLevel.LINEARIZABLE, host::placement)
+                .whenComplete((read, thrown) -> {
+                    if (thrown != null) {
+                        numbers.completeExceptionally(thrown);
+                    } else if (read.value().settings() == null) {
+                        numbers.completeExceptionally(api().noLeader("the cluster has not planned its groups yet"));
+                    } else {
+                        Map<Integer, Integer> roots = new TreeMap<>();
+                        read.value().groups().values().stream()
+                                .filter(group -> !group.isUnborn())
+                                .map(GroupRecord::number)
+                                .forEach(group -> roots.put(group, GroupSplits.rootOf(group, read.value())));
+                        numbers.complete(answer.apply(roots));
+                    }
+                });
+        return numbers;
+    }
+
+    public void execute(Runnable input) {
+        thread.execute(input);
+    }
+
+    public void runCallback(Runnable callback) {
+        callbacks.execute(callback);
+    }
+
+    // ---- commands ----
+
+    /**
+     * Submits a command, and passes its outcome to the completion on the executor. The array must not change.
+     *
+     * @param hashSlot the command follows this hash slot through splits; -1 if it must stay in the group
+     */
+    void submit(
+            int group,
+            int hashSlot,
+            SubmissionLimiter ofGroup,
+            byte[] command,
+            long timeoutMillis,
+            Consumer<CommandOutcome> completion) {
+        if (!reserve(ofGroup, allCommands, command.length)) {
+            completion.accept(
+                    new CommandOutcome.Refused(CommandOutcome.Reason.OVERLOADED, overloadOf("commands", group)));
+            return;
+        }
+        long nowMillis = RelayThread.nowMillis();
+        var pending = new PendingCommand(command, nowMillis + timeoutMillis, outcome -> {
+            if (outcome instanceof CommandOutcome.Unknown unknown) {
+                timedOut.add(group, unknown, command.length);
+            }
+            completions.add(() -> {
+                ofGroup.release(command.length);
+                if (!(outcome instanceof CommandOutcome.Unknown)) {
+                    allCommands.release(command.length);
+                }
+                completion.accept(outcome);
+            });
+        });
+        Runnable input = hashSlot < 0
+                ? () -> host.core.relay().submit(group, pending, advanceTo(nowMillis))
+                : () -> host.core.relay().submitToOwner(hashSlot, pending, advanceTo(nowMillis));
+        if (allCommands.commands() == 1) {
+            thread.executeAndRun(input);
+        } else {
+            thread.execute(input); // The relay's thread collects the commands of a busy host into batches.
+        }
+    }
+
+    private static String overloadOf(String requests, int group) {
+        return "too many " + requests + " or callbacks of this host are in progress, for group " + group
+                + " or for all groups; try again later";
+    }
+
+    /** While all threads for callbacks are blocked, a new request could be what one of them waits for. */
+    private boolean reserve(SubmissionLimiter ofGroup, SubmissionLimiter ofHost, int bytes) {
+        if (callbacks.isSaturated() || !ofGroup.tryReserve(bytes)) {
+            return false;
+        }
+        if (!ofHost.tryReserve(bytes)) {
+            ofGroup.release(bytes);
+            return false;
+        }
+        return true;
+    }
+
+    /** Returns the commands in flight, including those that have timed out and may still take effect. */
+    public int openCommands() {
+        return allCommands.commands();
+    }
+
+    public int openCalls() {
+        return allCalls.commands();
+    }
+
+    void ask(int group, CommandToken token, long timeoutMillis, Consumer<CommandOutcome> completion) {
+        var query = new OutcomeQuery(
+                token.session(),
+                token.boot(),
+                token.sequence(),
+                RelayThread.nowMillis() + timeoutMillis,
+                outcome -> completions.add(() -> completion.accept(outcome)));
+        if (callbacks.isSaturated()) {
+            completion.accept(new CommandOutcome.Unknown(
+                    token.session(), token.boot(), token.sequence(), overloadOf("reads", group), false));
+        } else {
+            execute(() -> host.core.relay().query(group, query));
+        }
+    }
+
+    // ---- transactions ----
+
+    @Override
+    public List<byte[]> keysOf(byte[] command) {
+        return host.relayMachineOf(1).keysOf(command);
+    }
+
+    @Override
+    public Duration defaultTimeout() {
+        return host.configuration.submitTimeout();
+    }
+
+    @Override
+    public TransactionPort port() {
+        return host.core.relay().exchange().transactions();
+    }
+
+    @Override
+    public boolean start(TransactionRun run, int bytes, long timeoutMillis, Consumer<TransactionOutcome> completion) {
+        if (!reserve(transactions, allCommands, bytes)) {
+            return false;
+        }
+        executeInExchange(() -> run.start(
+                timeoutMillis,
+                outcome -> completions.add(() -> {
+                    transactions.release(bytes);
+                    allCommands.release(bytes);
+                    completion.accept(outcome);
+                })));
+        return true;
+    }
+
+    /** Runs the action where it may use the host's {@link RelayedExchange}. */
+    public void executeInExchange(Runnable action) {
+        thread.executeAndRun(() -> host.core.relay().exchange().execute(action));
+    }
+
+    // ---- calls ----
+
+    /**
+     * Where a call goes.
+     *
+     * @param founding see {@link RelayCall#founding}
+     * @param host see {@link RelayCall#host}
+     * @param limiter the limit of the group's open calls
+     */
+    record Destination(int group, FoundingId founding, NodeId host, SubmissionLimiter limiter) {}
+
+    /** Returns the decoded answer, or a {@link PaxosException}. Cancelling the future ends the call. */
+    <T> CompletableFuture<T> call(Destination to, ReplicaCall<T> call, long timeoutMillis) {
+        byte[] request = call.request();
+        if (!reserve(to.limiter, allCalls, request.length)) {
+            return CompletableFuture.failedFuture(api().overloaded(overloadOf("reads", to.group)));
+        }
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        AtomicBoolean isOpen = new AtomicBoolean(true);
+        long nowMillis = RelayThread.nowMillis();
+        var relayed = new RelayCall(
+                lastCallId.incrementAndGet(),
+                to.group,
+                to.founding,
+                to.host,
+                request,
+                call.waitMillis(),
+                nowMillis + call.waitMillis() + timeoutMillis,
+                result -> completions.add(() -> {
+                    if (isOpen.getAndSet(false)) {
+                        releaseCall(to, request);
+                        complete(answer, call, to, result);
+                    }
+                }));
+        execute(() -> host.core.relay().call(relayed, advanceTo(nowMillis)));
+        var unused = answer.whenComplete((value, thrown) -> {
+            if (isOpen.getAndSet(false)) {
+                releaseCall(to, request);
+                execute(() -> host.core.relay().cancel(relayed));
+            }
+        });
+        return answer;
+    }
+
+    private void releaseCall(Destination to, byte[] request) {
+        to.limiter.release(request.length);
+        allCalls.release(request.length);
+    }
+
+    private <T> void complete(
+            CompletableFuture<T> answer, ReplicaCall<T> call, Destination to, RelayCall.Result result) {
+        if (result instanceof RelayCall.Answered answered) {
+            try {
+                answer.complete(call.decode(answered, CallValues::exceptionOf));
+            } catch (RuntimeException refusal) {
+                answer.completeExceptionally(refusal);
+            }
+        } else if (result instanceof RelayCall.Unanswered unanswered) {
+            answer.completeExceptionally(api().readTimedOut(unanswered.reason()));
+        } else if (result instanceof RelayCall.OtherLog other) {
+            answer.completeExceptionally(new OtherLogException(to.founding, other.actual()));
+        } else if (result instanceof RelayCall.NoGroup none) {
+            answer.completeExceptionally(api().readRefused(none.reason()));
+        } else {
+            answer.completeExceptionally(stopException());
+        }
+    }
+
+    /** Returns why the host has stopped. */
+    PaxosException stopException() {
+        HostedNode.Failure failure = host.core.failure();
+        return failure == null
+                ? api().closed("the host was closed")
+                : api().failed(failure.reason(), failure.cause(), false);
+    }
+
+    // ---- the relay's thread ----
+
+    /** Returns the time for the relay, which must never decrease. A caller's own time can be older. */
+    private long advanceTo(long callerMillis) {
+        runMillis = Math.max(runMillis, callerMillis);
+        return runMillis;
+    }
+
+    @Override
+    public long run(long nowMillis) {
+        long dueMillis = host.core.relay().run(advanceTo(nowMillis));
+        if (!completions.isEmpty()) {
+            List<Runnable> due = completions;
+            completions = new ArrayList<>(due.size());
+            callbacks.executeAll(due);
+        }
+        return dueMillis;
+    }
+
+    @Override
+    public void close() {
+        host.core.relay().close();
+        run(RelayThread.nowMillis());
+        logs.values().forEach(RelayedLog::onHostEnded);
+        callbacks.close();
+    }
+
+    @Override
+    public void onFailure(Throwable thrown) {
+        host.core.onFailure(thrown);
+    }
+
+    /** Ends all requests, without waiting. */
+    public void requestClose() {
+        thread.close();
+    }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.routed;
+
+import io.paxos.internal.base.admission.Objection;
+import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.group.exchange.Exchange;
+import io.paxos.internal.host.relay.CallServer;
+import io.paxos.internal.host.relay.CheckExecutor;
+import io.paxos.internal.host.relay.RelayTarget;
+import io.paxos.internal.node.client.ClientSession;
+import io.paxos.internal.node.runtime.request.ClientSessions;
+import io.paxos.model.Ballot;
+import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Lets the relays of all hosts use one replica of this host. */
+public record NodeRelayTarget(LocalNode node, CheckExecutor checks) implements RelayTarget {
+
+    private ClientSessions sessions() {
+        return node.runtime().clients();
+    }
+
+    @Override
+    public FoundingId founding() {
+        return node.gateway.founding();
+    }
+
+    @Override
+    public int commandBytesMax() {
+        return node.configuration().commandBytesMax();
+    }
+
+    @Override
+    public Exchange exchange() {
+        return node.rules().exchange();
+    }
+
+    @Override
+    public boolean followsOther() {
+        Ballot leader = node.runtime().status().replica().leader();
+        return !leader.isNone()
+                && !leader.owner().node().equals(node.configuration().node());
+    }
+
+    @Override
+    public int release() {
+        return sessions().release();
+    }
+
+    @Override
+    public long agreedTimeMillis() {
+        return sessions().agreedTimeMillis();
+    }
+
+    @Override
+    public void attach(SessionId session, SessionReceiver receiver) {
+        sessions().attach(session, ClientSession.BOOT, receiver);
+    }
+
+    @Override
+    public void detach(SessionId session, SessionReceiver receiver) {
+        sessions().detach(session, receiver);
+    }
+
+    @Override
+    public @Nullable Objection validate(byte[] command) {
+        return node.validator.check(command).objection();
+    }
+
+    @Override
+    public @Nullable Objection objectionToRelease(int required) {
+        return node.validator.releases().objectionTo(required);
+    }
+
+    @Override
+    public boolean isOutdated() {
+        return node.validator.releases().hasLaterThan(release());
+    }
+
+    @Override
+    public boolean isWitnessFull() {
+        return node.runtime().isWitnessFull();
+    }
+
+    @Override
+    public boolean submit(List<Command> commands) {
+        return sessions().submit(commands);
+    }
+
+    @Override
+    public Runnable watchLeader(Runnable watcher) {
+        return sessions().watchLeader(leader -> {
+            if (!leader.isNone()) {
+                watcher.run();
+            }
+        });
+    }
+
+    @Override
+    public Runnable call(byte[] request, long timeoutMillis, Reply reply) {
+        return CallServer.serve(new NodeCallPort(node), request, timeoutMillis, reply);
+    }
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade.routed;
+
+import static io.paxos.internal.facade.ApiAccess.api;
+
+import io.paxos.LogReader;
+import io.paxos.NodeClosedException;
+import io.paxos.ReadLevel;
+import io.paxos.ReadResult;
+import io.paxos.Watch;
+import io.paxos.internal.facade.node.NodeWatch;
+import io.paxos.internal.host.relay.ReplicaCall;
+import io.paxos.internal.node.callback.WatchDelivery;
+import io.paxos.internal.node.runtime.request.RetryTimer;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Watches a query through the relay. After each answer, it asks a replica to wait for a different one. */
+final class RelayedWatch implements Watch {
+
+    /** Each wait begins with a linearizable read, which wakes a sleeping group. */
+    private static final long WAIT_MILLIS = 20_000;
+
+    private static final long RETRY_MILLIS = 100;
+
+    /**
+     * What a watch observes.
+     *
+     * @param log returns the log that has the query's keys now
+     * @param follows whether the watch continues after this refusal, because the keys have moved
+     */
+    record Target(Supplier<RelayedLog> log, Predicate<Throwable> follows) {}
+
+    private final Target target;
+    private final Semaphore capacity;
+    private final byte[] query;
+    private final WatchDelivery<ReadResult<byte[]>> delivery;
+    private final AtomicBoolean hasCapacity = new AtomicBoolean();
+    private volatile @Nullable CompletableFuture<?> openCall;
+    private volatile boolean isConnected;
+
+    RelayedWatch(Target target, Semaphore capacity, byte[] query, Consumer<ReadResult<byte[]>> listener) {
+        this.target = target;
+        this.capacity = capacity;
+        this.query = query;
+        this.delivery = new WatchDelivery<>(ReadResult::value, listener, this::release);
+    }
+
+    Watch start() {
+        if (capacity.tryAcquire()) {
+            hasCapacity.set(true);
+            call(null);
+        } else {
+            delivery.end(api().overloaded("this host has its maximum of " + NodeWatch.WATCHES_MAX + " watches"));
+        }
+        return this;
+    }
+
+    /** @param known the latest answer, or null to ask for the current one */
+    private void call(byte @Nullable [] known) {
+        if (delivery.isClosed()) {
+            return;
+        }
+        ReplicaCall<ReplicaCall.QueryAnswer> call = known == null
+                ? ReplicaCall.query(CallValues.toCall(ReadLevel.LINEARIZABLE), query)
+                : ReplicaCall.awaitChange(query, known, WAIT_MILLIS);
+        RelayedLog log = target.log.get();
+        CompletableFuture<ReadResult<byte[]>> answer =
+                log.call(FoundingId.NONE, NodeId.NONE, call.map(CallValues::resultOf), log.defaultTimeout);
+        openCall = answer;
+        var unused = answer.whenComplete(this::onAnswer);
+        if (delivery.isClosed()) { // A concurrent close may have missed this call.
+            answer.cancel(false);
+        }
+    }
+
+    private void onAnswer(@Nullable ReadResult<byte[]> result, @Nullable Throwable thrown) {
+        isConnected = result != null;
+        if (result != null) {
+            byte[] known = result.value().clone(); // The listener owns the original.
+            if (delivery.offer(result)) {
+                target.log.get().runCallback(delivery::deliver);
+            }
+            call(known);
+        } else if (thrown != null && (LogReader.canRetry(thrown) || target.follows.test(thrown))) {
+            RetryTimer.schedule(RETRY_MILLIS, RetryTimer.POOL, () -> call(null));
+        } else {
+            delivery.end(thrown instanceof NodeClosedException ? null : thrown);
+        }
+    }
+
+    private void release() {
+        if (hasCapacity.getAndSet(false)) {
+            capacity.release();
+        }
+        CompletableFuture<?> call = openCall;
+        if (call != null) {
+            call.cancel(false);
+        }
+    }
+
+    @Override
+    public boolean isConnected() {
+        return isConnected && !delivery.isClosed() && target.log.get().seemsConnected();
+    }
+
+    @Override
+    public CompletableFuture<Void> ended() {
+        return delivery.ended();
+    }
+
+    @Override
+    public void close() {
+        delivery.end(null);
+    }
+}

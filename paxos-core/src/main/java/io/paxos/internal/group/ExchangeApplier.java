@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.group;
+
+import io.paxos.internal.base.EventOverflow;
+import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.group.exchange.ExchangeCommand;
+import io.paxos.internal.group.exchange.ExchangeLimits;
+import io.paxos.internal.group.exchange.ExchangeMachine;
+import io.paxos.internal.group.exchange.ExchangeTables;
+import io.paxos.internal.group.exchange.SentMessage;
+import io.paxos.internal.group.exchange.TransactionReply;
+import io.paxos.internal.node.apply.Application;
+import io.paxos.internal.node.apply.ApplyFailedException;
+import io.paxos.internal.node.apply.CurrentSlot;
+import io.paxos.internal.node.apply.EventOverflowException;
+import io.paxos.model.GroupMessage;
+import io.paxos.model.GroupName;
+import io.paxos.model.HashSlots;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the messages and transactions of a slot, and connects their tables to the state machine. */
+final class ExchangeApplier implements ExchangeMachine {
+    private final Application application;
+    private final GroupTables tables;
+    private final MachineTape tape = new MachineTape();
+    private final ExchangeLimits limits;
+
+    /** Null in a cluster with one log. */
+    private final @Nullable GroupName group;
+
+    /** Null before the first slot. */
+    private @Nullable CurrentSlot current;
+
+    // The current command.
+    private SessionId session = SessionId.NONE;
+    private Position carrier = Position.FIRST;
+    private int nextEntry;
+
+    ExchangeApplier(Application application, GroupTables tables, @Nullable GroupName group, ExchangeLimits limits) {
+        this.application = application;
+        this.tables = tables;
+        this.group = group;
+        this.limits = limits;
+    }
+
+    void beginSlot(CurrentSlot slot) {
+        current = slot;
+        byte[] replayed = slot.tape();
+        if (replayed == null) {
+            tape.beginLive(slot.hasStore());
+        } else {
+            tape.beginReplay(replayed);
+        }
+    }
+
+    CurrentSlot openSlot() {
+        return Objects.requireNonNull(current);
+    }
+
+    /** Ends a slot that was not replayed, and returns its {@link MachineTape}. */
+    byte[] takeTape() {
+        return tape.take();
+    }
+
+    /** Sets the session of the next command. */
+    void setSession(SessionId next) {
+        session = next;
+    }
+
+    /** Creates the tables at their first use. Their identity comes from the log, so every replay finds the same. */
+    private ExchangeTables tablesInUse() {
+        ExchangeTables inUse = tables.exchange;
+        if (inUse == null) {
+            inUse = new ExchangeTables(31 * (session.tag() + session.owner()) + agreedTimeMillis(), limits);
+            tables.exchange = inUse;
+        }
+        return inUse;
+    }
+
+    /** Applies a command that is next in its session, and returns its result. */
+    byte[] apply(Position position, ExchangeCommand command) {
+        carrier = position;
+        nextEntry = 0;
+        byte[] result = tablesInUse().apply(position, command, this);
+        skipUpTo(command.entries().size());
+        return result;
+    }
+
+    private void skipUpTo(int entry) {
+        for (; nextEntry < entry; nextEntry++) {
+            openSlot().onSkipped(openSlot().nextPosition());
+        }
+    }
+
+    /** Adds the messages that the command at this position has just sent to the outbox. */
+    void send(Position position, List<GroupMessage> messages) {
+        for (GroupMessage message : messages) {
+            SentMessage sent = SentMessage.of(position.index(), message, keyOwners(), application::keys);
+            tape.record(sent);
+            tablesInUse().send(slot(), sent);
+        }
+    }
+
+    private SentMessage.KeyOwners keyOwners() {
+        if (group == null || group.group() <= group.hashSlotGroups() || tables.range != null) {
+            return SentMessage.KeyOwners.INCLUDE_SENDER;
+        }
+        return group.hashSlotGroups() == 0 ? SentMessage.KeyOwners.NONE : SentMessage.KeyOwners.OTHER_GROUPS;
+    }
+
+    /** During a replay, adds the messages that the command at this position once sent. */
+    void sendRecorded(Position position) {
+        for (SentMessage sent = tape.takeSent(position.index()); sent != null; sent = tape.takeSent(position.index())) {
+            tablesInUse().send(slot(), sent);
+        }
+    }
+
+    @Override
+    public long slot() {
+        return openSlot().number();
+    }
+
+    @Override
+    public long agreedTimeMillis() {
+        return openSlot().agreedTimeMillis();
+    }
+
+    @Override
+    public @Nullable GroupRange range() {
+        return tables.range;
+    }
+
+    @Override
+    public List<Integer> hashSlotsOf(List<byte[]> commands) {
+        return tape.answer(
+                () -> findHashSlots(commands),
+                (out, hashSlots) -> out.putList(hashSlots, out::putInt),
+                in -> in.getList(in::getInt));
+    }
+
+    private List<Integer> findHashSlots(List<byte[]> commands) {
+        TreeSet<Integer> hashSlots = new TreeSet<>();
+        for (byte[] command : commands) {
+            List<byte[]> keys = application.keys(command);
+            if (keys.isEmpty()) {
+                return List.of();
+            }
+            keys.forEach(key -> hashSlots.add(HashSlots.of(key)));
+        }
+        return List.copyOf(hashSlots);
+    }
+
+    @Override
+    public @Nullable String check(List<byte[]> commands) {
+        return tape.<Optional<String>>answer(
+                        () -> callCheck(commands),
+                        (out, refusal) -> out.putOptional(refusal.orElse(null), out::putText),
+                        in -> Optional.ofNullable(in.getOptional(in::getText)))
+                .orElse(null);
+    }
+
+    private Optional<String> callCheck(List<byte[]> commands) {
+        try {
+            Optional<String> refusal = application.check(commands);
+            // The hash leaves out the replies, because a repeated one can hold the results of an earlier release.
+            openSlot().addToHash(new byte[] {(byte) (refusal.isEmpty() ? 1 : 0)});
+            return refusal.map(TransactionReply::shorten);
+        } catch (Throwable thrown) {
+            throw new ApplyFailedException(carrier, thrown);
+        }
+    }
+
+    @Override
+    public Execution apply(int entry, byte[] command, int resultBytesMax) {
+        skipUpTo(entry);
+        nextEntry++;
+        Position position = openSlot().nextPosition();
+        openSlot().onExecuted();
+        Execution execution = tape.answer(
+                () -> call(position, command, resultBytesMax),
+                (out, done) -> out.putOptional(done.result(), out::putBytes)
+                        .putOptional(done.overflow(), out::putConstant)
+                        .putBoolean(done.isRefused()),
+                in -> new Execution(
+                        in.getOptional(in::getBytes),
+                        in.getOptional(() -> in.getConstant(EventOverflow.values())),
+                        in.getBoolean()));
+        sendRecorded(position);
+        return execution;
+    }
+
+    private Execution call(Position position, byte[] command, int resultBytesMax) {
+        try {
+            byte[] result = openSlot().apply(position, session, command);
+            return new Execution(
+                    result.length <= resultBytesMax ? result : null,
+                    null,
+                    openSlot().wasRefused());
+        } catch (EventOverflowException ended) {
+            return new Execution(null, ended.overflow(), false);
+        }
+    }
+}

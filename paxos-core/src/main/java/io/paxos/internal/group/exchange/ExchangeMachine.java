@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.group.exchange;
+
+import io.paxos.internal.base.EventOverflow;
+import io.paxos.internal.base.GroupRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The state machine and the current slot, as one {@link ExchangeCommand} sees them. */
+public interface ExchangeMachine {
+    /**
+     * The end of one command.
+     *
+     * @param result null if it was too large, or if there is an overflow
+     * @param overflow null unless the library has ended the command, for example for oversized events
+     * @param isRefused whether the command has refused itself, although it had passed its check or needed none
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Execution(byte @Nullable [] result, @Nullable EventOverflow overflow, boolean isRefused) {
+        boolean isUndone() {
+            return isRefused || (overflow != null && overflow != EventOverflow.INCOMPLETE);
+        }
+    }
+
+    long slot();
+
+    long agreedTimeMillis();
+
+    /** Returns the group's hash slots, or null if it has never taken part in a split. */
+    @Nullable
+    GroupRange range();
+
+    /** Returns the distinct hash slots of the commands, in ascending order. Returns none if a command has no keys. */
+    List<Integer> hashSlotsOf(List<byte[]> commands);
+
+    /** Returns why the state machine refuses the commands, or null. */
+    @Nullable
+    String check(List<byte[]> commands);
+
+    /**
+     * Applies a command, and adds its messages to the outbox.
+     *
+     * @param entry its index in {@link ExchangeCommand#entries}; it must rise from call to call
+     */
+    Execution apply(int entry, byte[] command, int resultBytesMax);
+}

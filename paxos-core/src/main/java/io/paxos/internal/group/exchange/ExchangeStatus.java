@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.group.exchange;
+
+import io.paxos.internal.group.exchange.ExchangeCommand.Step;
+import io.paxos.model.Position;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The exchange of one replica, for operators. The parts may show different slots. Counts begin with the group's log.
+ *
+ * @param agreedTimeMillis the agreed time of the last applied slot. It is stalled while the group is idle
+ */
+public record ExchangeStatus(
+        long agreedTimeMillis, List<SlotLocks.Lock> locks, Transactions transactions, Messages messages) {
+
+    /**
+     * An open transaction that this group coordinates.
+     *
+     * @param sinceMillis the agreed time of its submission
+     * @param awaitedGroups the groups whose replies to the step are missing; 0 is this group
+     */
+    public record Coordinated(Position id, Step step, long sinceMillis, List<Integer> awaitedGroups) {}
+
+    /**
+     * The transactions that this group coordinates.
+     *
+     * @param abortedCount counts each attempt, also those that conflicted and were repeated
+     */
+    public record Transactions(List<Coordinated> open, long committedCount, long abortedCount) {}
+
+    /**
+     * The outbox.
+     *
+     * @param oldest the number of the oldest message, or null
+     * @param isHeld whether the messages wait for those that the parent sent before a split
+     * @param droppedCount the refused messages that had no command to return
+     */
+    public record Messages(
+            int count, long bytes, @Nullable Position oldest, boolean isFull, boolean isHeld, long droppedCount) {}
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host;
+
+import io.paxos.hostlog.HostLog;
+import io.paxos.internal.host.agent.HostStorage;
+import io.paxos.internal.node.work.NodeStart;
+import io.paxos.journal.Journal;
+import io.paxos.journal.JournalInspection;
+import io.paxos.journal.JournalOptions;
+import io.paxos.journal.SegmentedJournal;
+import io.paxos.journal.SharingJournals;
+import io.paxos.journal.SurvivingLog;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Founding;
+import io.paxos.model.Incarnation;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** Keeps the logs of a host's replicas. Threads may work on different replicas at once. */
+public final class HostJournals {
+    private final HostStorage storage;
+    private final JournalOptions options;
+    private final HostLog log;
+    private final SharingJournals journals;
+
+    HostJournals(HostStorage storage, JournalOptions options, HostLog log) {
+        this.storage = storage;
+        this.options = options;
+        this.log = log;
+        this.journals = new SharingJournals(log);
+    }
+
+    public HostLog log() {
+        return log;
+    }
+
+    /** Creates an empty log. */
+    public void format(NodeStart replica, Incarnation incarnation) throws IOException {
+        SegmentedJournal.format(replica.directory(), replica.cluster(), replica.node(), incarnation);
+    }
+
+    /** Reads the identity of a log, which may be open. */
+    public JournalInspection.Owner ownerOf(Storage directory) throws IOException {
+        return journals.register(directory);
+    }
+
+    /** Records a kept directory, which may still need the host log. */
+    public void registerKept(Storage directory) {
+        journals.registerIfReadable(directory);
+    }
+
+    /** Draws an incarnation that is new on this host. Never waits for the disk. */
+    public Incarnation drawIncarnation(ClusterId group, RandomGenerator random, boolean isWitness) {
+        return journals.drawIncarnation(group, random, isWitness);
+    }
+
+    /** Stores and activates the founding in a closed log that it names. */
+    public void adopt(NodeStart replica, Founding founding, long floor) throws IOException {
+        replica.adopt(founding, floor);
+    }
+
+    /** Marks a closed log, so that it gets a vote only by a membership change. */
+    public void renounceVote(NodeStart replica) throws IOException {
+        SegmentedJournal.renounceVote(replica.directory(), replica.cluster(), replica.node());
+    }
+
+    /** Recovers a log for its node, which closes it. */
+    Journal open(NodeStart replica, boolean hasStore) throws IOException {
+        return replica.open(journals, options, hasStore);
+    }
+
+    /**
+     * Ends the host's use of a log. Afterwards the directory may be kept or deleted.
+     *
+     * @throws IOException if the log is still open
+     */
+    public void release(Storage directory) throws IOException {
+        if (SurvivingLog.isInUse(directory)) {
+            throw new IOException(directory + " is still in use");
+        }
+        try {
+            journals.settle(directory);
+        } catch (IOException unusable) {
+            // Damage or a full disk must not prevent a deletion. The host log keeps the entries for a kept directory.
+        }
+    }
+
+    /**
+     * Settles the replicas that have failed or never started, and closes the host log. Call it on the log's writer,
+     * after all replicas have closed.
+     *
+     * @return why directories still need the host log
+     */
+    public List<String> close() throws IOException {
+        return HostLogSettlement.settleAndClose(storage, log, log.mayBeNeeded() ? storage.list() : List.of());
+    }
+}

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host;
+
+import io.paxos.internal.node.work.NodeLoad;
+import io.paxos.internal.node.work.NodeTicks;
+import io.paxos.internal.node.work.SharedLimits;
+import io.paxos.internal.node.work.StateWrite;
+import io.paxos.internal.node.work.VolumeShare;
+import io.paxos.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The limits for all replicas of a host together: queued bytes, writes of states, restores during a transfer, log
+ * lines and the volume.
+ *
+ * <p>Above the limit of queued bytes, a replica with more than an equal share receives no commands and no values. Only
+ * replicas with queued bytes get a share. The timer measures, so the bytes of one tick can exceed the limit. With
+ * thousands of such replicas, those of several ticks can. The timer stops measuring a replica without queued bytes,
+ * until that is asked to accept an input.
+ */
+public final class HostLimits {
+    /** The routine log lines that all replicas may write in a burst. */
+    static final int ROUTINE_LINES_MAX = 2_000;
+
+    /** After a burst, they may write one line per this many ticks. */
+    static final int TICKS_PER_ROUTINE_LINE = 10;
+
+    /** Maximum number of restores that run during their transfers. Further replicas restore afterwards. */
+    static final int PREPARATIONS_MAX = 2;
+
+    /** With more replicas to measure, the timer skips ticks. */
+    private static final int MEASURED_PER_TICK = 512;
+
+    private final long backlogBytesMax;
+    private final WritePermits permits;
+    private final VolumeShare.Usage volumeUsage = new VolumeShare.Usage();
+
+    /** Guarded by this object. */
+    private final List<Share> measured = new ArrayList<>();
+
+    /** Guarded by this object. */
+    private int routineCreditTicks = ROUTINE_LINES_MAX * TICKS_PER_ROUTINE_LINE;
+
+    /** Guarded by this object. */
+    private int preparations;
+    /** Guarded by this object. */
+    private int skippedTicks;
+
+    /** Guarded by itself. */
+    private final List<Share> woken = new ArrayList<>();
+
+    HostLimits(long backlogBytesMax, WritePermits permits) {
+        this.backlogBytesMax = backlogBytesMax;
+        this.permits = permits;
+    }
+
+    /** @param ticks those of the replica, which sleeps only while it has no queued bytes */
+    SharedLimits newShare(NodeTicks ticks) {
+        return new Share(ticks);
+    }
+
+    private synchronized boolean tryLogRoutine() {
+        boolean hasCredit = routineCreditTicks >= TICKS_PER_ROUTINE_LINE;
+        routineCreditTicks -= hasCredit ? TICKS_PER_ROUTINE_LINE : 0;
+        return hasCredit;
+    }
+
+    private synchronized boolean tryBeginPreparation() {
+        boolean hasCapacity = preparations < PREPARATIONS_MAX;
+        preparations += hasCapacity ? 1 : 0;
+        return hasCapacity;
+    }
+
+    private synchronized void endPreparation() {
+        preparations--;
+    }
+
+    public synchronized void measure() {
+        routineCreditTicks = Math.min(routineCreditTicks + 1, ROUTINE_LINES_MAX * TICKS_PER_ROUTINE_LINE);
+        synchronized (woken) {
+            measured.addAll(woken);
+            woken.clear();
+        }
+        if (++skippedTicks <= measured.size() / MEASURED_PER_TICK) {
+            return;
+        }
+        skippedTicks = 0;
+        long total = 0;
+        int backlogs = 0;
+        for (Share share : measured) {
+            share.measure();
+            total += share.allBytes;
+            backlogs += share.allBytes > 0 ? 1 : 0;
+        }
+        long shareBytes = total > backlogBytesMax ? backlogBytesMax / backlogs : Long.MAX_VALUE;
+        measured.forEach(share -> share.limitTo(shareBytes));
+        measured.removeIf(Share::tryStopMeasuring);
+    }
+
+    private final class Share implements SharedLimits {
+        private final NodeTicks ticks;
+
+        /** Whether the replica was offered an input since the timer last found it without queued bytes. */
+        private volatile boolean wasAsked;
+
+        /** Guarded by {@link #woken}. */
+        private boolean isMeasured;
+
+        private volatile @Nullable NodeLoad load;
+        private long valueBytes;
+        private long allBytes;
+        private volatile boolean refusesCommands;
+
+        /** Waiting commands do not count here, because they end only when their values arrive. */
+        private volatile boolean refusesValues;
+
+        Share(NodeTicks ticks) {
+            this.ticks = ticks;
+        }
+
+        void measure() {
+            NodeLoad current = ticks.isAsleep() ? null : load;
+            valueBytes = current == null ? 0 : current.valueBytes();
+            allBytes = current == null ? 0 : valueBytes + current.commandBytes();
+        }
+
+        void limitTo(long shareBytes) {
+            if (refusesCommands || allBytes > shareBytes) {
+                refusesValues = valueBytes > shareBytes;
+                refusesCommands = allBytes > shareBytes;
+            }
+        }
+
+        boolean tryStopMeasuring() {
+            if (allBytes > 0) {
+                return false;
+            }
+            synchronized (woken) {
+                isMeasured = wasAsked;
+                wasAsked = false;
+                return !isMeasured;
+            }
+        }
+
+        private void onAsked() {
+            if (wasAsked) {
+                return;
+            }
+            synchronized (woken) {
+                if (!isMeasured) {
+                    woken.add(this);
+                }
+                isMeasured = true;
+                wasAsked = true;
+            }
+        }
+
+        @Override
+        public void join(NodeLoad load) {
+            this.load = load;
+            onAsked();
+        }
+
+        @Override
+        public void leave() {
+            load = null;
+        }
+
+        @Override
+        public boolean refusesCommands() {
+            onAsked();
+            return refusesCommands;
+        }
+
+        @Override
+        public boolean refuses(Message message) {
+            if (!refusesCommands()) {
+                return false;
+            }
+            boolean hasValues = message instanceof Message.Accept
+                    || message instanceof Message.CatchUpPage
+                    || message instanceof Message.ChosenValues;
+            return message instanceof Message.Forward || (hasValues && refusesValues);
+        }
+
+        @Override
+        public WritePermit requestWrite(StateWrite kind, Runnable onTurn) {
+            return permits.request(kind, onTurn);
+        }
+
+        @Override
+        public boolean tryBeginPreparation() {
+            return HostLimits.this.tryBeginPreparation();
+        }
+
+        @Override
+        public void endPreparation() {
+            HostLimits.this.endPreparation();
+        }
+
+        @Override
+        public VolumeShare.Usage volumeUsage() {
+            return volumeUsage;
+        }
+
+        @Override
+        public boolean tryLogRoutine() {
+            return HostLimits.this.tryLogRoutine();
+        }
+    }
+}

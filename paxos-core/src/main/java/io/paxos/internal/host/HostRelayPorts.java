@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host;
+
+import io.paxos.internal.host.agent.HostedNode;
+import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.host.placement.PlacementCommand;
+import io.paxos.internal.host.relay.Relay;
+import io.paxos.internal.host.relay.RelayMachine;
+import io.paxos.internal.host.relay.RelayPorts;
+import io.paxos.internal.host.relay.RelayTarget;
+import io.paxos.message.FrameCodec;
+import io.paxos.message.Message;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Transport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the {@link Relay} of a host to its links, its replicas and its platform. */
+record HostRelayPorts<N extends HostedNode>(HostCore<N> core, HostPlatform<N> platform, Transport transport)
+        implements RelayPorts {
+
+    @Override
+    public void execute(Runnable input) {
+        platform.executeInRelay(input);
+    }
+
+    @Override
+    public Placement placement() {
+        return platform.placement();
+    }
+
+    @Override
+    public void confirmPlacement(Consumer<Boolean> result) {
+        platform.confirmPlacement(result);
+    }
+
+    /** A replica that waits for its start then starts before the others. */
+    @Override
+    public @Nullable RelayTarget replica(int group) {
+        N replica = core.replica(group);
+        if (replica == null) {
+            core.requestStart(group);
+        }
+        return replica == null || replica.failure() != null || replica.isWitness()
+                ? null
+                : platform.relayTargetOf(replica);
+    }
+
+    @Override
+    public RelayMachine machine(int group) {
+        return platform.relayMachineOf(group);
+    }
+
+    @Override
+    public boolean isReachable(NodeId host) {
+        return transport.isReachable(host);
+    }
+
+    @Override
+    public boolean canRelay(NodeId host) {
+        return transport.frameVersion(host) >= FrameCodec.HOST_VERSION;
+    }
+
+    @Override
+    public void send(NodeId to, Message.Relayed message) {
+        core.links().sendAsHost(to, message.withSeen(core.commitClock().seenMicros()));
+    }
+
+    @Override
+    public void flush() {
+        core.links().flush();
+    }
+
+    @Override
+    public void enableExchange() {
+        var unused = platform.submit(new PlacementCommand.EnableExchange());
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host;
+
+import io.paxos.hostlog.HostLogOptions;
+import io.paxos.internal.host.agent.AgentSettings;
+import io.paxos.internal.host.relay.RelaySettings;
+import io.paxos.internal.protocol.Timing;
+import io.paxos.journal.JournalOptions;
+
+/**
+ * The settings of a {@link HostCore}.
+ *
+ * @param backlogBytesMax the limit for the queued bytes of all replicas together
+ * @param stateWritersMax the most replicas that write their state at once
+ * @param journal the options of each replica's log
+ */
+public record HostSettings(
+        AgentSettings agent,
+        Timing timing,
+        Crowding crowding,
+        long backlogBytesMax,
+        int stateWritersMax,
+        JournalOptions journal,
+        HostLogOptions hostLog,
+        RelaySettings relay) {
+    /**
+     * How a host saves work while many replicas are awake.
+     *
+     * @param uncrowdedReplicasMax the most awake replicas that get every tick and heartbeat. Twice as many elections
+     *     may always run at once
+     * @param pauseMillisPerReplica by how much each awake replica lengthens the time between the ticks of all
+     */
+    public record Crowding(int uncrowdedReplicasMax, long pauseMillisPerReplica) {
+        public static final Crowding DEFAULT = new Crowding(8, 1);
+    }
+
+    public long heartbeatMillis() {
+        return timing.heartbeatMillis();
+    }
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host.agent;
+
+import io.paxos.internal.host.placement.HostUsage;
+import java.util.OptionalLong;
+
+/** The limits of a host, and the sizes of its replicas. No method blocks. */
+public interface CapacitySource {
+    /** A host without limits, whose replicas have unknown sizes. */
+    CapacitySource UNLIMITED = new CapacitySource() {};
+
+    /** Returns the limit for the states of all replicas together. */
+    default long stateBytesMax() {
+        return HostUsage.BYTES_MAX;
+    }
+
+    default long diskFreeBytes() {
+        return HostUsage.BYTES_MAX;
+    }
+
+    /** Returns the size of the group's state, or empty unless its replica runs here and has loaded the state. */
+    default OptionalLong stateBytes(int group) {
+        return OptionalLong.empty();
+    }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host.agent;
+
+import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.group.RangeKeeper;
+import io.paxos.internal.node.apply.Fork;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.member.MembershipEdits;
+import io.paxos.model.NodeId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A started replica, or the node of group 0, as its host sees it. Methods block only if they state so. */
+public interface HostedNode {
+
+    /**
+     * Why a node or a host has stopped.
+     *
+     * @param needsOperator whether a restart would fail in the same way, or would be unsafe
+     */
+    record Failure(
+            String reason, boolean needsOperator, @Nullable Throwable cause) {}
+
+    /** Returns a recent status. */
+    DriverStatus status();
+
+    default boolean isWitness() {
+        return status().self().isWitness();
+    }
+
+    /** Returns why the node has stopped, or null while it runs. */
+    @Nullable
+    Failure failure();
+
+    /** Returns whether the node has stopped because its directory is a copy. */
+    default boolean hasStoppedAsCopy() {
+        return false;
+    }
+
+    /** Returns whether the node has stopped because {@code apply} ran out of memory. */
+    default boolean hasApplyLackedMemory() {
+        return false;
+    }
+
+    /** Returns whether the state machine builds a state from a received snapshot. */
+    default boolean isRestoring() {
+        return false;
+    }
+
+    /** Returns for how long the current call of the state machine has not returned. */
+    default long applyStalledMillis() {
+        return 0;
+    }
+
+    /** Returns the last slot whose events readers cannot get here because of damage, or 0. */
+    default long lastDamagedSlot() {
+        return 0;
+    }
+
+    /** Requests a change. The future completes with any outcome, at the latest after the timeout. */
+    CompletableFuture<?> changeMembership(MembershipEdits request, long timeoutMillis);
+
+    void transferLeadership(NodeId target);
+
+    /** See {@link RangeKeeper#range}. */
+    default @Nullable GroupRange range() {
+        return null;
+    }
+
+    /** See {@link RangeKeeper#takeFork}. */
+    default @Nullable Fork takeFork() {
+        return null;
+    }
+
+    /** Submits a range step. The node resends it until it is applied. */
+    default void submitRange(GroupRange step) {
+        throw new UnsupportedOperationException("this node cannot split");
+    }
+
+    /** Sets the action that wakes the replica's courier. It runs only when there is work. */
+    default void setCourier(Runnable wake) {}
+
+    /**
+     * Returns why the replica cannot fork, or null. It may read the disk, so call it in the background.
+     *
+     * @param olderHosts the hosts that may apply the split with version 0.4.0
+     */
+    default @Nullable String splitObstacle(List<NodeId> olderHosts) {
+        return "it cannot split";
+    }
+
+    /** Ends the node, and waits until it has released its directory. */
+    void close();
+}

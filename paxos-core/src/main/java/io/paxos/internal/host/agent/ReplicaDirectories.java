@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host.agent;
+
+import io.paxos.internal.group.InheritedHolds;
+import io.paxos.internal.host.HostJournals;
+import io.paxos.internal.host.placement.Lineage;
+import io.paxos.internal.node.apply.Fork;
+import io.paxos.internal.node.work.NodeStart;
+import io.paxos.journal.JournalInspection;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Founding;
+import io.paxos.model.GroupName;
+import io.paxos.model.Incarnation;
+import io.paxos.model.NodeId;
+import io.paxos.storage.ForeignFiles;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates and deletes the directories of replicas. A directory gets and loses its name by a rename, so a crash never
+ * leaves half of one. Every operation can be repeated after a failure.
+ */
+public final class ReplicaDirectories {
+    /** Ends the name of a replica that has ended, but may hold needed data. Only an operator deletes it. */
+    public static final String KEPT_SUFFIX = ".kept";
+
+    private static final String NEW_SUFFIX = ".new";
+    private static final String DELETED_SUFFIX = ".deleted";
+    private static final Pattern LEFTOVER = Pattern.compile("\\d+-(restore-)?\\d+\\.(new|deleted)");
+
+    private final HostStorage storage;
+    private final HostJournals journals;
+    private final ClusterId cluster;
+    private final NodeId self;
+
+    public ReplicaDirectories(HostStorage storage, HostJournals journals, ClusterId cluster, NodeId self) {
+        this.storage = storage;
+        this.journals = journals;
+        this.cluster = cluster;
+        this.self = self;
+    }
+
+    /** Returns the name of the directory into which one attempt of a restore writes. A restart deletes it. */
+    public static String restoreName(int group, long attempt) {
+        return restorePrefix(group) + attempt + NEW_SUFFIX;
+    }
+
+    /** Returns how the names of all attempts to restore the group begin. */
+    public static String restorePrefix(int group) {
+        return group + "-restore-";
+    }
+
+    /** Deletes the leftovers of a crash, and returns the replicas by group. */
+    SortedMap<Integer, ReplicaDirectory> open() throws IOException {
+        storage.force(); // The last process may have died between a rename and its force.
+        SortedMap<Integer, ReplicaDirectory> found = new TreeMap<>();
+        for (String name : storage.list()) {
+            if (LEFTOVER.matcher(name).matches()) {
+                storage.delete(name);
+            } else if (name.endsWith(KEPT_SUFFIX)) {
+                journals.registerKept(storage.directory(name));
+            }
+            ReplicaDirectory directory =
+                    ReplicaDirectory.named(name).map(this::read).orElse(null);
+            ReplicaDirectory other = directory == null ? null : found.put(directory.group(), directory);
+            if (other != null) {
+                throw new IOException(storage.directory(name) + " and " + other.name()
+                        + " are replicas of the same group; move away the one that was copied here");
+            }
+        }
+        if (!found.isEmpty()) {
+            markIfPossible();
+        }
+        return found;
+    }
+
+    /** Earlier releases wrote no mark. A full disk must not prevent a start for the lack of one. */
+    private void markIfPossible() {
+        try {
+            storage.mark();
+        } catch (IOException ignored) {
+            // The next start, or the next new replica, tries again.
+        }
+    }
+
+    /** Returns whether the disk has never held a replica, like a mount point without its disk. */
+    boolean isUnused() throws IOException {
+        return !storage.isMarked() && storage.list().stream().allMatch(ForeignFiles::isForeign);
+    }
+
+    /** Reads the identity again. Returns null if the directory is missing or empty. */
+    @Nullable
+    ReplicaDirectory read(ReplicaDirectory directory) {
+        Storage files = storage.directory(directory.name());
+        try {
+            if (files.list().isEmpty()) {
+                return null;
+            }
+            if (!directory.damage().isEmpty()) {
+                storage.force(); // The failure may have come between a rename and its force.
+            }
+            JournalInspection.Owner owner = journals.ownerOf(files);
+            boolean isOwn = owner.member().node().equals(self)
+                    && GroupName.parse(owner.cluster())
+                            .filter(name -> name.cluster().equals(cluster) && name.group() == directory.group())
+                            .isPresent();
+            if (!isOwn) {
+                throw new IOException(files + " belongs to " + owner.member().node() + " of " + owner.cluster());
+            }
+            long forkSlot = owner.isActivated() ? 0 : Fork.slotIn(files, storage.storesIn(directory.name()));
+            return new ReplicaDirectory(directory.group(), directory.assignment(), owner, "", forkSlot);
+        } catch (IOException | RuntimeException unreadable) {
+            return new ReplicaDirectory(
+                    directory.group(), directory.assignment(), null, ReplicaWork.describe(unreadable));
+        }
+    }
+
+    /** Returns why the identity cannot be read, or null if it can. */
+    @Nullable
+    IOException failureOf(ReplicaDirectory directory) {
+        try {
+            var unused = journals.ownerOf(storage.directory(directory.name()));
+            return null;
+        } catch (IOException unreadable) {
+            return unreadable;
+        }
+    }
+
+    /** Draws the incarnation for {@link #format}. Never waits for the disk. */
+    Incarnation drawIncarnation(int group, int hashSlotGroups, RandomGenerator random, boolean isWitness) {
+        return journals.drawIncarnation(new GroupName(cluster, group, hashSlotGroups).toClusterId(), random, isWitness);
+    }
+
+    /**
+     * Creates an empty replica.
+     *
+     * @param incarnation new random bits. A directory with the identity of a deleted one would vote without its
+     *     promises
+     */
+    void format(ReplicaDirectory directory, int hashSlotGroups, Incarnation incarnation) throws IOException {
+        String temporary = directory.name() + NEW_SUFFIX;
+        if (read(directory) == null) {
+            storage.delete(temporary);
+            ClusterId name = new GroupName(cluster, directory.group(), hashSlotGroups).toClusterId();
+            journals.format(new NodeStart(storage.directory(temporary), name, self), incarnation);
+        }
+        publish(temporary, directory);
+    }
+
+    /** Gives a complete directory the name of a replica. */
+    void publish(String temporary, ReplicaDirectory directory) throws IOException {
+        if (read(directory) == null) {
+            storage.delete(directory.name());
+            storage.mark();
+            storage.rename(temporary, directory.name());
+        }
+        storage.force();
+    }
+
+    /** Stores the founding in a directory that it names. After a split, the log begins after the origin's slot. */
+    void adopt(ReplicaDirectory directory, Founding founding, Lineage.@Nullable Origin origin) throws IOException {
+        if (origin != null) {
+            inheritHolds(directory, origin);
+        }
+        journals.adopt(logIn(directory), founding, origin == null ? 0 : origin.slot());
+    }
+
+    /** A replica without a fork gets the holds too. It retains the log that follows the state that it fetches. */
+    private void inheritHolds(ReplicaDirectory child, Lineage.Origin origin) throws IOException {
+        for (String name : storage.list()) {
+            if (ReplicaDirectory.named(name)
+                    .filter(found -> found.group() == origin.parent())
+                    .isPresent()) {
+                InheritedHolds.copy(storage.directory(name), storage.directory(child.name()), origin.slot() + 1);
+            }
+        }
+    }
+
+    /** Stores the parent's state in a directory that has not joined its group. */
+    void writeFork(ReplicaDirectory directory, Fork fork, Founding founding) throws IOException {
+        fork.content().writeTo(founding, storage.directory(directory.name()), storage.storesIn(directory.name()));
+    }
+
+    SplitAttempts splitAttemptsOf(ReplicaDirectory parent) {
+        return new SplitAttempts(storage.directory(parent.name()));
+    }
+
+    /** Marks a directory that the founding does not name. It gets a vote only by a membership change. */
+    void renounceVote(ReplicaDirectory directory) throws IOException {
+        journals.renounceVote(logIn(directory));
+    }
+
+    private NodeStart logIn(ReplicaDirectory directory) throws IOException {
+        return new NodeStart(
+                storage.directory(directory.name()), directory.requireOwner().cluster(), self);
+    }
+
+    void delete(ReplicaDirectory directory) throws IOException {
+        String deleted = directory.name() + DELETED_SUFFIX;
+        if (exists(directory.name())) {
+            storage.delete(deleted);
+            renameUnused(directory, deleted);
+        }
+        storage.force();
+        storage.delete(deleted);
+    }
+
+    /** Ends a replica, and keeps its files. Returns their new name. */
+    String keep(ReplicaDirectory directory) throws IOException {
+        List<String> names = storage.list();
+        String kept = directory.name() + KEPT_SUFFIX;
+        if (names.contains(directory.name())) {
+            for (int copy = 2; names.contains(kept); copy++) { // An old placement can assign a name twice.
+                kept = directory.name() + "." + copy + KEPT_SUFFIX;
+            }
+            renameUnused(directory, kept);
+        }
+        storage.force();
+        return kept;
+    }
+
+    private void renameUnused(ReplicaDirectory directory, String name) throws IOException {
+        journals.release(storage.directory(directory.name()));
+        storage.rename(directory.name(), name);
+    }
+
+    private boolean exists(String name) throws IOException {
+        return storage.list().contains(name);
+    }
+
+    String describe(ReplicaDirectory directory) {
+        return storage.directory(directory.name()).toString();
+    }
+}

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host.courier;
+
+import io.paxos.internal.group.exchange.Exchange;
+
+/** One start of a replica, as its courier sees it. No method blocks. */
+public interface CourierSource {
+    Exchange exchange();
+
+    /** Returns whether another replica leads, whose courier does the work. */
+    boolean followsOther();
+
+    /** Returns whether another member has reported a later release than this replica has. */
+    boolean isOutdated();
+
+    int commandBytesMax();
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host.link;
+
+import io.paxos.message.Frame;
+import io.paxos.model.MemberAddress;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Introduction;
+import io.paxos.transport.Peer;
+import io.paxos.transport.RestartHazard;
+import io.paxos.transport.Transport;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The transport of group 0. Identity, addresses and TLS work as for a lone node, once per host. */
+final class PlacementTransport extends SharedTransport {
+
+    PlacementTransport(Transport shared, HostLinks links) {
+        super(shared, links);
+    }
+
+    @Override
+    public void start(Introduction self, Receiver receiver) throws IOException {
+        links.start(self, receiver);
+    }
+
+    @Override
+    public void send(NodeId to, Frame frame) {
+        links.send(to, frame);
+    }
+
+    @Override
+    public Set<NodeId> backloggedPeers() {
+        return shared.backloggedPeers();
+    }
+
+    @Override
+    public Optional<Set<NodeId>> addressedNodes() {
+        return shared.addressedNodes();
+    }
+
+    @Override
+    public void members(List<Peer> peers) {
+        shared.members(peers);
+    }
+
+    @Override
+    public Optional<MemberAddress> connectionTo(NodeId peer) {
+        return shared.connectionTo(peer);
+    }
+
+    @Override
+    public void addressHints(Map<NodeId, String> addresses) {
+        shared.addressHints(addresses);
+    }
+
+    @Override
+    public void joining() {
+        shared.joining();
+    }
+
+    @Override
+    public Optional<String> advertisedAddress() {
+        return shared.advertisedAddress();
+    }
+
+    @Override
+    public void checkAddress(String address) {
+        shared.checkAddress(address);
+    }
+
+    @Override
+    public Map<String, Long> counterValues() {
+        Map<String, Long> counters = new TreeMap<>(shared.counterValues());
+        counters.put("frames.unrouted", links.unroutedFrames());
+        return counters;
+    }
+
+    @Override
+    public Optional<Instant> certificateExpiry() {
+        return shared.certificateExpiry();
+    }
+
+    @Override
+    public List<String> problems() {
+        return shared.problems();
+    }
+
+    @Override
+    public Set<RestartHazard> restartHazards() {
+        return shared.restartHazards();
+    }
+
+    @Override
+    public void close() {
+        shared.close();
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host.link;
+
+import io.paxos.model.NodeId;
+import io.paxos.transport.Transport;
+import java.time.Duration;
+import java.util.Map;
+
+/** One group's view of the host's transport. */
+abstract sealed class SharedTransport implements Transport permits PlacementTransport, ReplicaTransport {
+    final Transport shared;
+    final HostLinks links;
+
+    SharedTransport(Transport shared, HostLinks links) {
+        this.shared = shared;
+        this.links = links;
+    }
+
+    @Override
+    public final void flush() {
+        links.flushUnlessDeferred();
+    }
+
+    @Override
+    public final boolean isReachable(NodeId node) {
+        return shared.isReachable(node);
+    }
+
+    @Override
+    public final Map<NodeId, Duration> congestedPeers() {
+        return shared.congestedPeers();
+    }
+
+    @Override
+    public final int frameVersion(NodeId peer) {
+        return shared.frameVersion(peer);
+    }
+
+    @Override
+    public final int frameBytesMax() {
+        return shared.frameBytesMax();
+    }
+
+    @Override
+    public final boolean requiresTls() {
+        return shared.requiresTls();
+    }
+
+    @Override
+    public final boolean failsTlsWith(NodeId peer) {
+        return shared.failsTlsWith(peer);
+    }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host.relay;
+
+import io.paxos.internal.host.placement.Placement;
+import io.paxos.message.Message;
+import io.paxos.model.NodeId;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link Relay} gets from its host. No method blocks, or calls the relay before it returns. */
+public interface RelayPorts {
+
+    /** Runs the input, and later {@link Relay#run}, on the relay's thread. Any thread may call this method. */
+    void execute(Runnable input);
+
+    Placement placement();
+
+    /** Reports, on any thread, whether {@link #placement} now has all changes that were complete before this call. */
+    void confirmPlacement(Consumer<Boolean> result);
+
+    /** Returns this host's running replica of the group, or null. */
+    @Nullable
+    RelayTarget replica(int group);
+
+    RelayMachine machine(int group);
+
+    boolean isReachable(NodeId host);
+
+    /** Returns whether the host's release knows {@link Message.Relayed}. */
+    boolean canRelay(NodeId host);
+
+    void send(NodeId to, Message.Relayed message);
+
+    void flush();
+
+    /** Asks the placement to enable messages and transactions. */
+    void enableExchange();
+}

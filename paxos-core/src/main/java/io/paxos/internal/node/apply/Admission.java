@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.apply;
+
+import io.paxos.internal.base.GroupRange;
+import io.paxos.model.Decline;
+
+/** Why an ordinary command does not run, although it is next in its session. */
+public sealed interface Admission {
+    /** The log does not serve the command's keys. It refuses this command and all later ones of the session. */
+    record Fenced(GroupRange range) implements Admission {}
+
+    /** The command ends without effect. */
+    record Declined(Decline cause) implements Admission {}
+
+    /** The command is skipped, and its session sends it again after its release. */
+    non-sealed interface Waits extends Admission {
+        /** The applying thread asks this after each batch of slots. */
+        boolean isReleased();
+    }
+}

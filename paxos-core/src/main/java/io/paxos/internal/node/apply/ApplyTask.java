@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.apply;
+
+import io.paxos.internal.node.apply.store.StoreFlush;
+import io.paxos.model.Founding;
+import io.paxos.model.Proposal;
+import io.paxos.model.SessionId;
+import io.paxos.model.SnapshotId;
+import io.paxos.session.SessionReceiver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** A task for the applying thread. Tasks run sequentially, so snapshots are captured and installed between slots. */
+public sealed interface ApplyTask {
+
+    /**
+     * Applies slots.
+     *
+     * @param chosen consecutive chosen slots
+     */
+    record Slots(List<Proposal> chosen) implements ApplyTask {}
+
+    /**
+     * Captures the state for a snapshot.
+     *
+     * @param founding the id and initial membership of the cluster
+     * @param floor the last slot that is trimmed from the journal
+     */
+    record Take(Founding founding, long floor) implements ApplyTask {}
+
+    /**
+     * Begins a flush of the store, which takes the place of a snapshot.
+     *
+     * @param founding the id and initial membership of the cluster
+     * @param floor the last slot that is trimmed from the journal
+     * @param copy whether to copy the store afterwards, and for whom
+     * @param orderedSlot for {@link Copy#ORDERED}, an intact snapshot of this slot or a later one replaces a new copy
+     */
+    record Flush(Founding founding, long floor, Copy copy, long orderedSlot) implements ApplyTask {
+        /** The reason for a copy. */
+        public enum Copy {
+            NONE,
+            /** The application has called for a snapshot. */
+            REQUESTED,
+            /** Another member needs the state. */
+            ORDERED
+        }
+    }
+
+    /** Commits the base of a flush, when the journal has recorded its slot as chosen. */
+    record CommitBase(StoreFlush flush) implements ApplyTask {}
+
+    /**
+     * Replaces the state with a snapshot.
+     *
+     * @param id a durable and verified snapshot
+     * @param prepared the restore that has begun during the transfer, or null
+     */
+    record Install(SnapshotId id, @Nullable PreparedRestore prepared) implements ApplyTask {}
+
+    /**
+     * Starts delivering the results of a client session through this node.
+     *
+     * @param session the session
+     * @param boot how often the session's owner has started; always 1 for a client
+     * @param receiver receives the outcomes of its commands
+     */
+    record Attach(SessionId session, long boot, SessionReceiver receiver) implements ApplyTask {}
+
+    /**
+     * Detaches a client session.
+     *
+     * @param session the session
+     * @param receiver the attached receiver
+     */
+    record Detach(SessionId session, SessionReceiver receiver) implements ApplyTask {}
+
+    /**
+     * Looks up the status of a command.
+     *
+     * @param id identifies the lookup in its report
+     * @param session the command's session
+     * @param boot how often the session's owner had started when it submitted the command
+     * @param sequence the command's sequence number
+     */
+    record StatusLookup(long id, SessionId session, long boot, long sequence) implements ApplyTask {}
+
+    /**
+     * Runs reads. All slots that they must see were queued before this task.
+     *
+     * @param id identifies the task in its report
+     */
+    record Reads(long id, List<Ready> ready) implements ApplyTask {
+
+        /**
+         * A read that is ready to run.
+         *
+         * @param read the read
+         * @param leaseEndMillis when the permission to read expires, by the driver's clock. It comes from a leader
+         *     lease or a reused read index. 0 if the read relies on neither
+         * @param freshAsOfMillis when the state was last known to be current, by the same clock; -1 if unknown
+         * @param delayed null unless the rules have delayed the read at its last run
+         * @param inFlight the proposals that a local reader must check, because they may be chosen
+         */
+        public record Ready(
+                ReadTask read,
+                long leaseEndMillis,
+                long freshAsOfMillis,
+                LogRules.@Nullable DelayedRead delayed,
+                List<Proposal> inFlight) {
+
+            private long lastSlotInFlight() {
+                return inFlight.isEmpty()
+                        ? 0
+                        : inFlight.get(inFlight.size() - 1).slot();
+            }
+        }
+
+        /**
+         * Runs the reads in order.
+         *
+         * @param clock reads the driver's clock directly, not the cached time of an iteration
+         */
+        public ReadBatchResult readAll(LogApplier state, LongSupplier clock) {
+            long appliedSlot = state.applied();
+            long stateSlot = state.stateSlot();
+            LogRules rules = state.rules();
+            List<ReadTask> readsToRepeat = new ArrayList<>();
+            List<ReadBatchResult.HeldBack> heldBack = new ArrayList<>();
+            for (Ready each : ready) {
+                if (each.read.time() != null) {
+                    rules.runReadAtTime(each.read, state);
+                    continue;
+                }
+                ReadTask.Reader reader = each.read.reader();
+                LogRules.DelayedRead delayed = null;
+                boolean counts = true;
+                if (each.lastSlotInFlight() > appliedSlot) {
+                    counts = stateSlot == appliedSlot
+                            && !rules.hasLocks()
+                            && state.inFlight().run(reader::read, each.inFlight, appliedSlot);
+                } else if (each.read.isCurrent()) {
+                    delayed = each.delayed == null ? rules.runRead(each.read, state) : each.delayed.retry();
+                } else {
+                    reader.read();
+                }
+                long nowMillis = clock.getAsLong();
+                if (each.leaseEndMillis != 0 && nowMillis >= each.leaseEndMillis) {
+                    readsToRepeat.add(each.read); // another member may lead, or the state may be too old
+                } else if (delayed != null || !counts) {
+                    long slot = counts ? appliedSlot + 1 : each.lastSlotInFlight();
+                    heldBack.add(new ReadBatchResult.HeldBack(each.read, slot, delayed));
+                } else {
+                    reader.answered(stateSlot, ageOf(each, nowMillis));
+                }
+            }
+            return new ReadBatchResult(id, readsToRepeat, heldBack);
+        }
+
+        private static long ageOf(Ready each, long nowMillis) {
+            if (each.read.ageMillisMax() > 0 && each.leaseEndMillis != 0) {
+                return nowMillis - each.freshAsOfMillis;
+            }
+            return switch (each.read.kind()) {
+                case LINEARIZABLE, LEASED -> 0;
+                case AT_LEAST, LOCAL -> each.freshAsOfMillis < 0 ? -1 : Math.max(0, nowMillis - each.freshAsOfMillis);
+            };
+        }
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.apply;
+
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.session.SessionTable;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A session whose owner receives its results through this node. Holds the results that are not yet delivered. Used only
+ * by the applying thread.
+ */
+final class AttachedSession {
+
+    private final SessionId id;
+    private final long boot;
+    private final @Nullable SessionReceiver receiver;
+    private List<SessionResult> results = new ArrayList<>();
+    private long gap;
+
+    /** Null unless the rules have postponed the session's next command. */
+    Admission.@Nullable Waits awaited;
+
+    /** @param receiver null for the node's own session, whose results go to the driver */
+    AttachedSession(SessionId id, long boot, @Nullable SessionReceiver receiver) {
+        this.id = id;
+        this.boot = boot;
+        this.receiver = receiver;
+    }
+
+    SessionId id() {
+        return id;
+    }
+
+    long boot() {
+        return boot;
+    }
+
+    @Nullable
+    SessionReceiver receiver() {
+        return receiver;
+    }
+
+    /** Sends the receiver the session's state in the table. */
+    void reportState(SessionTable sessions) {
+        if (receiver != null) {
+            receiver.attached(sessions.nextSequence(id, boot), sessions.resultsOf(id, boot));
+        }
+    }
+
+    boolean hasUpdates() {
+        return gap != 0 || !results.isEmpty();
+    }
+
+    void add(SessionResult result) {
+        awaited = null;
+        results.add(result);
+    }
+
+    void gap(long expectedSequence) {
+        gap = expectedSequence;
+    }
+
+    /** Returns the results since the last call. The list is never modified again. */
+    List<SessionResult> takeResults() {
+        if (results.isEmpty()) {
+            return List.of();
+        }
+        List<SessionResult> taken = results;
+        results = new ArrayList<>(taken.size());
+        return taken;
+    }
+
+    /**
+     * If a command was skipped as out of order since the last call, returns the expected sequence number. Otherwise
+     * returns 0.
+     */
+    long takeGap() {
+        long expectedSequence = gap;
+        gap = 0;
+        return expectedSequence;
+    }
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.apply;
+
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.session.SessionTable;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sessions that receive their results through this node: its own session and those of connected clients. Used only
+ * by the applying thread.
+ */
+final class AttachedSessions {
+
+    /** Results of this total size are delivered at once. One batch can produce more results than fit into the heap. */
+    private static final int UNDELIVERED_BYTES_MAX = 1 << 20;
+
+    private final AttachedSession own;
+    private final Map<SessionId, AttachedSession> clients = new LinkedHashMap<>();
+
+    /** Client sessions with undelivered updates, in order of their first update. */
+    private final List<AttachedSession> updatedSessions = new ArrayList<>();
+
+    /** The sessions whose next command waits for a lock. */
+    private final Set<AttachedSession> postponed = new LinkedHashSet<>();
+
+    /** The total size of the results in {@link #updatedSessions}. */
+    private long undeliveredBytes;
+
+    /** Caches the last lookup, because consecutive commands often belong to one session. */
+    private SessionId cachedId;
+
+    private @Nullable AttachedSession cachedSession;
+
+    AttachedSessions(AttachedSession own) {
+        this.own = own;
+        this.cachedId = own.id();
+        this.cachedSession = own;
+    }
+
+    @Nullable
+    AttachedSession find(SessionId id) {
+        if (!id.equals(cachedId)) {
+            cachedId = id;
+            cachedSession = id.equals(own.id()) ? own : clients.get(id);
+        }
+        return cachedSession;
+    }
+
+    void put(AttachedSession session) {
+        postponed.remove(clients.put(session.id(), session));
+        resetCache();
+    }
+
+    void remove(SessionId id, SessionReceiver receiver) {
+        AttachedSession current = clients.get(id);
+        if (current != null && current.receiver() == receiver) {
+            postponed.remove(clients.remove(id));
+            resetCache();
+        }
+    }
+
+    private void resetCache() {
+        cachedId = own.id();
+        cachedSession = own;
+    }
+
+    void result(AttachedSession session, SessionResult result) {
+        markUpdated(session);
+        session.add(result);
+        if (session != own) {
+            undeliveredBytes += result.result().length;
+            if (undeliveredBytes >= UNDELIVERED_BYTES_MAX) {
+                notifyReceivers();
+            }
+        }
+    }
+
+    /** A session that waits for a lock learns of its gap only afterwards, because an earlier retry is useless. */
+    void onGap(AttachedSession session, long expectedSequence) {
+        if (session.awaited == null) {
+            markUpdated(session);
+            session.gap(expectedSequence);
+        }
+    }
+
+    void onPostponed(AttachedSession session, Admission.Waits wait) {
+        session.awaited = wait;
+        postponed.add(session);
+    }
+
+    /** The tables were replaced. All sessions then send their commands again. */
+    void forgetPostponed() {
+        postponed.forEach(session -> session.awaited = null);
+        postponed.clear();
+    }
+
+    /** Reports a gap to each postponed session whose lock has ended, so that it sends its commands again. */
+    void resumePostponed(SessionTable sessions) {
+        if (postponed.isEmpty()) {
+            return;
+        }
+        postponed.removeIf(session -> {
+            if (session.awaited != null && session.awaited.isReleased()) {
+                session.awaited = null;
+                onGap(session, sessions.nextSequence(session.id(), session.boot()));
+            }
+            return session.awaited == null;
+        });
+    }
+
+    private void markUpdated(AttachedSession session) {
+        if (session != own && !session.hasUpdates()) {
+            updatedSessions.add(session);
+        }
+    }
+
+    /** Delivers new results to the receivers of client sessions, and reports missing sequence numbers. */
+    void notifyReceivers() {
+        if (updatedSessions.isEmpty()) {
+            return;
+        }
+        for (AttachedSession session : updatedSessions) {
+            SessionReceiver receiver = session.receiver();
+            if (receiver == null) {
+                continue;
+            }
+            List<SessionResult> results = session.takeResults();
+            if (!results.isEmpty()) {
+                receiver.results(results);
+            }
+            long expectedSequence = session.takeGap();
+            if (expectedSequence != 0) {
+                receiver.gap(expectedSequence);
+            }
+        }
+        updatedSessions.clear();
+        undeliveredBytes = 0;
+    }
+
+    /** Sends each receiver the state of its session. */
+    void reportAll(SessionTable sessions) {
+        clients.values().forEach(session -> session.reportState(sessions));
+    }
+}

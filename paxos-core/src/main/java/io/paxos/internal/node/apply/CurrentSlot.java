@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.apply;
+
+import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.node.apply.store.ResultBatches;
+import io.paxos.internal.node.apply.store.StoredSlot;
+import io.paxos.internal.node.event.EventRecord;
+import io.paxos.model.CommitTimes;
+import io.paxos.model.Entry;
+import io.paxos.model.GroupMessage;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The slot that is being applied. Assigns its positions, and passes its entries to the state machine: the ordinary
+ * commands, and those that a command of the {@link LogRules} carries. Used only by the applying thread.
+ */
+public final class CurrentSlot {
+    private final Application application;
+    private final LogRules rules;
+    private final EventRecording events;
+
+    // A restore replaces these objects.
+    private StateHashChain chain = new StateHashChain(0, true);
+    private LogIndexBuilder logIndex = new LogIndexBuilder(LogIndex.startingAfter(0, 0));
+    private @Nullable ResultBatches stored;
+
+    private long number;
+    private long agreedTimeMillis;
+    private Instant commitTime = Instant.EPOCH;
+    private byte @Nullable [] tape;
+    private int nextIndex;
+    private boolean hasEntries;
+    private boolean wasRefused;
+
+    /** The commands that the state machine has applied in this process. */
+    private long appliedCommands;
+
+    CurrentSlot(Application application, LogRules rules, EventRecording events) {
+        this.application = application;
+        this.rules = rules;
+        this.events = events;
+    }
+
+    /** Sets the objects that the next slot changes. */
+    void use(StateHashChain hashes, LogIndexBuilder index, @Nullable ResultBatches results) {
+        chain = hashes;
+        logIndex = index;
+        stored = results;
+    }
+
+    /** @param replayedTape null unless the slot is a {@link StoredSlot}, so that the state includes it already */
+    void begin(long slot, long timeMillis, ReplicatedTables tables, byte @Nullable [] replayedTape) {
+        number = slot;
+        agreedTimeMillis = timeMillis;
+        commitTime = CommitTimes.toInstant(tables.commitMicros);
+        tape = replayedTape;
+        nextIndex = 0;
+        hasEntries = false;
+    }
+
+    public long number() {
+        return number;
+    }
+
+    public long agreedTimeMillis() {
+        return agreedTimeMillis;
+    }
+
+    public boolean hasStore() {
+        return stored != null;
+    }
+
+    /** Returns whether the commands hold stored results in place of their payloads. */
+    public boolean isReplayed() {
+        return tape != null;
+    }
+
+    /** Returns null unless the slot is replayed. */
+    public byte @Nullable [] tape() {
+        return tape;
+    }
+
+    /** Assigns the position of the next command, or of the next entry that a command carries. */
+    public Position nextPosition() {
+        return new Position(number, nextIndex++);
+    }
+
+    /** Records that an entry takes effect, now or before a replay. */
+    public void onExecuted() {
+        hasEntries = true;
+    }
+
+    /** Hides the entry from readers of the log. */
+    public void onSkipped(Position position) {
+        logIndex.onSkipped(position, agreedTimeMillis);
+    }
+
+    /** Adds an outcome to the hash that the replicas compare. */
+    public void addToHash(byte[] outcome) {
+        chain.addResult(outcome);
+    }
+
+    /**
+     * Calls the state machine, and records its result, events and messages.
+     *
+     * @throws EventOverflowException if the library has ended the command without a result
+     */
+    public byte[] apply(Position position, SessionId session, byte[] command) {
+        EmittedEvents emitted = new EmittedEvents();
+        byte[] result;
+        try {
+            result = application.apply(new Entry(position, agreedTimeMillis, session, command, emitted, commitTime));
+        } catch (EventOverflowException ended) {
+            endCommand(position, emitted);
+            throw ended;
+        } catch (Throwable thrown) {
+            throw new ApplyFailedException(position, thrown);
+        }
+        if (result == null) {
+            throw new IllegalStateException("position " + position + ": the state machine returned null");
+        }
+        endCommand(position, emitted);
+        chain.addResult(result);
+        return result;
+    }
+
+    private void endCommand(Position position, EmittedEvents emitted) {
+        appliedCommands++;
+        wasRefused = emitted.isRefused();
+        emitted.seal();
+        if (!emitted.isEmpty()) {
+            recordEvents(new EventRecord(position, emitted));
+        }
+        List<GroupMessage> messages = emitted.messages();
+        if (!messages.isEmpty()) {
+            chain.addEvents(messages.stream().map(GroupMessage::command).toList());
+            rules.onMessages(position, messages);
+        }
+    }
+
+    private void recordEvents(EventRecord record) {
+        chain.addEvents(record.events());
+        events.add(record);
+        if (stored != null) {
+            stored.addEvents(record);
+        }
+    }
+
+    /** Returns whether the command of the last {@link #apply} has refused itself. */
+    public boolean wasRefused() {
+        return wasRefused;
+    }
+
+    /** Returns whether any entry of the slot has taken effect. */
+    boolean hasEntries() {
+        return hasEntries;
+    }
+
+    long appliedCommands() {
+        return appliedCommands;
+    }
+}

@@ -1,0 +1,501 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.apply;
+
+import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.node.apply.store.ResultBatches;
+import io.paxos.internal.node.apply.store.StoreBase;
+import io.paxos.internal.node.apply.store.StoredHashes;
+import io.paxos.internal.node.apply.store.StoredSlot;
+import io.paxos.internal.node.event.EventLog;
+import io.paxos.internal.node.time.CommitClock;
+import io.paxos.model.Ballot;
+import io.paxos.model.Batch;
+import io.paxos.model.CommitTimes;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.model.SessionId;
+import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
+import io.paxos.session.SessionCensus;
+import io.paxos.session.SessionReceiver;
+import io.paxos.snapshot.SnapshotMeta;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies chosen slots in order, with a {@link CommandApplier}. Captures and replaces the state between them. All that
+ * a higher layer adds to the log enters through the {@link LogRules}.
+ *
+ * <p>Every node applies the same log, so a session may attach to any node and results never travel between nodes. The
+ * node's own session is always attached, and its results go to the driver. Client results go directly to their
+ * receivers.
+ *
+ * <p>With a store, each call of {@link #apply} ends with a commit. Slots that the store includes update only the
+ * tables, with the results from {@link ResultBatches}.
+ *
+ * <p>Only one thread may use this object at a time. Any exception stops the node and leaves the failed slot unapplied.
+ * Nothing may be applied afterwards.
+ */
+public final class LogApplier {
+
+    /** Stands in where a slot comes without its ballot, which applying ignores. */
+    private static final Ballot ANY_BALLOT = new Ballot(1, new MemberId(new NodeId(1), new Incarnation(1)));
+
+    private final Application application;
+    private final LogRules rules;
+    private final SessionId ownSession;
+    private final long ownBoot;
+    private final int release;
+    private final AttachedSession ownAttachment;
+    private final AttachedSessions attached;
+    private final EventRecording events = new EventRecording();
+    private final CurrentSlot openSlot;
+    private final CommandApplier commands;
+    private final DigestRecorder digests;
+    private final InFlightGuard inFlight;
+
+    /** A witness follows only the members. It has no sessions, no state and no hashes. */
+    private final boolean isWitness;
+
+    private CommitClock clock = CommitClock.off();
+    private volatile ReplicatedTables tables = new ReplicatedTables();
+
+    /** Null unless the state lives in a store. */
+    private @Nullable ResultBatches stored;
+
+    private long applied;
+    private long agreedTimeMillis;
+
+    /** Set while the state changes. It stays set after an exception, so that nothing more is applied. */
+    private boolean broken;
+
+    /** Set while an old cluster's log is applied. The clock learns only its last time, which may be a reset. */
+    private boolean isInOldLog;
+
+    private LogIndexBuilder logIndex = new LogIndexBuilder(LogIndex.startingAfter(0, 0));
+
+    /**
+     * @param ownSession the session of this node
+     * @param ownBoot this node's boot number, which counts its starts
+     * @param digestSlots the number of slots between regular digests; {@link StateDigest#EVERY_SLOTS} in production
+     */
+    public LogApplier(Application application, LogRules rules, SessionId ownSession, long ownBoot, long digestSlots) {
+        this.application = application;
+        this.rules = rules;
+        this.inFlight = new InFlightGuard(application);
+        this.isWitness = ownSession.isOfWitness();
+        this.ownSession = ownSession;
+        this.ownBoot = ownBoot;
+        this.release = application.release();
+        this.ownAttachment = new AttachedSession(ownSession, ownBoot, null);
+        this.attached = new AttachedSessions(ownAttachment);
+        this.openSlot = new CurrentSlot(application, rules, events);
+        this.commands = new CommandApplier(rules, openSlot, ownAttachment, attached);
+        this.digests = new DigestRecorder(application, events, release, digestSlots, isWitness);
+    }
+
+    /** Sets the clock that learns each commit time. Call it before the first slot. */
+    public void useClock(CommitClock shared) {
+        clock = shared;
+        shared.observe(tables.commitMicros);
+    }
+
+    /** Sets the cluster's initial membership. Any thread may call this, before the first slot. */
+    public void setFoundingMembership(Membership membership) {
+        commands.foundingMembership = membership;
+    }
+
+    /**
+     * Applies consecutive slots, notifies the receivers of attached sessions, and returns the report for the driver.
+     *
+     * @throws IllegalStateException if a slot is out of order, or this version does not support a command
+     * @throws ApplyFailedException if the state machine throws
+     */
+    public AppliedReport apply(List<Proposal> chosen) {
+        return applyUntil(chosen, () -> false);
+    }
+
+    /** Like {@link #apply}, but stops early if the report is due after a slot. The report names that slot. */
+    public AppliedReport applyUntil(List<Proposal> chosen, BooleanSupplier isReportDue) {
+        requireIntact();
+        broken = true;
+        long bytes = 0;
+        for (Proposal proposal : chosen) {
+            applySlot(proposal);
+            bytes += proposal.value().length();
+            if (isReportDue.getAsBoolean()) {
+                break;
+            }
+        }
+        commitStore();
+        events.endBatch();
+        broken = false;
+        attached.resumePostponed(tables.sessions);
+        rules.endBatch(this);
+        AppliedReport report = new AppliedReport(
+                applied,
+                bytes,
+                ownAttachment.takeResults(),
+                ownAttachment.takeGap(),
+                commands.superseded,
+                tables.processes.processOf(ownSession, ownBoot),
+                agreedTimeMillis,
+                tables.sessions.nothingExpiresBeforeMillis(),
+                digests.take(),
+                tables.members,
+                hasOwnSession(),
+                logIndex.build());
+        attached.notifyReceivers();
+        return report;
+    }
+
+    private void requireIntact() {
+        if (broken) {
+            throw new IllegalStateException("apply stopped permanently at slot " + (applied + 1));
+        }
+    }
+
+    private boolean hasOwnSession() {
+        return tables.sessions.bootOf(ownSession) > 0;
+    }
+
+    private void applySlot(Proposal proposal) {
+        long slot = proposal.slot();
+        if (slot != applied + 1) {
+            throw new IllegalStateException("slot " + slot + " was passed to apply after slot " + applied);
+        }
+        if (stored != null && slot <= stored.storeSlot()) {
+            applyBatch(proposal, stored.readResultsOf(proposal, events::add), stored.lastTape());
+            digests.continueHashesOf(stored, applied);
+            return;
+        }
+        Batch batch = Batch.decode(proposal.value());
+        applyBatch(proposal, batch, null);
+        byte[] tape = rules.endSlot(this);
+        if (stored != null) {
+            stored.endSlot(proposal, batch, tape, digests.chain());
+        }
+        rules.afterSlot(this);
+    }
+
+    /** @param tape null unless the batch comes from a {@link StoredSlot}, so that the state includes it already */
+    private void applyBatch(Proposal proposal, Batch batch, byte @Nullable [] tape) {
+        long slot = proposal.slot();
+        if (batch.group() != 0 || batch.featureLevel() > MembershipHistory.FEATURE_LEVEL) {
+            throw new IllegalStateException("slot " + slot + ": group " + batch.group() + " at feature level "
+                    + batch.featureLevel() + " is unknown to this version");
+        }
+        // Timestamps in the log can decrease. Leader A proposes time 400 in slot 12 and crashes. B, elected without A,
+        // proposes time 500 in slot 11 and crashes. C finds both votes and must propose them unchanged. Every replica
+        // takes the same maximum, so the cluster's clock (agreed time) never decreases.
+        agreedTimeMillis = Math.max(agreedTimeMillis, batch.agreedTimeMillis());
+        tables.commitMicros = CommitTimes.after(tables.commitMicros, proposal.value());
+        if (!isInOldLog) {
+            clock.observe(tables.commitMicros); // No result may leave this process before it has seen the time.
+        }
+        commands.use(tables, digests.chain(), logIndex, stored);
+        openSlot.begin(slot, agreedTimeMillis, tables, tape);
+        if (isWitness) {
+            commands.applyToMembers(batch.commands());
+        } else {
+            commands.applyAll(batch.commands());
+        }
+        logIndex.addBytes(events.endSlot());
+        boolean hasEntries = openSlot.hasEntries();
+        if (hasEntries && batch.timestampMicros() < tables.commitMicros) {
+            logIndex.noteCommitTime(slot, agreedTimeMillis, tables.commitMicros);
+        }
+        logIndex.endSlot(proposal, agreedTimeMillis, hasEntries && batch.agreedTimeMillis() < agreedTimeMillis);
+        applied = slot;
+        digests.endSlot(proposal, batch.commands(), tape != null, stored);
+    }
+
+    /** Adds a new range to the results of the last applied slot, if there is a store. See {@link LogRules#endSlot}. */
+    public void storeRange(GroupRange range) {
+        if (stored != null) {
+            stored.addRange(applied, range);
+        }
+    }
+
+    /** Commits the applied slots, if there is a store. */
+    public void commitStore() {
+        if (stored != null) {
+            stored.commit(digests.chain());
+        }
+    }
+
+    // ---- sessions -------------------------------------------------------------------------------------------
+
+    /** Sends the receiver the session's current state, and then all later outcomes. Replaces any earlier receiver. */
+    public void attach(SessionId session, long boot, SessionReceiver receiver) {
+        AttachedSession attachedSession = new AttachedSession(session, boot, receiver);
+        attached.put(attachedSession);
+        attachedSession.reportState(tables.sessions);
+    }
+
+    /** Detaches the receiver. Does nothing if another receiver has replaced it. */
+    public void detach(SessionId session, SessionReceiver receiver) {
+        attached.remove(session, receiver);
+    }
+
+    /** Returns the status of a command as of the last applied slot. */
+    public CommandStatus statusOf(SessionId session, long boot, long sequence) {
+        return CommandStatus.lookUp(tables.sessions, session, boot, sequence);
+    }
+
+    // ---- snapshots ------------------------------------------------------------------------------------------
+
+    /**
+     * Captures the state after the last applied slot, never inside a batch.
+     *
+     * @throws UnsupportedOperationException if the application does not support snapshots
+     */
+    public SnapshotContent capture() {
+        byte[] encoded = encodeTables();
+        CapturedState state = application.capture();
+        long hash = isWitness ? SnapshotMeta.WITNESS_CHAIN : chainValue();
+        return new SnapshotContent(applied, agreedTimeMillis, hash, encoded, state, history(), sampleLogIndex());
+    }
+
+    /** Captures the tables after the last applied slot, for a store. */
+    public StoreBase captureBase() {
+        return new StoreBase(
+                applied,
+                agreedTimeMillis,
+                encodeTables(),
+                Objects.requireNonNull(stored).batchOfNextSlot());
+    }
+
+    public byte[] encodeTables() {
+        return tables.encode(rules.encodeSections());
+    }
+
+    /** See {@link SnapshotContent#chain}. */
+    public long chainValue() {
+        return digests.chain().value();
+    }
+
+    public @Nullable MembershipHistory history() {
+        return tables.members == null ? null : tables.members.history();
+    }
+
+    /** Marks the last applied slot as a possible floor, and returns the index. */
+    public LogIndex sampleLogIndex() {
+        events.seal();
+        logIndex.sample(applied, agreedTimeMillis);
+        return logIndex.build();
+    }
+
+    /** Returns the index of the applied slots. */
+    public LogIndex logIndex() {
+        return logIndex.build();
+    }
+
+    /** Continues with the stored index. Call it after the restore at startup, before the first slot. */
+    public void restoreLogIndex(LogIndex stored) {
+        logIndex = new LogIndexBuilder(stored.cutAt(applied, agreedTimeMillis));
+    }
+
+    /** Stores all later events in the log, which is open. Call it after {@link #restoreLogIndex}. */
+    public void recordEventsIn(EventLog log) {
+        events.startWith(log);
+        if (log.start() > logIndex().start()) {
+            logIndex.trim(log.start());
+        }
+    }
+
+    /** Returns the size of the events since the last call. */
+    public long takeEventBytes() {
+        return events.takeUnreportedBytes();
+    }
+
+    /** Removes the slots up to the journal's floor from the index. */
+    public void trimLogIndex(long floor) {
+        logIndex.trim(floor);
+    }
+
+    /**
+     * Replaces the state in one step between slots. Skips a snapshot that is not newer than the applied state.
+     *
+     * @param snapshotChain see {@link SnapshotContent#chain}
+     * @param state the output of {@link CapturedState#writeTo}
+     * @throws IOException if the snapshot cannot be read completely; nothing may be applied afterwards
+     */
+    public InstallResult restore(SnapshotId id, long slotTimeMillis, long snapshotChain, byte[] table, DataInput state)
+            throws IOException {
+        return restore(id, slotTimeMillis, snapshotChain, table, () -> application.restore(state));
+    }
+
+    /** Replaces the application's state. */
+    @FunctionalInterface
+    interface StateReplacement {
+        void run() throws IOException;
+    }
+
+    InstallResult restore(SnapshotId id, long slotTimeMillis, long snapshotChain, byte[] table, StateReplacement state)
+            throws IOException {
+        requireIntact();
+        boolean older = id.slot() <= applied;
+        if (!older) {
+            broken = true;
+            tables = ReplicatedTables.decode(table, rules, true);
+            state.run();
+            agreedTimeMillis = slotTimeMillis;
+            continueAfter(id.slot(), snapshotChain);
+            reportSessions();
+        }
+        return installResult(id, older);
+    }
+
+    public StoredHashes newStoredHashes() {
+        return new StoredHashes(ownSession, release);
+    }
+
+    /** Replaces the tables with the base of a store. The slots up to the store's are then replayed from its results. */
+    public void continueAt(StoreBase base, ResultBatches results) throws IOException {
+        broken = true;
+        tables = base.slot() == 0 ? ReplicatedTables.reset(rules) : ReplicatedTables.decode(base.tables(), rules, true);
+        agreedTimeMillis = base.agreedTimeMillis();
+        stored = results;
+        continueAfter(base.slot(), 0); // only snapshots of a state in memory need the chain
+    }
+
+    /** Replays the store's results up to the slot without the log, as if a snapshot had replaced these slots. */
+    public void replayStored(long lastSlot) {
+        requireIntact();
+        broken = true;
+        while (applied < lastSlot) {
+            ResultBatches results = Objects.requireNonNull(stored);
+            replayUnreported(results.read(applied + 1).results(), applied + 1, results.lastTape());
+        }
+        continueAfter(lastSlot, 0);
+    }
+
+    /** Applies a slot of which the driver gets no report. */
+    void replayUnreported(Value value, long slot, byte @Nullable [] tape) {
+        applyBatch(new Proposal(slot, ANY_BALLOT, value), Batch.decode(value), tape);
+        digests.take();
+        ownAttachment.takeResults();
+        ownAttachment.takeGap();
+        attached.notifyReceivers();
+    }
+
+    void continueAfter(long slot, long snapshotChain) {
+        applied = slot;
+        isInOldLog = false;
+        digests.continueAfter(slot, snapshotChain);
+        logIndex = new LogIndexBuilder(LogIndex.startingAfter(slot, agreedTimeMillis));
+        clock.observe(tables.commitMicros);
+        events.clear();
+        attached.forgetPostponed();
+        rules.onStateReplaced(this, stored == null ? null : stored.rangeAfter(slot));
+        digests.continueHashesOf(stored, applied);
+        broken = false;
+    }
+
+    /** Sends each receiver the state of its session, after the tables were replaced. */
+    public void reportSessions() {
+        attached.reportAll(tables.sessions);
+    }
+
+    public InstallResult installResult(SnapshotId id, boolean skipped) {
+        return new InstallResult(
+                id,
+                skipped,
+                restorePoint(id.bytes()),
+                tables.sessions.nextSequence(ownSession, ownBoot),
+                tables.sessions.resultsOf(ownSession, ownBoot),
+                tables.sessions.nothingExpiresBeforeMillis(),
+                tables.sessions.bootOf(ownSession) > ownBoot,
+                tables.processes.processOf(ownSession, ownBoot));
+    }
+
+    public RestorePoint restorePoint(long snapshotBytes) {
+        return new RestorePoint(
+                applied, agreedTimeMillis, snapshotBytes, tables.members, hasOwnSession(), tables.commitMicros);
+    }
+
+    /** Loads the tables for an {@link OldClusterReplay}. They are empty if that cluster had no snapshot. */
+    public void beginOldCluster(byte[] encoded, long timeMillis) throws IOException {
+        requireIntact();
+        broken = true;
+        isInOldLog = true;
+        stored = null;
+        tables = encoded.length == 0 ? ReplicatedTables.reset(rules) : ReplicatedTables.decode(encoded, rules, false);
+        agreedTimeMillis = timeMillis;
+    }
+
+    // ---- status ---------------------------------------------------------------------------------------------
+
+    public Application application() {
+        return application;
+    }
+
+    /** Only the applying thread may use the result. */
+    public InFlightGuard inFlight() {
+        return inFlight;
+    }
+
+    public LogRules rules() {
+        return rules;
+    }
+
+    public ReplicatedTables tables() {
+        return tables;
+    }
+
+    /** Returns the commit time of the last applied slot, or 0. */
+    public long commitMicros() {
+        return tables.commitMicros;
+    }
+
+    /** Returns whether a command has waited for a lock since the last call. */
+    public boolean takeHasPostponed() {
+        boolean had = commands.hasPostponed;
+        commands.hasPostponed = false;
+        return had;
+    }
+
+    /** Returns the cluster's clock, which is the highest timestamp in the applied slots. */
+    public long agreedTimeMillis() {
+        return agreedTimeMillis;
+    }
+
+    /** Returns the version of the state machine's behaviour. */
+    public int release() {
+        return release;
+    }
+
+    /** Returns the last slot that a read sees. While a store's slots are replayed, it is above {@link #applied}. */
+    public long stateSlot() {
+        return stored == null ? applied : Math.max(applied, stored.storeSlot());
+    }
+
+    /** Returns the last completely applied slot. */
+    public long applied() {
+        return applied;
+    }
+
+    /** Returns the number of commands that the state machine has applied in this process. */
+    public long appliedCommands() {
+        return openSlot.appliedCommands();
+    }
+
+    /** Returns the census of the current session table. Any thread may call this. */
+    public SessionCensus sessionCensus() {
+        return tables.sessions.census();
+    }
+
+    /** Returns the number of sessions in the table. */
+    public int sessionCount() {
+        return tables.sessions.size();
+    }
+}

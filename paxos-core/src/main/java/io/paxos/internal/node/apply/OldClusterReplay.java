@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.apply;
+
+import io.paxos.internal.node.apply.store.ResultBatches;
+import io.paxos.internal.node.apply.store.StoreBase;
+import io.paxos.model.Batch;
+import io.paxos.model.MembershipCommands;
+import io.paxos.model.Proposal;
+import io.paxos.model.Value;
+import io.paxos.snapshot.OldLogFilter;
+import io.paxos.snapshot.RestoreMark;
+import io.paxos.snapshot.SnapshotReader;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/**
+ * Loads the first snapshot of a cluster that was restored from another cluster's data. That snapshot holds the old
+ * cluster's state and log. The log is applied at its old positions, without its members. Used only by the applying
+ * thread.
+ */
+public final class OldClusterReplay {
+
+    /** The {@link LogRules} refuse the old state, because it lacks keys that the new log must serve. */
+    public static final class MissingKeysException extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        public MissingKeysException(String message) {
+            super(message);
+        }
+    }
+
+    private final LogApplier log;
+    private final SnapshotReader reader;
+
+    public OldClusterReplay(LogApplier log, SnapshotReader reader) {
+        this.log = log;
+        this.reader = reader;
+    }
+
+    /** Replaces a state in memory, and continues after the snapshot's slot. */
+    InstallResult restore() throws IOException {
+        log.beginOldCluster(reader.sessions(), reader.meta().agreedTimeMillis());
+        if (reader.meta().stateSlot() > 0) {
+            log.application().restore(reader.state());
+        }
+        SnapshotFiles.requireFullyRead(reader.id(), reader.readToEnd());
+        applyLog(0, old -> {});
+        log.continueAfter(reader.id().slot(), reader.meta().chain());
+        log.reportSessions();
+        return log.installResult(reader.id(), false);
+    }
+
+    /** Loads the base of the old cluster's store, and replays all its results. */
+    public void replayStore(StoreBase base, ResultBatches results) throws IOException {
+        log.beginOldCluster(base.tables(), base.agreedTimeMillis());
+        for (long slot = base.slot() + 1; slot <= results.storeSlot(); slot++) {
+            log.replayUnreported(withoutMembers(results.read(slot).results()), slot, results.lastTape());
+        }
+    }
+
+    /** Applies the old log after a slot. Its slot numbers have gaps if the old cluster was itself restored. */
+    public void applyLog(long afterSlot, Consumer<Proposal> onApplied) throws IOException {
+        ReplicatedTables tables = log.tables();
+        try {
+            reader.readLog(new OldLogFilter(afterSlot, old -> {
+                RestoreMark mark = RestoreMark.decode(old.value());
+                if (mark == null) {
+                    log.replayUnreported(withoutMembers(old.value()), old.slot(), null);
+                } else if (mark.kind() == RestoreMark.Kind.EXTEND_SESSIONS) {
+                    tables.sessions.postponeExpiry(mark.time());
+                } else {
+                    tables.commitMicros = Math.min(tables.commitMicros, mark.time());
+                }
+                onApplied.accept(old);
+            }));
+        } catch (ApplyFailedException | MissingKeysException failed) {
+            throw new IOException("the log of the old cluster cannot be applied: " + failed.getMessage(), failed);
+        }
+        if (log.applied() != reader.id().slot() - 1) { // That slot is for the restore's own command to the rules.
+            log.rules().leaveOldCluster();
+        }
+    }
+
+    private static Value withoutMembers(Value old) {
+        return MembershipCommands.find(old) == null
+                ? old
+                : Batch.noOp(Batch.agreedTimeMillisOf(old)).encode();
+    }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.apply;
+
+import io.paxos.model.Command;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.session.SessionTable;
+import io.paxos.snapshot.CommitTimeSection;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tables that every node derives from the log, besides the application's state. A snapshot or a store holds them,
+ * after the sections of the {@link LogRules}. Used only by the applying thread.
+ */
+public final class ReplicatedTables {
+    /** A buffer that fits at once avoids copies of up to 32 MiB of results. */
+    private static final int ENTRY_BYTES_ESTIMATE = 128;
+
+    final SessionTable sessions;
+    final NodeProcesses processes;
+
+    /** Null until the log enables membership changes. Until then, snapshots omit it and keep their old format. */
+    @Nullable
+    MemberTable members;
+
+    /** The commit time of the last applied slot, or 0 until a batch has a time of day. */
+    long commitMicros;
+
+    /** Creates the tables of an empty log. */
+    ReplicatedTables() {
+        this(new SessionTable(), new NodeProcesses());
+    }
+
+    private ReplicatedTables(SessionTable sessions, NodeProcesses processes) {
+        this.sessions = sessions;
+        this.processes = processes;
+    }
+
+    /** Returns the tables of an empty log, and empties those of the rules. */
+    static ReplicatedTables reset(LogRules rules) throws IOException {
+        rules.readSections(ByteBuffer.allocate(0));
+        return new ReplicatedTables();
+    }
+
+    /** Decodes tables, and passes the sections before them to the rules. */
+    static ReplicatedTables decode(byte[] encoded, LogRules rules, boolean withMembers) throws IOException {
+        ByteBuffer sections = ByteBuffer.wrap(encoded);
+        rules.readSections(sections);
+        long commitMicros = CommitTimeSection.read(sections);
+        byte[] rest =
+                sections.position() == 0 ? encoded : Arrays.copyOfRange(encoded, sections.position(), encoded.length);
+        var in = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(rest)));
+        ReplicatedTables tables = new ReplicatedTables(SessionTable.readFrom(in), NodeProcesses.readFrom(in));
+        tables.commitMicros = commitMicros;
+        tables.members = withMembers ? MemberTableCodec.read(rest) : null;
+        return tables;
+    }
+
+    /**
+     * Encodes the tables with which a new log continues this one. It inherits the sessions of clients, to detect their
+     * repeated commands. Its members are new, and would mistake an inherited session for a later boot of themselves.
+     */
+    public byte[] encodeForNewLog(byte[] sections) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(bytes);
+        try {
+            out.write(sections);
+            CommitTimeSection.write(commitMicros, out);
+            sessions.writeClientsTo(out);
+        } catch (IOException impossible) {
+            throw new IllegalStateException("a table in memory could not be written", impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    byte[] encode(byte[] sections) {
+        ByteArrayOutputStream bytes =
+                new ByteArrayOutputStream((int) sessions.resultBytes() + ENTRY_BYTES_ESTIMATE * (sessions.size() + 16));
+        DataOutputStream out = new DataOutputStream(bytes);
+        try {
+            out.write(sections);
+            CommitTimeSection.write(commitMicros, out);
+            if (members != null) {
+                MemberTableCodec.write(members, out);
+            }
+            sessions.writeTo(out);
+            processes.writeTo(out);
+        } catch (IOException impossible) {
+            throw new IllegalStateException("a table in memory could not be written", impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Applies a command that changes the members or the feature level. */
+    void changeMembers(long slot, Command command, @Nullable Membership founding) {
+        MemberTable before = members != null
+                ? members
+                : MemberTable.founded(Objects.requireNonNull(founding, "the founding membership was not set"));
+        MemberTable after = before.after(slot, command);
+        MembershipHistory history = after.history();
+        if (history.featureLevel() > MembershipHistory.FEATURE_LEVEL) {
+            throw new IllegalStateException(
+                    "slot " + slot + ": feature level " + history.featureLevel() + " is unknown to this version");
+        }
+        if (history.lastChangeSlot() != slot) {
+            return;
+        }
+        members = after;
+        if (history.isComplete() && command.kind() != Command.Kind.FEATURE_LEVEL) {
+            sessions.dropResults(after::isOfRemovedMember);
+        }
+    }
+
+    /** Applies a command in which a node announces its addresses. */
+    void changeAddress(Command command) {
+        if (members != null) {
+            Map.Entry<NodeId, NodeAddress> entry = MemberTableCodec.decodeAddress(ByteBuffer.wrap(command.payload()));
+            members = members.withAddress(entry.getKey(), entry.getValue());
+        }
+    }
+}

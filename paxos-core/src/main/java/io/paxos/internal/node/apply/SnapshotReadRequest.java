@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.apply;
+
+import io.paxos.model.SnapshotId;
+
+/**
+ * A request to read a snapshot piece for another member.
+ *
+ * @param id matches the result to the request
+ * @param wanted the snapshot, or {@link SnapshotId#NONE} for the newest
+ * @param offset the byte offset of the piece. Without a snapshot, a value above 0 is a slot, and selects the oldest
+ *     snapshot that covers it
+ * @param length maximum size of the piece in bytes
+ */
+public record SnapshotReadRequest(long id, SnapshotId wanted, long offset, int length) {}

@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.backup;
+
+import io.paxos.journal.JournalInspection;
+import io.paxos.journal.SurvivingLog;
+import io.paxos.model.SnapshotId;
+import io.paxos.snapshot.DivergenceMarker;
+import io.paxos.snapshot.SnapshotException;
+import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.snapshot.SnapshotSource;
+import io.paxos.storage.ChannelFile;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes one backup of a node. A backup is the newest intact snapshot and the chosen log after it,
+ * under a header that names the cluster.
+ *
+ * <p>A node records its commit index shortly after it acknowledges a command. So the log of a running node is read
+ * again, until every slot that it held at the first reading is known as chosen.
+ */
+public final class BackupWriter {
+    /** Maximum number of readings of a running node's log. The pause between two of them doubles. */
+    private static final int READINGS_MAX = 6;
+
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final Storage storage;
+    private final BackupObserver observer;
+    private final long epochMillis;
+    private final boolean allowsStale;
+    private final List<Long> damagedSnapshots = new ArrayList<>();
+
+    /** The highest slot that the node held at the first reading, or -1 before it. */
+    private long wantedSlot = -1;
+
+    /** Whether the damage in the last reading is real, and not the effect of a concurrent write. */
+    private boolean isDamageCertain;
+
+    /** The slot at which the backup must end, or {@code Long.MAX_VALUE} for the end of the log. */
+    private long lastSlotMax = Long.MAX_VALUE;
+
+    private interface CopyAttempt {
+        SnapshotId run(BackupContent content, SnapshotMeta header) throws IOException;
+    }
+
+    /** Prepares a backup without a date, of whatever the directory still holds. */
+    public BackupWriter(Storage storage, BackupObserver observer) {
+        this(storage, observer, 0, true);
+    }
+
+    /**
+     * @param storage the directory of a running or stopped node
+     * @param epochMillis the time of day
+     * @param allowsStale whether a missing or damaged slot causes only a warning
+     */
+    public BackupWriter(Storage storage, BackupObserver observer, long epochMillis, boolean allowsStale) {
+        this.storage = storage;
+        this.observer = observer;
+        this.epochMillis = epochMillis;
+        this.allowsStale = allowsStale;
+    }
+
+    /** Lets the backup end exactly at this applied slot. It then needs a snapshot that is not newer. */
+    public BackupWriter endingAt(long slot) {
+        lastSlotMax = slot;
+        wantedSlot = slot;
+        return this;
+    }
+
+    /** Throws if {@link #writeToFile} would refuse the path, whatever it holds. */
+    public static void checkTarget(Path directory, Path path) throws IOException {
+        var unused = new BackupTarget(path, directory);
+    }
+
+    /**
+     * Replaces the target atomically.
+     *
+     * @param directory the path of the node's directory, which must not contain the target
+     */
+    public SnapshotId writeToFile(Path directory, Path path) throws IOException {
+        BackupTarget target = new BackupTarget(path, directory);
+        return copyNewest(target.directory(), (content, header) -> {
+            target.requireReplaceable(header, warning -> {}); // fails before a long copy
+            Path temporary = target.createTemporary();
+            try (OutputStream out =
+                    new StorageOutputStream(new ChannelFile(FileChannel.open(temporary, StandardOpenOption.WRITE)))) {
+                SnapshotId id = content.writeTo(
+                        out, path.toString(), header, bytes -> observer.progress(bytes, content.bytes()));
+                target.replaceWith(temporary, header, observer);
+                return id;
+            } finally {
+                Files.deleteIfExists(temporary);
+            }
+        });
+    }
+
+    /** Verifies the snapshot, and then writes the backup. The stream is flushed and stays open. */
+    public SnapshotId writeToStream(OutputStream out) throws IOException {
+        return copyNewest(null, (content, header) -> {
+            long verified = content.snapshotBytes();
+            long total = verified + content.bytes();
+            content.verify(bytes -> observer.progress(bytes, total));
+            try {
+                return content.writeTo(out, "(stream)", header, bytes -> observer.progress(verified + bytes, total));
+            } catch (SnapshotException failed) {
+                // The stream already holds some bytes, so no other snapshot may be tried.
+                throw new IOException(failed.getMessage(), failed);
+            }
+        });
+    }
+
+    private SnapshotId copyNewest(@Nullable Path spoolDirectory, CopyAttempt attempt) throws IOException {
+        requireState(SurvivingLog.ownerOf(storage), storage); // also throws if this is no node's directory
+        while (true) {
+            try (BackupContent content = readUntilCurrent(spoolDirectory)) {
+                DivergenceMarker.requireAbsent(storage);
+                String shortfall = checkCompleteness(content);
+                SnapshotId id;
+                try {
+                    id = attempt.run(content, content.headerFor(SurvivingLog.ownerOf(storage), epochMillis));
+                } catch (SnapshotException failed) {
+                    skipIfDamaged(content.snapshotSlot(), failed);
+                    continue;
+                }
+                warnOfDamage(content);
+                if (shortfall != null) {
+                    observer.warning(shortfall);
+                }
+                return id;
+            }
+        }
+    }
+
+    private BackupContent readUntilCurrent(@Nullable Path spoolDirectory) throws IOException {
+        List<String> earlierDamage = List.of();
+        for (int reading = 1; ; reading++) {
+            BackupContent content = open(spoolDirectory);
+            boolean isFinal = false;
+            try {
+                content.readLog(damagedSnapshots.stream().reduce(content.snapshotSlot(), Math::max));
+                if (wantedSlot < 0 && content.isLogReadable()) {
+                    wantedSlot = content.highestSlot();
+                }
+                boolean isCurrent = content.isLogReadable()
+                        && content.lastSlot() >= wantedSlot
+                        && (content.damage().isEmpty() || reading > 1);
+                boolean isStopped = !isCurrent && !SurvivingLog.isInUse(storage);
+                if (isStopped) {
+                    content.addVotesOfOnlyVoter(SurvivingLog.ownerOf(storage));
+                }
+                isDamageCertain = isStopped || content.damage().equals(earlierDamage);
+                isFinal = isCurrent || isStopped || reading == READINGS_MAX;
+                if (isFinal) {
+                    return content;
+                }
+                earlierDamage = content.damage();
+            } finally {
+                if (!isFinal) {
+                    content.close();
+                }
+            }
+            LockSupport.parkNanos(FIRST_PAUSE_NANOS << (reading - 1));
+        }
+    }
+
+    /** Lists the directory for each attempt, because a running node replaces its snapshots. */
+    private BackupContent open(@Nullable Path spoolDirectory) throws IOException {
+        while (true) {
+            long slot = SnapshotSource.slotsIn(storage).stream()
+                    .filter(each -> each <= lastSlotMax && !damagedSnapshots.contains(each))
+                    .findFirst()
+                    .orElse(0L);
+            try {
+                SnapshotSource snapshot = slot == 0 ? null : SnapshotSource.open(storage, SnapshotSource.fileOf(slot));
+                if (snapshot != null && snapshot.meta().slot() != slot) {
+                    snapshot.close();
+                    damagedSnapshots.add(slot);
+                } else {
+                    return new BackupContent(storage, snapshot, new LogSpool(slot, spoolDirectory), lastSlotMax);
+                }
+            } catch (SnapshotException failed) {
+                if (!(failed.getCause() instanceof NoSuchFileException)
+                        || SnapshotSource.slotsIn(storage).contains(slot)) {
+                    skipIfDamaged(slot, failed);
+                }
+            }
+        }
+    }
+
+    private void skipIfDamaged(long slot, SnapshotException failed) throws SnapshotException {
+        if (failed.kind() != SnapshotException.Kind.DAMAGED) {
+            throw failed;
+        }
+        damagedSnapshots.add(slot);
+    }
+
+    /** Returns a warning if the content lacks slots, or null. Throws if it is empty, or too stale. */
+    private @Nullable String checkCompleteness(BackupContent content) throws IOException {
+        long last = content.lastSlot();
+        if (lastSlotMax != Long.MAX_VALUE && last != lastSlotMax) {
+            throw new IOException(storage + " has no snapshot and log that lead to slot " + lastSlotMax);
+        }
+        if (last == 0) {
+            throw new IOException(
+                    storage + (damagedSnapshots.isEmpty() ? " holds no snapshot yet" : " holds only damaged snapshots")
+                            + "; take one with --server or PaxosNode.snapshot()");
+        }
+        long lacking = damagedSnapshots.stream().reduce(wantedSlot, Math::max) - last;
+        String end = " after slot " + last + content.describeAge(epochMillis);
+        if (isDamageCertain && content.isEndUnknown() && (lacking <= 0 || content.endsAtVote())) {
+            return warnOrRefuse("the backup may lack slots" + end + ", because the end of the log is lost: "
+                    + content.damage().get(0));
+        }
+        if (content.isLogReadable() && lacking <= 0) {
+            return null;
+        }
+        String amount = content.isLogReadable() ? lacking + (lacking == 1 ? " slot" : " slots") : "all slots";
+        String shortfall = "the backup lacks " + amount + end;
+        if (content.endsAtVote()) {
+            return shortfall + ", because the node has only voted and does not know the result;"
+                    + " a restore from its directory includes the votes";
+        }
+        if (content.isLogTrimmedAfterSnapshot()) {
+            return warnOrRefuse(shortfall + ", because the log is trimmed beyond the snapshot; take a new one with"
+                    + " --server or PaxosNode.snapshot()");
+        }
+        shortfall += content.isLogReadable()
+                ? ", because slot " + (last + 1) + " is missing or damaged"
+                : ", because the log cannot be read: " + content.damage().get(0);
+        return warnOrRefuse(shortfall);
+    }
+
+    /** Returns the shortfall as a warning if a stale backup is allowed. Otherwise throws. */
+    private String warnOrRefuse(String shortfall) throws IOException {
+        if (!allowsStale) {
+            throw new IOException(
+                    shortfall + "; back up another node, or use --allow-stale or BackupOption.ALLOW_STALE");
+        }
+        return shortfall;
+    }
+
+    private void warnOfDamage(BackupContent content) {
+        String replacement = content.snapshotSlot() == 0 ? "the log" : "the one of slot " + content.snapshotSlot();
+        for (long slot : damagedSnapshots) {
+            observer.warning("the snapshot of slot " + slot + " is damaged; copied " + replacement);
+        }
+        if (isDamageCertain && content.isLogReadable() && !content.damage().isEmpty()) {
+            observer.warning("the log is damaged: " + content.damage().get(0));
+        }
+    }
+
+    static void requireState(JournalInspection.Owner owner, Storage directory) throws IOException {
+        if (owner.member().isWitness()) {
+            throw new IOException(directory + " belongs to a witness, which has no state; use a full member");
+        }
+    }
+}

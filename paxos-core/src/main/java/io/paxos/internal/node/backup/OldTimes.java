@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.backup;
+
+import io.paxos.internal.base.GroupSections;
+import io.paxos.model.Batch;
+import io.paxos.model.CommitTimes;
+import io.paxos.model.Value;
+import io.paxos.snapshot.CommitTimeSection;
+import io.paxos.snapshot.LogGap;
+import io.paxos.snapshot.RestoreMark;
+import io.paxos.snapshot.SnapshotReader;
+import io.paxos.snapshot.SnapshotSource;
+import java.io.IOException;
+
+/** Finds the agreed time and the commit time at the end of the data that a restore copies. Either is 0 if unknown. */
+final class OldTimes {
+    private long agreedMillis;
+    private long commitMicros;
+
+    /** Reads the tables, and the log of a backup. Call it before {@link #onLogEntry}. */
+    void read(SnapshotSource snapshot) throws IOException {
+        agreedMillis = snapshot.meta().agreedTimeMillis();
+        SnapshotReader reader = snapshot.reader(bytes -> {});
+        try {
+            commitMicros = CommitTimeSection.read(GroupSections.skip(reader.sessions()));
+            if (snapshot.meta().isRestored()) {
+                var unusedBytes = reader.readToEnd();
+                reader.readLog(entry -> onLogEntry(entry.value()));
+            }
+        } catch (RuntimeException unknown) { // each codec has its own exception
+            throw new IOException(
+                    "the source is malformed, or a later release wrote it: " + unknown.getMessage(), unknown);
+        }
+    }
+
+    void onLogEntry(Value value) {
+        RestoreMark mark = RestoreMark.decode(value);
+        if (mark != null && mark.kind() == RestoreMark.Kind.RESET_COMMIT_TIME) {
+            commitMicros = Math.min(commitMicros, mark.time());
+        } else if (mark == null && LogGap.decode(value) == null) {
+            agreedMillis = Math.max(agreedMillis, Batch.agreedTimeMillisOf(value));
+            commitMicros = CommitTimes.after(commitMicros, value);
+        }
+    }
+
+    long agreedMillis() {
+        return agreedMillis;
+    }
+
+    long commitMicros() {
+        return commitMicros;
+    }
+}

@@ -1,0 +1,325 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.backup;
+
+import io.paxos.internal.base.GroupRange;
+import io.paxos.journal.JournalException;
+import io.paxos.journal.JournalInspection;
+import io.paxos.journal.RestoreDirectory;
+import io.paxos.journal.SurvivingLog;
+import io.paxos.model.Batch;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Command;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.model.QuorumSystem;
+import io.paxos.model.SessionId;
+import io.paxos.snapshot.DivergenceMarker;
+import io.paxos.snapshot.SnapshotCopy;
+import io.paxos.snapshot.SnapshotException;
+import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.snapshot.SnapshotSource;
+import io.paxos.snapshot.StoreArchive;
+import io.paxos.storage.DirectoryTree;
+import io.paxos.storage.FileStatus;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores a backup or a surviving directory. The new directory gets an empty log and one <em>restored snapshot</em>.
+ * That file holds the old state, if there is one, and the old log after it. A node that loads it applies this log, and
+ * then continues at the snapshot's own, much higher slot.
+ *
+ * <p>The old commands must keep their positions. Suppose one command acquires a lock, and a later one releases it with
+ * the first one's position as a fencing token. At other positions the release would fail, although it was acknowledged.
+ */
+public final class RestoreWriter {
+    /**
+     * The number of slots to skip after the old log if the clock is unusable. At 20,000 slots per second, it covers 21
+     * months.
+     */
+    static final long FALLBACK_GAP_SLOTS = 1L << 40;
+
+    private final Storage target;
+    private final ClusterId cluster;
+    private final MemberId voter;
+    private final FoundingId foundingId;
+    private final long epochMicros;
+    private final BackupObserver observer;
+    private final RestoreTiming timing;
+    private @Nullable Consumer<ClusterId> groupCheck;
+    private @Nullable GroupRange range;
+
+    /**
+     * Prepares one restore.
+     *
+     * @param random the source of the new ids of the directory and the cluster
+     * @param epochMicros the time of day
+     */
+    public RestoreWriter(
+            Storage target, ClusterId cluster, NodeId node, Random random, long epochMicros, BackupObserver observer) {
+        this.target = target;
+        this.cluster = cluster;
+        // Setting the lowest bit avoids 0, which means NONE for both ids.
+        this.voter = new MemberId(node, new Incarnation(random.nextLong() | 1));
+        this.foundingId = new FoundingId(random.nextLong() | Long.MIN_VALUE, random.nextLong() | 1);
+        this.epochMicros = epochMicros;
+        this.observer = observer;
+        this.timing = new RestoreTiming(epochMicros, observer);
+    }
+
+    /**
+     * Returns whether a restore has founded this log of a group. It sets the highest bit of the id, and the placement
+     * never does. Release 0.4.0 left that bit to chance, but every restore begins with a single voter.
+     *
+     * @param replicas the number of voters with which the placement founds a group
+     */
+    public static boolean hasFounded(Founding founding, int replicas) {
+        return founding.id().high() < 0 || founding.membership().voters().size() < replicas;
+    }
+
+    /** Restores a backup, or a single snapshot file. */
+    public RestoredSlots restoreBackup(SnapshotSource backup) throws IOException {
+        ClusterId oldCluster = backup.meta().cluster();
+        if (oldCluster == null && groupCheck != null) {
+            throw new IllegalArgumentException("a plain snapshot does not name its group; use a backup or a directory");
+        } else if (oldCluster == null) {
+            observer.warning(
+                    "a plain snapshot does not name its cluster; make sure that '" + cluster + "' is a new name");
+        } else {
+            checkOldName(oldCluster);
+        }
+        timing.useBackupDate(backup.meta().backupEpochMillis());
+        return write(
+                backup.meta().membership(),
+                OldState.of(backup),
+                null,
+                bytes -> observer.progress(bytes, backup.bytes()));
+    }
+
+    /**
+     * Restores the directory of a stopped node.
+     *
+     * @param stores the place of the node's store, or null if it has none
+     */
+    public RestoredSlots restoreDirectory(Storage source, @Nullable DirectoryTree stores) throws IOException {
+        if (SurvivingLog.isInUse(source)) {
+            throw new IOException(source + " is in use by a running node; stop it first");
+        }
+        Founding oldFounding = foundingOf(source);
+        DivergenceMarker.requireAbsent(source);
+        RestoreDirectory.requireEmpty(target);
+        timing.useFileDates(source);
+        List<Long> snapshots = SnapshotSource.slotsIn(source);
+        FileStatus newest = snapshots.isEmpty() ? null : source.status(SnapshotSource.fileOf(snapshots.get(0)));
+        long logBytes = SurvivingLog.bytesIn(source);
+        long stateBytes = stores != null
+                ? StoreArchive.bytesIn(stores, StoreArchive.newestIn(stores))
+                : newest == null ? 0 : newest.bytes();
+        long total = 2 * logBytes + stateBytes; // the log is verified, and then copied
+        SurvivingLog log = new SurvivingLog(source, bytes -> observer.progress(bytes, total));
+        LongConsumer progress = bytes -> observer.progress(Math.min(logBytes + bytes, total), total);
+        for (long slot : snapshots) {
+            if (stores != null && slot <= log.knownChosen()) {
+                break; // only a snapshot that the node has not installed yet can be newer than its store and log
+            }
+            try (SnapshotSource snapshot = SnapshotSource.open(source, SnapshotSource.fileOf(slot))) {
+                requireFounding(snapshot, oldFounding, source);
+                return write(oldFounding.membership(), OldState.of(snapshot), log, progress);
+            } catch (SnapshotException failed) {
+                if (failed.kind() != SnapshotException.Kind.DAMAGED) {
+                    throw failed;
+                }
+                observer.warning("skipped the damaged snapshot of slot " + slot);
+            }
+        }
+        if (stores != null) {
+            observer.warning("only the first start can check the store in " + source + "; keep the old directories");
+            return write(
+                    oldFounding.membership(), OldState.ofStore(stores, oldFounding.id(), log.floor()), log, progress);
+        }
+        requireStartOfLog(log, source);
+        return write(oldFounding.membership(), OldState.NONE, log, progress);
+    }
+
+    /** Throws if {@link #restoreDirectory} would refuse the source. Its node may be running. Writes nothing. */
+    public void checkDirectory(Storage source, boolean hasStore) throws IOException {
+        Founding oldFounding = foundingOf(source);
+        DivergenceMarker.requireAbsent(source);
+        if (hasStore) {
+            return;
+        }
+        for (long slot : SnapshotSource.slotsIn(source)) {
+            try (SnapshotSource snapshot = SnapshotSource.open(source, SnapshotSource.fileOf(slot))) {
+                requireFounding(snapshot, oldFounding, source);
+                snapshot.verify(bytes -> observer.progress(bytes, snapshot.bytes()));
+                return;
+            } catch (SnapshotException failed) {
+                if (failed.kind() != SnapshotException.Kind.DAMAGED) {
+                    throw failed;
+                }
+            }
+        }
+        requireStartOfLog(new SurvivingLog(source, bytes -> {}), source);
+    }
+
+    private static void requireFounding(SnapshotSource snapshot, Founding founding, Storage source) throws IOException {
+        if (!snapshot.meta().founding().equals(founding.id())) {
+            throw new IOException("the snapshot of slot " + snapshot.meta().slot() + " in " + source
+                    + " belongs to another cluster than the log; move it away");
+        }
+    }
+
+    private static void requireStartOfLog(SurvivingLog log, Storage source) throws IOException {
+        if (log.chosenFrom(1).isEmpty() && log.voteIn(1) == null) {
+            throw new IOException(source
+                    + " holds neither an intact snapshot nor the start of the log; mount its store if it has"
+                    + " one, or use another survivor or a backup");
+        }
+    }
+
+    private Founding foundingOf(Storage source) throws IOException {
+        JournalInspection.Owner owner;
+        try {
+            owner = SurvivingLog.ownerOf(source);
+        } catch (JournalException unusable) {
+            if (unusable.kind() == JournalException.Kind.UNSUPPORTED) {
+                throw unusable;
+            }
+            throw new IOException(
+                    source + " holds no usable log of a node; restore from a backup, or from one snapshot file",
+                    unusable);
+        }
+        checkOldName(owner.cluster());
+        BackupWriter.requireState(owner, source);
+        Founding founding = owner.founding();
+        if (founding == null) {
+            throw new IOException(source + " holds no data, because its node never joined a cluster");
+        }
+        return founding;
+    }
+
+    /**
+     * Replaces the rule that the cluster needs a new name. A group keeps its name, because its old replicas are
+     * stopped.
+     *
+     * @param check throws if the source's cluster name is not acceptable
+     */
+    public void restoreAsGroup(Consumer<ClusterId> check) {
+        groupCheck = check;
+        timing.isGroup = true;
+    }
+
+    /** Limits the restored group to its present hash slots. Otherwise an old backup would serve a child's keys. */
+    public void restrictTo(GroupRange present) {
+        range = new GroupRange(present.version(), present.owned(), 0, true);
+    }
+
+    /** Lets agreed time continue where the source ends, whatever its age. */
+    public void keepAgreedTime() {
+        timing.keepsAgreedTime = true;
+    }
+
+    /**
+     * Lowers a commit time that lies in the future.
+     *
+     * @param clusterMicros the present commit time of the cluster that a group joins, or 0
+     */
+    public void resetCommitTime(long clusterMicros) {
+        timing.resetsCommitTime = true;
+        timing.clusterMicros = clusterMicros;
+    }
+
+    private void checkOldName(ClusterId oldCluster) {
+        if (groupCheck != null) {
+            groupCheck.accept(oldCluster);
+            timing.isOfSameCluster = oldCluster.equals(cluster);
+        } else if (oldCluster.equals(cluster)) {
+            throw new IllegalArgumentException(
+                    "choose another cluster name than '" + oldCluster + "', so that old members cannot interfere");
+        }
+    }
+
+    private RestoredSlots write(Membership old, OldState state, @Nullable SurvivingLog log, LongConsumer progress)
+            throws IOException {
+        long highestSlot = Math.max(state.slot(), log == null ? 0 : log.highestSlot());
+        long floor = slotAbove(range == null ? highestSlot : highestSlot + 1);
+        Membership membership = new Membership(1, List.of(voter), List.of(), new QuorumSystem.Majority(), old.alpha());
+        SnapshotMeta meta = new SnapshotMeta(
+                foundingId,
+                membership,
+                floor,
+                state.agreedTimeMillis(),
+                0,
+                null,
+                null,
+                state.stateSlot(),
+                0,
+                state.storeFounding());
+        String name = SnapshotSource.fileOf(floor);
+        try (RestoreDirectory directory = RestoreDirectory.begin(target);
+                OutputStream out = new StorageOutputStream(target.create(name))) {
+            SnapshotCopy copy = new SnapshotCopy(meta, out, target + "/" + name);
+            OldTimes times = new OldTimes();
+            state.content().copyTo(copy, times, progress);
+            RestoredSlots slots = new RestoredSlots(state.slot(), state.slot(), state.slot(), floor + 1);
+            if (log != null) {
+                slots = new LogCopy(log, copy, state, times, observer)
+                        .run(floor + 1, bytes -> progress.accept(state.bytes() + bytes));
+                checkLog(log, slots);
+            }
+            // The slot before the floor belongs to the range.
+            timing.append(times, meta.isArchive(), copy, floor - 1 - RestoreTiming.SLOTS);
+            if (range != null) {
+                var step = new Command(Command.Kind.RANGE_STEP, SessionId.NONE, 0, 0, 0, range.encode());
+                copy.appendSlot(floor - 1, new Batch(0, 0, 0, List.of(step)).encode());
+            }
+            copy.finish();
+            out.flush();
+            directory.complete(cluster, new Founding(foundingId, membership), floor);
+            return slots;
+        }
+    }
+
+    /**
+     * Returns a slot above all slots that the old cluster, or a cluster restored from it, can have used. A fixed gap
+     * would give two restores of one backup the same slots. So the slot is the time of day in microseconds, which grows
+     * faster than any log.
+     */
+    private long slotAbove(long highestKnown) {
+        if (epochMicros > Math.max(highestKnown + 1 + RestoreTiming.SLOTS, FALLBACK_GAP_SLOTS)) {
+            return epochMicros;
+        }
+        observer.warning("the clock is wrong, or was wrong at an earlier restore;"
+                + " another restore of this data may repeat positions");
+        return highestKnown + FALLBACK_GAP_SLOTS;
+    }
+
+    private void checkLog(SurvivingLog log, RestoredSlots slots) throws IOException {
+        if (log.isOutdated()) {
+            throw new IOException("a node has started on the old directory during the restore; stop it first");
+        }
+        log.damage().stream().findFirst().ifPresent(first -> observer.warning("the old log is damaged: " + first));
+        long lastCopied = slots.lastCopied();
+        if (!slots.afterGaps().isEmpty()) {
+            observer.warning("slot " + (slots.last() + 1) + " is missing or damaged. The first start restores the slots"
+                    + " up to " + lastCopied + " only if the store includes slot "
+                    + slots.afterGaps().lastKey()
+                    + "; another survivor may have them all");
+        }
+        if (log.highestSlot() > lastCopied) {
+            observer.warning("slot " + (lastCopied + 1) + " is missing or damaged, so the slots up to "
+                    + log.highestSlot() + " were left out; another survivor may have them");
+        }
+    }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.callback;
+
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the answers of one watch to its listener, one at a time. A newer answer replaces one that still waits, and an
+ * answer with unchanged bytes is dropped. Thread-safe.
+ *
+ * @param <T> an answer with its position
+ */
+public final class WatchDelivery<T> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(WatchDelivery.class);
+
+    private final Function<T, byte[]> bytesOf;
+    private final Consumer<T> listener;
+    private final Runnable onClose;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final Object lock = new Object();
+
+    // Guarded by the lock.
+    private @Nullable T pending;
+    private boolean delivering;
+    private boolean closed;
+
+    /** The last answer passed to the listener. Only the thread that runs {@link #deliver} uses it. */
+    private byte @Nullable [] lastDelivered;
+
+    /** @param onClose runs once, before {@link #ended} completes */
+    public WatchDelivery(Function<T, byte[]> bytesOf, Consumer<T> listener, Runnable onClose) {
+        this.bytesOf = bytesOf;
+        this.listener = listener;
+        this.onClose = onClose;
+    }
+
+    public CompletableFuture<Void> ended() {
+        return ended;
+    }
+
+    public boolean isClosed() {
+        synchronized (lock) {
+            return closed;
+        }
+    }
+
+    /** Ends the deliveries, and completes {@link #ended} on the calling thread. Only the first call has an effect. */
+    public void end(@Nullable Throwable failure) {
+        synchronized (lock) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            pending = null;
+        }
+        onClose.run();
+        if (failure == null) {
+            ended.complete(null);
+        } else {
+            LOG.warn("a watch has ended with a failure", failure);
+            ended.completeExceptionally(failure);
+        }
+    }
+
+    /** Replaces any undelivered answer. Returns true if the caller must schedule {@link #deliver}. */
+    public boolean offer(T answer) {
+        synchronized (lock) {
+            if (closed) {
+                return false;
+            }
+            pending = answer;
+            boolean idle = !delivering;
+            delivering = true;
+            return idle;
+        }
+    }
+
+    /** Calls the listener until no answer waits. If the listener throws, the watch ends. */
+    public void deliver() {
+        try {
+            for (T next = take(); next != null; next = take()) {
+                byte[] bytes = bytesOf.apply(next);
+                if (!Arrays.equals(bytes, lastDelivered)) {
+                    lastDelivered = bytes.clone();
+                    listener.accept(next);
+                }
+            }
+        } catch (Throwable thrown) {
+            end(thrown);
+        }
+    }
+
+    private @Nullable T take() {
+        synchronized (lock) {
+            T next = pending;
+            pending = null;
+            delivering = next != null;
+            return next;
+        }
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.client;
+
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Stores outcomes that arrived after their command had timed out, and answers queries for them. Not thread-safe. */
+final class LateOutcomes {
+
+    /** Maximum number of stored outcomes. The oldest one is dropped first. */
+    private static final int OUTCOMES_MAX = 1_024;
+
+    private record Key(SessionId session, long boot, long sequence) {
+        static Key of(OutcomeQuery query) {
+            return new Key(query.session(), query.boot(), query.sequence());
+        }
+    }
+
+    private final Map<Key, CommandOutcome> outcomes = new LinkedHashMap<>();
+    private final List<OutcomeQuery> queries = new ArrayList<>();
+
+    void add(Command command, CommandOutcome outcome) {
+        Key key = new Key(command.session(), command.boot(), command.sequence());
+        outcomes.put(key, outcome);
+        if (outcomes.size() > OUTCOMES_MAX) {
+            outcomes.remove(outcomes.keySet().iterator().next());
+        }
+        removeQueries(
+                query -> Key.of(query).equals(key), query -> query.callback().accept(outcome));
+    }
+
+    /** Answers the query at once, unless its command is still in flight. */
+    void query(OutcomeQuery query, boolean inFlight) {
+        CommandOutcome known = outcomes.get(Key.of(query));
+        if (known != null) {
+            query.callback().accept(known);
+        } else if (inFlight) {
+            queries.add(query);
+        } else {
+            query.completeAsUnknown();
+        }
+    }
+
+    void completeOverdueQueries(long nowMillis) {
+        if (!queries.isEmpty()) {
+            removeQueries(query -> query.deadlineMillis() <= nowMillis, OutcomeQuery::completeAsUnknown);
+        }
+    }
+
+    void completeAllQueries() {
+        removeQueries(query -> true, OutcomeQuery::completeAsUnknown);
+    }
+
+    private void removeQueries(Predicate<OutcomeQuery> filter, Consumer<OutcomeQuery> completion) {
+        for (OutcomeQuery query : queries) {
+            if (filter.test(query)) {
+                completion.accept(query);
+            }
+        }
+        queries.removeIf(filter);
+    }
+}

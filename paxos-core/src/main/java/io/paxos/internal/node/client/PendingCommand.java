@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.client;
+
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A command without a final outcome. Once submitted, it is used only by the thread of its {@link ClientSession}. */
+public class PendingCommand {
+    private static final byte[] NO_PAYLOAD = {};
+
+    private final Command.Kind kind;
+    private final byte[] payload;
+    private final long deadlineMillis;
+
+    /** Null after the caller has received an outcome. */
+    private @Nullable Consumer<CommandOutcome> callback;
+
+    /** The command as it is sent. Null until it has a sequence number. */
+    private @Nullable Command numberedCommand;
+
+    /**
+     * Creates a command for the state machine.
+     *
+     * @param payload must not change afterwards
+     * @param deadlineMillis when the caller stops waiting, on the clock of the session
+     * @param callback receives the outcome exactly once; must not call the session
+     */
+    public PendingCommand(byte[] payload, long deadlineMillis, Consumer<CommandOutcome> callback) {
+        this(Command.Kind.COMMAND, payload, deadlineMillis, callback);
+    }
+
+    /** Creates a command of another kind. */
+    public PendingCommand(Command.Kind kind, byte[] payload, long deadlineMillis, Consumer<CommandOutcome> callback) {
+        this.kind = kind;
+        this.payload = payload;
+        this.deadlineMillis = deadlineMillis;
+        this.callback = callback;
+    }
+
+    /** Creates the command that closes a session. It has no caller and no deadline. */
+    static PendingCommand sessionClose() {
+        return new PendingCommand(Command.Kind.SESSION_CLOSE, NO_PAYLOAD, Long.MAX_VALUE, outcome -> {});
+    }
+
+    /** Passes the outcome to the caller, unless the caller has already received one. */
+    public void complete(CommandOutcome outcome) {
+        Consumer<CommandOutcome> pendingCallback = callback;
+        callback = null;
+        if (pendingCallback != null) {
+            pendingCallback.accept(outcome);
+        }
+    }
+
+    boolean isCompleted() {
+        return callback == null;
+    }
+
+    boolean isSessionClose() {
+        return kind == Command.Kind.SESSION_CLOSE;
+    }
+
+    /** Returns the same command for another session, with another receiver of its outcome. */
+    public PendingCommand copyFor(Consumer<CommandOutcome> receiver) {
+        return new PendingCommand(kind, payload, deadlineMillis, receiver);
+    }
+
+    public int bytes() {
+        return payload.length;
+    }
+
+    public long deadlineMillis() {
+        return deadlineMillis;
+    }
+
+    void assignSequence(SessionId session, long sequence, SequenceWindow window) {
+        numberedCommand = new Command(kind, session, ClientSession.BOOT, sequence, window.first(), payload);
+    }
+
+    Command numberedCommand() {
+        return Objects.requireNonNull(numberedCommand, "the command has no sequence number");
+    }
+
+    /** Reports to the caller that the outcome is unknown. The command must have a sequence number. */
+    void completeAsUnknown(String detail) {
+        Command sent = numberedCommand();
+        complete(new CommandOutcome.Unknown(sent.session(), sent.boot(), sent.sequence(), detail, false));
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.client;
+
+import io.paxos.model.Command;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks which command of the {@link SequenceWindow} to send next, and limits how fast commands are resent. */
+final class SendCursor {
+
+    /**
+     * Maximum number of commands that are resent before a result arrives. Without this limit, an outage would use up
+     * the retry budget, which the client needs when the cluster answers again.
+     */
+    static final int UNANSWERED_RESENDS_MAX = 16;
+
+    /**
+     * Minimum time between two resends of a command that the node reports as missing. The node repeats its report for
+     * each later command, which would otherwise cause one resend each.
+     */
+    static final int GAP_QUIET_MILLIS = 100;
+
+    private final OpenCommands commands;
+    private final RetryBudget budget;
+    private long next = OpenCommands.FIRST_SEQUENCE;
+    private int resendsLeft = UNANSWERED_RESENDS_MAX;
+    private long lastMissingSequence;
+    private long gapQuietUntilMillis;
+
+    SendCursor(OpenCommands commands, RetryBudget budget) {
+        this.commands = commands;
+        this.budget = budget;
+    }
+
+    /** Returns the next command to resend. Returns null if there is none, or if a limit is reached. */
+    @Nullable
+    Command takeResend(long nowMillis) {
+        for (; !isAtEnd(); next++) {
+            PendingCommand command = commands.window().get(next);
+            if (command != null) {
+                if (resendsLeft == 0 || !budget.take(nowMillis)) {
+                    return null;
+                }
+                resendsLeft--;
+                next++;
+                return command.numberedCommand();
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether the whole window has been sent. */
+    boolean isAtEnd() {
+        return next >= commands.window().next();
+    }
+
+    /** Returns whether a command has been sent whose result is missing. */
+    boolean isAwaitingResult() {
+        return !commands.window().isEmpty() && next > commands.window().first();
+    }
+
+    void moveToEnd() {
+        next = commands.window().next();
+    }
+
+    /** Resends the whole window. */
+    void rewind() {
+        next = commands.window().first();
+        resendsLeft = UNANSWERED_RESENDS_MAX;
+        lastMissingSequence = 0;
+    }
+
+    /** Resends from this sequence on, unless the cursor is already before it. */
+    void rewindTo(long sequence) {
+        next = Math.min(next, Math.max(sequence, commands.window().first()));
+        resendsLeft = UNANSWERED_RESENDS_MAX;
+    }
+
+    void onGap(long missingSequence, long nowMillis) {
+        boolean wasSent = missingSequence >= commands.window().first() && missingSequence < next;
+        if (wasSent && (missingSequence != lastMissingSequence || nowMillis >= gapQuietUntilMillis)) {
+            lastMissingSequence = missingSequence;
+            gapQuietUntilMillis = nowMillis + GAP_QUIET_MILLIS;
+            rewindTo(missingSequence);
+        }
+    }
+
+    void onResult() {
+        next = Math.max(next, commands.window().first());
+        resendsLeft = Integer.MAX_VALUE;
+        budget.onAnswer();
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver;
+
+import io.paxos.internal.node.apply.AppliedReport;
+import io.paxos.internal.node.apply.InstallResult;
+import io.paxos.internal.node.apply.LogIndex;
+import io.paxos.internal.node.apply.RestorePoint;
+import io.paxos.internal.node.apply.StateDigest;
+import io.paxos.internal.node.driver.member.MemberDuties;
+import io.paxos.internal.node.driver.read.LoadTracker;
+import io.paxos.internal.node.driver.read.RetainedLog;
+import io.paxos.internal.node.driver.state.DivergenceDetector;
+import io.paxos.internal.node.driver.state.SnapshotCoordinator;
+import io.paxos.internal.protocol.Event;
+
+/** Passes each advance of the state machine to the parts that depend on it. Used only by the driver's thread. */
+final class AppliedProgress {
+
+    private final DriverParts parts;
+    private final EffectExecutor core;
+    private final SnapshotCoordinator snapshots;
+    private final RetainedLog log;
+    private final LoadTracker load;
+    private final MemberDuties duties;
+    private final DivergenceDetector divergenceDetector;
+
+    /** Log timestamp (agreed time) at which the next session expires, as last reported to the core. */
+    private long nextExpiryMillis = Long.MAX_VALUE;
+
+    AppliedProgress(
+            DriverParts parts,
+            SnapshotCoordinator snapshots,
+            RetainedLog log,
+            LoadTracker load,
+            MemberDuties duties,
+            DivergenceDetector divergenceDetector) {
+        this.parts = parts;
+        this.core = parts.core;
+        this.snapshots = snapshots;
+        this.log = log;
+        this.load = load;
+        this.duties = duties;
+        this.divergenceDetector = divergenceDetector;
+    }
+
+    void onApplied(AppliedReport report) {
+        if (core.isStopped()) {
+            return;
+        }
+        if (parts.session.showsAnotherProcess(report)) {
+            core.stopAsCopy(parts.session.reasonToStopAsCopy());
+            return;
+        }
+        parts.brief.onSlotInput();
+        snapshots.onApplied(report);
+        load.onStateChanged(report.hasOwnSession());
+        parts.feed.applied(report.slot(), report.bytes());
+        log.setIndex(report.logIndex());
+        parts.session.onApplied(report, parts.clock.iterationMillis());
+        if (report.agreedTimeMillis() > parts.replica.agreedTimeMillis()) {
+            core.step(new Event.TimeApplied(report.agreedTimeMillis()));
+        }
+        reportNextExpiry(report.nothingExpiresBeforeMillis());
+        duties.members().onApplied(report.members());
+        duties.reportVoters();
+        for (StateDigest digest : report.digests()) {
+            divergenceDetector.onApplied(digest);
+        }
+    }
+
+    void onSnapshotInstalled(InstallResult report) {
+        RestorePoint restored = report.restored();
+        log.setIndex(LogIndex.startingAfter(restored.slot(), restored.agreedTimeMillis()));
+        load.onStateChanged(restored.hasOwnSession());
+        duties.members().onApplied(restored.members());
+        divergenceDetector.onRestored(restored.slot());
+        reportNextExpiry(report.nothingExpiresBeforeMillis());
+    }
+
+    private void reportNextExpiry(long agreedMillis) {
+        if (agreedMillis != nextExpiryMillis) {
+            nextExpiryMillis = agreedMillis;
+            core.step(new Event.NextExpiry(agreedMillis));
+        }
+    }
+}

@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver;
+
+import io.paxos.internal.node.driver.state.SlotSizes;
+import io.paxos.model.Proposal;
+import io.paxos.model.SlotRange;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Feeds chosen slots to the state machine in order, with a backlog that is bounded in bytes. Values that do not fit are
+ * dropped and later read from the journal. Log replay at startup uses the same path.
+ * <pre>
+ *   chosen ──▶ fits, and no earlier slot was dropped? ──yes──▶ apply
+ *                         │ no                                   ▲
+ *                         ▼                                      │
+ *                      dropped ── backlog shrinks ──▶ journal ───┘
+ * </pre>
+ *
+ * <p>Under a steady load, more slots are chosen during each journal read. Reads alone would never catch up, and the
+ * node would never be ready. So if several reads near the end of the log do not suffice, the feed keeps the newest
+ * slots in memory.
+ *
+ * <p>A slot that fits also waits for its {@link Gate}, and so do all later ones.
+ */
+public final class ApplyFeed {
+
+    /** Decides when a slot may be fed. */
+    interface Gate {
+
+        /** Returns true if the slot is fed now. */
+        boolean tryPass(Proposal next);
+    }
+
+    /** After this many consecutive reads up to the last chosen slot, the feed keeps a {@link #tail}. */
+    static final int READS_AT_END_MAX = 16;
+
+    private final long backlogBytesMax;
+    private final int pageBytesMax;
+    private final int pageSlotsMax;
+
+    private Gate gate = next -> true;
+
+    /** The slots from {@link #next} on that wait for the gate. */
+    private final ArrayDeque<Proposal> waiting = new ArrayDeque<>(0);
+
+    private long waitingBytes;
+
+    /** The newest dropped slots, without gaps. Several of them together take at most half the backlog's bound. */
+    private final ArrayDeque<Proposal> tail = new ArrayDeque<>(0);
+
+    private long tailBytes;
+    private int readsAtEnd;
+
+    /** The next slot to feed. */
+    private long next;
+
+    /** Every slot up to here is known chosen. */
+    private long knownChosen;
+
+    private long chosenBytes;
+    private long applied;
+    private long backlogBytes;
+    private boolean reading;
+    private boolean suspended;
+    private long readAgainAtMillis = Long.MIN_VALUE;
+
+    /**
+     * @param restoredSlot the last slot that the restored state includes
+     * @param knownChosen the commit index recovered from the journal
+     */
+    public ApplyFeed(long restoredSlot, long knownChosen, long backlogBytesMax, int pageBytesMax, int pageSlotsMax) {
+        this.next = restoredSlot + 1;
+        this.applied = restoredSlot;
+        this.knownChosen = Math.max(restoredSlot, knownChosen);
+        this.backlogBytesMax = backlogBytesMax;
+        this.pageBytesMax = pageBytesMax;
+        this.pageSlotsMax = pageSlotsMax;
+    }
+
+    void setGate(Gate forEachSlot) {
+        gate = forEachSlot;
+    }
+
+    /**
+     * Takes newly chosen slots and returns those to apply at once. The others are later read from the journal.
+     *
+     * @throws IllegalStateException if the slots do not continue the previous ones
+     */
+    List<Proposal> onChosen(List<Proposal> chosen) {
+        List<Proposal> toApply = new ArrayList<>(chosen.size());
+        for (Proposal proposal : chosen) {
+            if (proposal.slot() != knownChosen + 1) {
+                throw new IllegalStateException(
+                        "slot " + proposal.slot() + " was reported chosen after slot " + knownChosen);
+            }
+            knownChosen++;
+            chosenBytes += proposal.value().length();
+            if (proposal.slot() == nextMissing() && !reading && !suspended && hasCapacityFor(proposal)) {
+                offer(proposal, toApply);
+                forgetTail();
+            } else if (readsAtEnd == READS_AT_END_MAX) {
+                keepInTail(proposal);
+            }
+        }
+        return toApply;
+    }
+
+    private void keepInTail(Proposal proposal) {
+        tail.add(proposal);
+        tailBytes += proposal.value().length();
+        while (tail.size() > 1 && tailBytes > backlogBytesMax / 2) {
+            tailBytes -= tail.removeFirst().value().length();
+        }
+    }
+
+    /** Continues with the tail, if the journal reads have reached it. */
+    private void offerTail(List<Proposal> toApply) {
+        while (!tail.isEmpty() && tail.getFirst().slot() <= nextMissing()) {
+            Proposal first = tail.getFirst();
+            if (first.slot() == nextMissing()) {
+                if (!hasCapacityFor(first)) {
+                    return;
+                }
+                offer(first, toApply);
+            }
+            tailBytes -= tail.removeFirst().value().length();
+        }
+    }
+
+    private void forgetTail() {
+        if (readsAtEnd > 0) {
+            readsAtEnd = 0;
+            tail.clear();
+            tailBytes = 0;
+        }
+    }
+
+    private boolean hasCapacityFor(Proposal proposal) {
+        long heldBytes = backlogBytes + waitingBytes;
+        return heldBytes == 0 || heldBytes + proposal.value().length() <= backlogBytesMax;
+    }
+
+    private long nextMissing() {
+        return next + waiting.size();
+    }
+
+    private void offer(Proposal proposal, List<Proposal> toApply) {
+        if (waiting.isEmpty() && gate.tryPass(proposal)) {
+            feed(proposal, toApply);
+        } else {
+            waiting.add(proposal);
+            waitingBytes += proposal.value().length();
+        }
+    }
+
+    /** Returns the slot that the gate has stopped, or null. */
+    @Nullable
+    Proposal firstWaiting() {
+        return waiting.peekFirst();
+    }
+
+    /** Returns the waiting slots that pass the gate now. */
+    List<Proposal> release() {
+        List<Proposal> toApply = new ArrayList<>();
+        while (!waiting.isEmpty() && gate.tryPass(waiting.getFirst())) {
+            waitingBytes -= waiting.getFirst().value().length();
+            feed(waiting.removeFirst(), toApply);
+        }
+        return toApply;
+    }
+
+    private void feed(Proposal proposal, List<Proposal> toApply) {
+        next++;
+        backlogBytes += proposal.value().length();
+        toApply.add(proposal);
+    }
+
+    /** Returns the next journal read, or null. Reads one page at a time, when the backlog is at most half full. */
+    @Nullable
+    JournalRead nextRead(long id, long nowMillis) {
+        if (reading
+                || suspended
+                || next > knownChosen
+                || !waiting.isEmpty()
+                || backlogBytes > backlogBytesMax / 2
+                || nowMillis < readAgainAtMillis) {
+            return null;
+        }
+        reading = true;
+        long last = Math.min(knownChosen, next + pageSlotsMax - 1);
+        if (last == knownChosen) {
+            readsAtEnd = Math.min(readsAtEnd + 1, READS_AT_END_MAX);
+        } else {
+            forgetTail();
+        }
+        return new JournalRead(id, new SlotRange(next, last), pageBytesMax);
+    }
+
+    /**
+     * Takes the values read from the journal and returns those to apply. The page is empty if the journal has not yet
+     * recorded the slots as chosen. The read is then retried at {@code readAgainAtMillis}.
+     */
+    List<Proposal> onPageRead(List<Proposal> page, long readAgainAtMillis) {
+        reading = false;
+        if (suspended) {
+            return List.of();
+        }
+        this.readAgainAtMillis = page.isEmpty() ? readAgainAtMillis : Long.MIN_VALUE;
+        List<Proposal> toApply = new ArrayList<>(page.size());
+        for (Proposal proposal : page) {
+            if (proposal.slot() != nextMissing() || proposal.slot() > knownChosen) {
+                throw new IllegalStateException("the journal returned slot " + proposal.slot() + " where slot " + next
+                        + " was wanted, with " + knownChosen + " known chosen");
+            }
+            offer(proposal, toApply);
+        }
+        offerTail(toApply);
+        return toApply;
+    }
+
+    /** Records that all slots up to the given one are applied. */
+    void applied(long slot, long bytes) {
+        if (slot < applied || slot >= next || bytes > backlogBytes) {
+            throw new IllegalStateException("slot " + slot + " was reported applied after slot " + applied
+                    + ", with slot " + next + " to be fed next");
+        }
+        applied = slot;
+        backlogBytes -= bytes;
+    }
+
+    /** Stops feeding while a snapshot is being installed or the state machine has no valid state. */
+    public void suspend() {
+        suspended = true;
+        waiting.clear();
+        waitingBytes = 0;
+        forgetTail();
+    }
+
+    /** Resumes feeding after a snapshot was skipped because the applied state was at least as new. */
+    public void resume() {
+        suspended = false;
+    }
+
+    /**
+     * Continues after an installed snapshot. Slots that the snapshot covers are never fed again.
+     *
+     * @throws IllegalStateException if the slot is already applied or the backlog is not empty
+     */
+    public void onSnapshotInstalled(long slot) {
+        if (slot <= applied || backlogBytes != 0) {
+            throw new IllegalStateException("a snapshot of slot " + slot + " was installed after slot " + applied
+                    + " was applied, with " + backlogBytes + " bytes still queued");
+        }
+        suspended = false;
+        reading = false; // the caller discards the result of a read in progress
+        applied = slot;
+        next = slot + 1;
+        knownChosen = Math.max(knownChosen, slot);
+    }
+
+    public long applied() {
+        return applied;
+    }
+
+    /** Returns the last slot that was fed or restored. */
+    public long lastFedSlot() {
+        return next - 1;
+    }
+
+    public long knownChosen() {
+        return knownChosen;
+    }
+
+    /** Returns the commit index, with the size of all values that were chosen during this run. */
+    public SlotSizes.LogEnd logEnd() {
+        return new SlotSizes.LogEnd(knownChosen, chosenBytes);
+    }
+
+    /** Whether all known-chosen slots have been fed, or wait for the gate. */
+    public boolean isCaughtUp() {
+        return nextMissing() > knownChosen;
+    }
+
+    long backlogBytes() {
+        return backlogBytes;
+    }
+}

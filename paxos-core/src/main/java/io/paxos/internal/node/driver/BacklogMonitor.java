@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver;
+
+import io.paxos.internal.protocol.Backlog;
+import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.Timing;
+import io.paxos.message.Message;
+import io.paxos.model.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Finds the links that have a {@link Backlog}. Only the receiving end sees that data is still moving, so it notifies
+ * the sender with {@link Message.Receiving}. Both ends then report the backlog to their timers. Each end
+ * measures congestion for itself.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class BacklogMonitor {
+    /** The first and the latest report of an uninterrupted backlog. */
+    private record Period(long firstMillis, long lastMillis) {}
+
+    private final DriverPorts ports;
+    private final FrameSender outbox;
+    private final PauseAwareClock clock;
+    private final Timing timing;
+    private final Consumer<NodeId> listener;
+    private final Consumer<Event.LinkCongested> congestionListener;
+    private final Map<NodeId, Period> periods = new TreeMap<>();
+    private long pollAtMillis;
+
+    /** @param listener receives the peer of each report of a backlog */
+    BacklogMonitor(
+            DriverPorts ports,
+            FrameSender outbox,
+            PauseAwareClock clock,
+            Timing timing,
+            Consumer<NodeId> listener,
+            Consumer<Event.LinkCongested> congestionListener) {
+        this.ports = ports;
+        this.outbox = outbox;
+        this.clock = clock;
+        this.timing = timing;
+        this.listener = listener;
+        this.congestionListener = congestionListener;
+    }
+
+    /** Asks the transport twice per heartbeat interval, or twice per election timeout on a crowded host. */
+    void pollIfDue(TickPort ticks) {
+        if (ticks.expectsNoMessage()) {
+            periods.clear();
+            if (ticks.isCanvassing()) { // a host may skip all ticks until the canvass ends
+                reportCongestion();
+            }
+            return;
+        }
+        long nowMillis = clock.iterationMillis();
+        if (nowMillis < pollAtMillis) {
+            return;
+        }
+        pollAtMillis = nowMillis
+                + Math.max(1, (ticks.isCrowded() ? timing.electionTimeoutMinMillis() : timing.heartbeatMillis()) / 2);
+        if (!periods.isEmpty()) {
+            periods.values().removeIf(period -> nowMillis - period.lastMillis >= timing.electionTimeoutMinMillis());
+        }
+        Set<NodeId> senders = ports.backloggedPeers();
+        if (!senders.isEmpty()) {
+            for (NodeId sender : new TreeSet<>(senders)) {
+                outbox.send(sender, new Message.Receiving());
+                report(sender);
+            }
+        }
+        reportCongestion();
+    }
+
+    private void reportCongestion() {
+        Map<NodeId, Duration> delays = ports.congestedPeers();
+        if (!delays.isEmpty()) {
+            new TreeMap<>(delays)
+                    .forEach((peer, delay) ->
+                            congestionListener.accept(new Event.LinkCongested(peer, Backlog.boundedMillis(delay))));
+        }
+    }
+
+    /** Records a backlog on the link to or from the peer. */
+    void report(NodeId peer) {
+        long nowMillis = clock.iterationMillis();
+        Period known = periods.get(peer);
+        periods.put(peer, new Period(known == null ? nowMillis : known.firstMillis, nowMillis));
+        listener.accept(peer);
+    }
+
+    /** Returns the peers whose link has had a backlog for an election timeout. */
+    List<NodeId> slowPeers() {
+        if (periods.isEmpty()) {
+            return List.of();
+        }
+        return periods.entrySet().stream()
+                .filter(each ->
+                        each.getValue().lastMillis - each.getValue().firstMillis >= timing.electionTimeoutMinMillis())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver;
+
+import io.paxos.message.Message;
+
+/**
+ * Decides whether an iteration is <em>brief</em>: it only advances slots, and checks no timer and no other duty. With
+ * many busy groups, those checks cost more than the slot, because their objects have left the processor's caches.
+ *
+ * <p>The host allows brief iterations between two ticks. So a duty is late by at most one tick, and time stays exact.
+ */
+final class BriefIterations {
+    /** With more waiting bytes, the limits on the backlog must react at once. */
+    private static final long BACKLOG_BYTES_MAX = 256 << 10;
+
+    private final DiskMonitor disk;
+    private final ApplyFeed feed;
+    private boolean wasSteady;
+    private boolean isBrief;
+    private boolean isSlotInput;
+    private boolean hadSlotInput;
+
+    BriefIterations(DiskMonitor disk, ApplyFeed feed) {
+        this.disk = disk;
+        this.feed = feed;
+    }
+
+    /** Returns whether the iteration begins as a brief one. */
+    boolean begin(boolean isAllowed) {
+        isBrief = isAllowed && wasSteady;
+        isSlotInput = false;
+        hadSlotInput = false;
+        return isBrief;
+    }
+
+    /** Marks the current input as a command, a finished write, or applied slots. */
+    void onSlotInput() {
+        isSlotInput = true;
+    }
+
+    void onMessage(Message message) {
+        isSlotInput = message instanceof Message.Accept
+                || message instanceof Message.Accepted
+                || message instanceof Message.ChosenNotice
+                || message instanceof Message.Forward;
+    }
+
+    void afterInput() {
+        isBrief &= isSlotInput;
+        hadSlotInput |= isSlotInput;
+        isSlotInput = false;
+    }
+
+    /** Returns whether the last iteration has advanced a slot, so that further such inputs are likely. */
+    boolean hadSlotInput() {
+        return hadSlotInput;
+    }
+
+    /** Requests all checks, because the core has reported more than chosen slots. */
+    void onNotice() {
+        isBrief = false;
+        wasSteady = false;
+    }
+
+    /** Returns whether the iteration may end as a brief one. */
+    boolean mayEnd() {
+        return isBrief && keepsUp();
+    }
+
+    /** @param isSteady whether the replica is ready, and no read waits for a slot */
+    void afterFullIteration(boolean isSteady) {
+        wasSteady = isSteady && keepsUp();
+    }
+
+    private boolean keepsUp() {
+        return !disk.isBehind() && feed.isCaughtUp() && disk.unforcedBytes() + feed.backlogBytes() <= BACKLOG_BYTES_MAX;
+    }
+}

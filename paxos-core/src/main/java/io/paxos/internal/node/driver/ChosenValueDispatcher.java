@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver;
+
+import io.paxos.internal.node.driver.read.LogReads;
+import io.paxos.internal.node.driver.state.SnapshotCoordinator;
+import io.paxos.internal.protocol.Notice;
+import io.paxos.message.Message;
+import io.paxos.model.Proposal;
+import io.paxos.model.SlotRange;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers chosen values to the state machine, to readers of the log, and to members that catch up. The state machine
+ * gets them from the core, or from the journal if its backlog was full. Other members always get them from the journal.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class ChosenValueDispatcher {
+
+    private final ApplyFeed feed;
+    private final CommitTimeline timeline;
+    private final SnapshotCoordinator snapshots;
+    private final LogReads logReads;
+    private final LostSlotProbe lostSlot;
+    private final FrameSender outbox;
+    private final WorkerPorts ports;
+    private final PauseAwareClock clock;
+    private final long retryMillis;
+    private final int pageBytesMax;
+    private final int pageSlotsMax;
+
+    /** Catch-up requests with a journal read in progress, by read id. */
+    private final Map<Long, Notice.CatchUpRead> catchUpReads = new TreeMap<>();
+
+    private long lastReadId;
+
+    /** Id of the latest journal read for the state machine, or 0. */
+    private long feedReadId;
+
+    ChosenValueDispatcher(
+            DriverOptions options,
+            WorkerPorts ports,
+            PauseAwareClock clock,
+            ApplyFeed feed,
+            CommitTimeline timeline,
+            SnapshotCoordinator snapshots,
+            LogReads logReads,
+            LostSlotProbe lostSlot,
+            FrameSender outbox) {
+        this.feed = feed;
+        this.timeline = timeline;
+        this.snapshots = snapshots;
+        this.logReads = logReads;
+        this.lostSlot = lostSlot;
+        this.outbox = outbox;
+        this.ports = ports;
+        this.clock = clock;
+        this.retryMillis = options.timing().heartbeatMillis();
+        this.pageBytesMax = options.limits().pageBytesMax();
+        this.pageSlotsMax = options.limits().pageSlotsMax();
+    }
+
+    /** Delivers newly chosen slots, which must continue the previous ones. */
+    void onChosen(List<Proposal> chosen) {
+        apply(feed.onChosen(chosen));
+    }
+
+    private void apply(List<Proposal> chosen) {
+        queue(chosen);
+        releaseWaiting();
+    }
+
+    /** Delivers the slots that have waited for their commit time, each after the reads at earlier times. */
+    void releaseWaiting() {
+        for (Proposal first = feed.firstWaiting(); first != null; first = feed.firstWaiting()) {
+            timeline.runReadsBefore(first);
+            List<Proposal> released = feed.release();
+            if (released.isEmpty()) {
+                return;
+            }
+            queue(released);
+        }
+    }
+
+    private void queue(List<Proposal> chosen) {
+        if (!chosen.isEmpty()) {
+            logReads.onFed(chosen);
+            ports.apply(chosen);
+        }
+    }
+
+    /** Reads the next page for the state machine, if it lags and its backlog has capacity. */
+    void readForApply() {
+        releaseWaiting();
+        JournalRead read = feed.nextRead(lastReadId + 1, clock.iterationMillis());
+        if (read != null) {
+            feedReadId = ++lastReadId;
+            ports.readChosen(read);
+        }
+    }
+
+    /** Reads the next page for a reader of the log, if one waits for the journal. */
+    void readForReaders() {
+        begin(logReads.nextRead(lastReadId + 1));
+    }
+
+    /** Reads a lost slot again, if a read error may have been temporary. */
+    void readLostSlot() {
+        begin(lostSlot.nextRead(lastReadId + 1));
+    }
+
+    private void begin(@Nullable JournalRead read) {
+        if (read != null) {
+            lastReadId++;
+            ports.readChosen(read);
+        }
+    }
+
+    /**
+     * Reads a page for another member.
+     *
+     * @return false if a read for that member is in progress; its earlier request will still be answered
+     */
+    boolean readForCatchUp(Notice.CatchUpRead request) {
+        for (Notice.CatchUpRead running : catchUpReads.values()) {
+            if (running.to().equals(request.to())) {
+                return false;
+            }
+        }
+        long first = request.slots().first();
+        long last = Math.min(request.slots().last(), first + pageSlotsMax - 1);
+        snapshots.onCatchUpRead(first);
+        lastReadId++;
+        catchUpReads.put(lastReadId, request);
+        ports.readChosen(new JournalRead(lastReadId, new SlotRange(first, last), pageBytesMax));
+        return true;
+    }
+
+    /** Ends a journal read whose first value is unreadable. */
+    void onLost(JournalRead read, boolean isCertain) {
+        if (!isCertain) {
+            lostSlot.onReadError();
+        }
+        logReads.onLost(read);
+        onPageRead(read, List.of());
+    }
+
+    /** Delivers the result of a journal read to the component or member that has requested it. */
+    void onPageRead(JournalRead read, List<Proposal> chosen) {
+        if (read.id() == feedReadId) {
+            apply(feed.onPageRead(chosen, clock.iterationMillis() + retryMillis));
+            return;
+        }
+        logReads.onPageRead(read, chosen);
+        lostSlot.onPageRead(read, chosen);
+        Notice.CatchUpRead request = catchUpReads.remove(read.id());
+        if (request != null) {
+            long first = request.slots().first();
+            outbox.send(
+                    request.to(),
+                    new Message.CatchUpPage(request.nonce(), first, chosen, snapshots.floor(), feed.knownChosen()));
+        }
+    }
+
+    /**
+     * Ignores the result of any journal read in progress for the state machine, because a snapshot has replaced its
+     * state.
+     */
+    void onStateReplaced() {
+        feedReadId = 0;
+    }
+}

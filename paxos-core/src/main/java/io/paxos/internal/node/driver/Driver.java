@@ -1,0 +1,622 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver;
+
+import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.node.apply.AppliedReport;
+import io.paxos.internal.node.apply.ApplyTask;
+import io.paxos.internal.node.apply.CommandStatus;
+import io.paxos.internal.node.apply.InstallResult;
+import io.paxos.internal.node.apply.NodeAddress;
+import io.paxos.internal.node.apply.ReadBatchResult;
+import io.paxos.internal.node.apply.ReadFailure;
+import io.paxos.internal.node.apply.ReadTask;
+import io.paxos.internal.node.apply.RestorePoint;
+import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.driver.command.NodeOutcomes;
+import io.paxos.internal.node.driver.command.NodeSession;
+import io.paxos.internal.node.driver.command.OutcomeQueries;
+import io.paxos.internal.node.driver.command.SubmissionLimiter;
+import io.paxos.internal.node.driver.command.SubmittedCommand;
+import io.paxos.internal.node.driver.member.ChangeOutcome;
+import io.paxos.internal.node.driver.member.MemberDuties;
+import io.paxos.internal.node.driver.member.MembershipEdits;
+import io.paxos.internal.node.driver.member.RivalClusters;
+import io.paxos.internal.node.driver.read.LoadTracker;
+import io.paxos.internal.node.driver.read.LogRead;
+import io.paxos.internal.node.driver.read.LogReads;
+import io.paxos.internal.node.driver.read.ReadScheduler;
+import io.paxos.internal.node.driver.read.RetainedLog;
+import io.paxos.internal.node.driver.state.DivergenceDetector;
+import io.paxos.internal.node.driver.state.HashComparison;
+import io.paxos.internal.node.driver.state.SnapshotCoordinator;
+import io.paxos.internal.node.driver.state.SnapshotPorts;
+import io.paxos.internal.node.time.NodeTime;
+import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.Notice;
+import io.paxos.internal.protocol.Replica;
+import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.message.Frame;
+import io.paxos.model.Command;
+import io.paxos.model.DurableState;
+import io.paxos.model.Founding;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.model.SessionId;
+import io.paxos.model.SlotRange;
+import io.paxos.transport.CopyRefusal;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drives one {@link Replica}, called the <em>core</em>: delivers events to it and executes its effects in a safe order.
+ * One thread at a time runs the driver, in iterations:
+ * <pre>{@code
+ * driver.beginIteration(now, false);
+ * driver.receive(…); driver.onForced(…); driver.onApplied(…); driver.onChosenRead(…); driver.submit(…);   // the input
+ * driver.endIteration();
+ * }</pre>
+ *
+ * <p>Commands submitted during an iteration reach the core together, so they share few slots. The replica's messages to
+ * itself return as events, after the writes that they wait for.
+ *
+ * <p>This class holds the order of an iteration. {@code MessageRouter} distributes the frames, and {@code EffectRouter}
+ * the core's output. {@code MemberDuties} handles addresses, member states and membership changes.
+ *
+ * <p>If any method throws, the node must stop. Only {@link #status()} and {@link #close()} may be called afterwards.
+ */
+public final class Driver {
+
+    private final long boot;
+    private final SubmissionLimiter limiter;
+    private final DriverParts parts;
+    private final EffectExecutor core;
+    private final PauseAwareClock clock;
+    private final DiskMonitor disk;
+    private final ApplyFeed feed;
+    private final NodeSession session;
+    private final LeaderMonitor leaderMonitor;
+
+    private final ReadScheduler reads;
+    private final CommitTimeline timeline;
+    private final LoadTracker load;
+    private final OutcomeQueries outcomeQueries = new OutcomeQueries();
+    private final DivergenceDetector divergenceDetector;
+    private final RetainedLog log;
+    private final LogReads logReads;
+    private final SnapshotCoordinator snapshots;
+    private final ChosenValueDispatcher chosenDispatcher;
+    private final MemberDuties duties;
+    private final MessageRouter messages;
+    private final AppliedProgress progress;
+    private final TickPort tickPort;
+
+    /**
+     * The reason to stop because this node's state has diverged, or null. The stop waits for the next iteration, so
+     * that this node's hashes are still sent. The other members need them to report the difference too.
+     */
+    private @Nullable String divergedReason;
+
+    private boolean started;
+    private boolean hasSkippedTimers;
+
+    /**
+     * @param replica a replica created from {@code recovered}
+     * @param restored the position of the state machine; if later slots are already trimmed from the journal, the
+     *     driver fetches a snapshot from another member
+     * @param release the version of the state machine's behaviour
+     * @param limiter limits the submitted commands in flight
+     * @param seed for the jitter of retries and for the process id; must differ between processes
+     */
+    public Driver(
+            Replica replica,
+            DurableState recovered,
+            RestorePoint restored,
+            int release,
+            DriverOptions options,
+            SubmissionLimiter limiter,
+            DriverPorts ports,
+            WorkerPorts workers,
+            long seed) {
+        this.boot = recovered.boot();
+        this.limiter = limiter;
+        this.parts = new DriverParts(replica, recovered, restored, options, limiter, ports, workers, seed);
+        this.core = parts.core;
+        this.clock = parts.clock;
+        this.disk = parts.disk;
+        this.feed = parts.feed;
+        this.session = parts.session;
+        this.leaderMonitor = parts.leaderMonitor;
+        this.reads = new ReadScheduler(
+                core::stepAndDrain,
+                workers::read,
+                options.timing().retransmitMillis(),
+                new SplittableRandom(~seed).nextLong(1, 1L << 62));
+        this.timeline = new CommitTimeline(parts.time, session, reads, restored.commitMicros());
+        feed.setGate(timeline);
+        this.load = new LoadTracker(recovered, restored, options.timing().electionTimeoutMaxMillis());
+        LongSupplier lowestLostSlot = () -> replica.status().unknownSlot();
+        this.log = new RetainedLog(recovered, options.retention(), ports, workers, parts.mark, feed, lowestLostSlot);
+        this.logReads = new LogReads(parts.self.node(), log, feed, workers, clock, options.limits());
+        this.snapshots =
+                new SnapshotCoordinator(parts, recovered, restored, options, log, this::onSnapshotInstalled, seed);
+        this.divergenceDetector = new DivergenceDetector(
+                parts.self,
+                options.retryMillis(),
+                parts.outbox::send,
+                new HashComparison(parts.self, snapshots.divergenceRules(), ports::onDiverged, this::stopAsDiverged));
+        divergenceDetector.onRestored(restored.slot());
+        var lostSlot = new LostSlotProbe(
+                core::stepAndDrain, lowestLostSlot, clock, options.timing().heartbeatMillis());
+        this.chosenDispatcher = new ChosenValueDispatcher(
+                options, workers, clock, feed, timeline, snapshots, logReads, lostSlot, parts.outbox);
+        this.duties =
+                new MemberDuties(parts, recovered, restored, release, options, snapshots, divergenceDetector, reads);
+        this.messages = new MessageRouter(parts, snapshots, divergenceDetector, duties, options.timing());
+        this.progress = new AppliedProgress(parts, snapshots, log, load, duties, divergenceDetector);
+        this.tickPort = new TickPort(
+                parts,
+                List.of(
+                        this::dueMillis,
+                        session::dueMillis,
+                        snapshots::dueMillis,
+                        logReads::dueMillis,
+                        divergenceDetector::dueMillis),
+                this::urgentMillis);
+        core.setOwner(new EffectRouter(parts, snapshots, chosenDispatcher, reads, duties));
+        parts.outbox.setSnapshotStatusSource(snapshots::status);
+    }
+
+    /**
+     * Sets the clock for commit times. Call it before the first iteration.
+     *
+     * @param pauseCommand see {@link io.paxos.internal.node.apply.LogRules#pauseCommand}
+     */
+    public void useTime(NodeTime time, IntFunction<byte @Nullable []> pauseCommand) {
+        parts.time.use(time);
+        timeline.pauseLocksWith(pauseCommand);
+    }
+
+    // ---- the iteration --------------------------------------------------------------------------------------
+
+    /**
+     * Begins an iteration and advances the core's time.
+     *
+     * <p>After a pause longer than an election timeout, time advances only at the end of the iteration, and only by one
+     * heartbeat. Suppose garbage collection stops A for 5 s, while the heartbeats of leader B wait in A's sockets. If
+     * A's timers fired first, A would start an election against a healthy leader.
+     *
+     * @param nowMillis monotonic time with an arbitrary origin; normally at most one heartbeat after the previous call
+     * @param mayBeBrief see {@code BriefIterations}. If it is true, {@link #afterInput} must follow each input
+     */
+    public void beginIteration(long nowMillis, boolean mayBeBrief) {
+        if (divergedReason != null) {
+            core.stop(divergedReason);
+        }
+        snapshots.setTime(nowMillis);
+        boolean timeAdvanced = clock.advance(nowMillis);
+        hasSkippedTimers = parts.brief.begin(mayBeBrief && !clock.wasPaused());
+        if (hasSkippedTimers) {
+            core.step(new Event.ClockAdvanced(clock.coreMillis()));
+            return;
+        }
+        boolean isFirst = !started;
+        if (isFirst) {
+            start();
+        }
+        duties.reportVoters();
+        if (timeAdvanced && !clock.wasPaused()) {
+            core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
+        }
+        tickPort.beginIteration();
+        if (isFirst && feed.applied() < snapshots.floor()) {
+            core.stepAndDrain(new Event.SnapshotLost());
+        }
+    }
+
+    public void afterInput() {
+        parts.brief.afterInput();
+    }
+
+    /** Ends an iteration. Returns false if it was brief, and therefore needs no new status. */
+    public boolean endIteration() {
+        if (parts.brief.mayEnd()) {
+            parts.commandFeeder.endIteration();
+            return false;
+        }
+        if (hasSkippedTimers) {
+            core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
+        }
+        runDuties();
+        parts.brief.afterFullIteration(tickPort.isCrowded() && isReady() && reads.isEmpty() && logReads.isEmpty());
+        return true;
+    }
+
+    /** Each step may stop the core, so the later steps check that again. */
+    private void runDuties() {
+        if (!core.isStopped()) {
+            tickPort.endIteration();
+            messages.backlogs().pollIfDue(tickPort);
+            duties.pollRivals();
+        }
+        if (clock.wasPaused()) {
+            core.step(new Event.PauseDetected());
+            core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
+        }
+        session.expire(clock.iterationMillis());
+        outcomeQueries.expire(clock.iterationMillis());
+        if (!core.isStopped()) {
+            duties.endIteration(tickPort.isCrowded());
+        }
+        parts.commandFeeder.endIteration();
+        if (!core.isStopped()) {
+            snapshots.endIteration();
+        }
+        if (log.awaitsReadiness() && isReady()) {
+            log.onReady();
+        }
+        if (!core.isStopped()) {
+            startJournalReads();
+            pollMark();
+        }
+        if (!core.isStopped() && divergedReason == null) {
+            startReads();
+        }
+        if (!core.isStopped()) {
+            divergenceDetector.onFloor(snapshots.floor());
+            divergenceDetector.onTime(clock.iterationMillis(), feed.applied());
+        }
+        checkDisk();
+    }
+
+    private void start() {
+        started = true;
+        Founding founding = parts.outbox.founding();
+        if (founding != null) {
+            parts.workers.onFounded(founding);
+        }
+        duties.members().publishPeers();
+        snapshots.begin(); // needs the clock for its writes, and must precede the first chosen slot
+        duties.rivals().onTime();
+        duties.reportHealth(); // the only voter would otherwise lead at once
+    }
+
+    private void startJournalReads() {
+        chosenDispatcher.readForApply();
+        logReads.endIteration(duties.canCatchUp());
+        chosenDispatcher.readForReaders();
+        chosenDispatcher.readLostSlot();
+    }
+
+    private void pollMark() {
+        parts.mark.endIteration(disk.mayVote(), log.isWanted());
+        if (disk.isCorePaused() && parts.mark.needsWrite()) {
+            core.stepAndDrain(new Event.MarkWanted());
+        }
+    }
+
+    private void startReads() {
+        if (leaderMonitor.isSelfLeading() && duties.members().isOnlyVoterOf(feed.knownChosen() + 1)) {
+            leaderMonitor.onLeadingAlone(feed.knownChosen());
+        }
+        load.update(clock.coreMillis(), feed.applied(), session.isOpen(), duties.canCatchUp());
+        reads.setLoading(load.isLoading());
+        reads.endIteration(
+                clock.iterationMillis(),
+                leaderMonitor.isKnown(),
+                feed.lastFedSlot(),
+                leaderMonitor.freshAsOfMillis(feed.applied()));
+        timeline.endIteration(clock.iterationMillis());
+    }
+
+    private long dueMillis() {
+        boolean hasWork = hasUrgentWork() || backlogBytes() > 0 || feed.applied() < feed.knownChosen();
+        long loadedMillis = load.dueMillis(clock);
+        return hasWork ? 0 : Math.min(loadedMillis, duties.dueMillis(tickPort.runningVoters()));
+    }
+
+    private boolean hasUrgentWork() {
+        return divergedReason != null
+                || !reads.isEmpty()
+                || feed.firstWaiting() != null
+                || !outcomeQueries.isEmpty()
+                || parts.mark.isAwaited();
+    }
+
+    private long urgentMillis() {
+        return hasUrgentWork() || duties.hasUrgentWork()
+                ? 0
+                : Math.min(session.nextDeadlineMillis(), Math.min(snapshots.dueMillis(), logReads.dueMillis()));
+    }
+
+    private void checkDisk() {
+        disk.observe();
+        duties.reportHealth();
+        String stopReason = disk.reasonToStop();
+        if (stopReason != null) {
+            core.stopForStalledDisk(stopReason);
+        }
+    }
+
+    // ---- input ----------------------------------------------------------------------------------------------
+
+    public TickPort tickPort() {
+        return tickPort;
+    }
+
+    /** Processes a received frame. */
+    public void receive(Frame frame) {
+        parts.brief.onMessage(frame.message());
+        messages.receive(frame);
+    }
+
+    /** Stops this node, because a peer knows another process with the same member id. */
+    public void onRefusedAsCopy(CopyRefusal refusal) {
+        core.stopAsCopy(refusal.reason());
+    }
+
+    /** Counts frames that were dropped before they reached {@link #receive}. */
+    public void onFramesDropped(DropReason reason, long frames) {
+        parts.filter.countDropped(reason, frames);
+    }
+
+    /** Reports that all writes up to this sequence number are durable. */
+    public void onForced(long writeSequence) {
+        parts.brief.onSlotInput();
+        core.onForced(writeSequence);
+        Frame page = parts.filter.takeDeferredPage();
+        if (page != null) {
+            receive(page);
+        }
+    }
+
+    /**
+     * Reports whether the journal has space. Without space, this member transfers leadership and stops promising,
+     * voting and catching up. Its earlier writes stay valid. Repeating an unchanged report is harmless.
+     *
+     * @param hasNextSegment whether a segment is ready for when the current one is full
+     * @param detail the path and the missing bytes, for the operator; ignored if there is space
+     */
+    public void onJournalSpace(boolean hasNextSegment, String detail) {
+        disk.onJournalSpace(hasNextSegment, detail);
+        duties.reportHealth();
+    }
+
+    /**
+     * Requests a leadership transfer. A {@link Notice.TransferFinished} reports the outcome.
+     *
+     * @param target the new leader, or null for the most up-to-date member
+     */
+    public void transferLeadership(@Nullable NodeId target) {
+        core.stepAndDrain(new Event.TransferRequested(target));
+    }
+
+    /**
+     * Requests a membership change. The caller may repeat the same request through any member.
+     *
+     * @param completion called once, within a heartbeat interval after the timeout at the latest; must return at once
+     */
+    public void changeMembership(MembershipEdits request, long timeoutMillis, Consumer<ChangeOutcome> completion) {
+        if (parts.self.isWitness()) {
+            completion.accept(new ChangeOutcome.Refused(ChangeOutcome.Reason.INVALID, NodeOutcomes.WITNESS.detail()));
+        } else {
+            duties.changes().add(request, timeoutMillis, completion);
+        }
+    }
+
+    /** Sets this node's addresses. They enter the log once the cluster uses membership changes. */
+    public void advertise(NodeAddress address) {
+        duties.members().advertise(address);
+    }
+
+    /** Submits a step of a split. It has no caller, and is resent until it is applied. */
+    public void submitRange(GroupRange range) {
+        parts.session.submitRange(range);
+    }
+
+    /** On the leader of a lone log, submits a delivery of its messages, unless one is pending. */
+    public void submitDelivery(byte[] payload) {
+        if (isLeading()) {
+            var unused = parts.session.submitExchange(payload);
+        }
+    }
+
+    /** Gives up the lease of a local reader permanently. */
+    public void onClosing() {
+        core.stepAndDrain(new Event.Closing());
+    }
+
+    /** Reports that the log has postponed a command for a lock. */
+    public void onCommandPostponed() {
+        core.step(new Event.CommandPostponed());
+    }
+
+    /** Reports applied slots. */
+    public void onApplied(AppliedReport report) {
+        progress.onApplied(report);
+    }
+
+    /**
+     * Delivers the result of a journal read.
+     *
+     * @param chosen the first requested slots, as far as they were available and fit the bound; may be empty
+     */
+    public void onChosenRead(JournalRead read, List<Proposal> chosen) {
+        this.chosenDispatcher.onPageRead(read, chosen);
+    }
+
+    /**
+     * Reports that a journal read failed because its first values are lost.
+     *
+     * @param unknown the lost slots, which the core then fetches from another member
+     * @param isCertain false if the read may succeed next time
+     */
+    public void onChosenLost(JournalRead read, SlotRange unknown, boolean isCertain) {
+        chosenDispatcher.onLost(read, isCertain);
+        onValuesLost(unknown);
+    }
+
+    /** Reports damaged slots in the journal. The core fetches their chosen values from another member. */
+    public void onValuesLost(SlotRange unknown) {
+        core.stepAndDrain(new Event.ValuesUnknown(unknown));
+    }
+
+    /** Returns the receiver of snapshot requests and {@link SnapshotPorts} results. Use it only within an iteration. */
+    public SnapshotCoordinator snapshots() {
+        return snapshots;
+    }
+
+    /** Returns the receiver of holds. Use it only within an iteration. */
+    public RetainedLog log() {
+        return log;
+    }
+
+    /** Schedules a read of the log. */
+    public void readLog(LogRead read) {
+        logReads.add(read);
+    }
+
+    /** Submits a command through this node's session. */
+    public void submit(SubmittedCommand submission) {
+        tickPort.onRequest();
+        if (duties.rivals().isAnyKnown() || parts.self.isWitness()) {
+            limiter.release(submission.payload().length);
+            submission.completion().complete(parts.self.isWitness() ? NodeOutcomes.WITNESS : RivalClusters.REFUSED);
+        } else {
+            parts.brief.onSlotInput();
+            session.submit(submission, clock.iterationMillis());
+        }
+    }
+
+    /**
+     * Looks up a command whose outcome was unknown. The command may have been submitted through any node or client.
+     *
+     * @param completion receives one outcome, by the timeout at the latest
+     */
+    public void lookUpOutcome(
+            SessionId submitter,
+            long submitterBoot,
+            long sequence,
+            long timeoutMillis,
+            SubmittedCommand.Completion completion) {
+        long deadlineMillis = clock.iterationMillis() + timeoutMillis;
+        boolean submittedHere = submitter.equals(session.id()) && submitterBoot == boot;
+        if (!submittedHere || !session.ask(sequence, deadlineMillis, completion)) {
+            CommandOutcome unknown = NodeOutcomes.timedOut(submitter, submitterBoot, sequence);
+            long lookupId = outcomeQueries.begin(deadlineMillis, completion, unknown);
+            parts.workers.lookUp(new ApplyTask.StatusLookup(lookupId, submitter, submitterBoot, sequence));
+        }
+    }
+
+    /** Delivers the result of {@link WorkerPorts#lookUp}. */
+    public void completeLookup(long lookupId, CommandStatus status) {
+        outcomeQueries.onLookedUp(lookupId, status);
+    }
+
+    /**
+     * Submits commands of attached client sessions. They reach the core at the end of the iteration and are not
+     * retried. The applying thread reports outcomes, and {@link DriverPorts#onNotice} reports refusals.
+     */
+    public void submitForClients(List<Command> commands) {
+        tickPort.onRequest();
+        parts.brief.onSlotInput();
+        parts.commandFeeder.addClientCommands(commands);
+    }
+
+    /** Schedules a read. */
+    public void read(ReadTask read) {
+        tickPort.onRequest();
+        if (parts.self.isWitness()) {
+            read.reader().failed(ReadFailure.of(ReadFailure.Kind.CLOSED, NodeOutcomes.WITNESS.detail()));
+        } else if (timeline.tryAdmit(read)) {
+            reads.add(read, clock.iterationMillis());
+        }
+    }
+
+    /** Reports that the applying thread has run a group of reads. */
+    public void onReadsDone(ReadBatchResult report) {
+        reads.done(report);
+    }
+
+    /** Stops the core and completes all pending commands, reads and membership changes. */
+    public void close() {
+        core.close();
+        session.close();
+        reads.close();
+        duties.changes().close();
+    }
+
+    // ---- callbacks ------------------------------------------------------------------------------------------
+
+    private void stopAsDiverged(String reason) {
+        if (divergedReason == null) {
+            parts.workers.markAsDiverged();
+            divergedReason = reason;
+        }
+    }
+
+    private void onSnapshotInstalled(InstallResult report) {
+        chosenDispatcher.onStateReplaced();
+        timeline.onRestored(report.restored().commitMicros());
+        progress.onSnapshotInstalled(report);
+    }
+
+    // ---- status ---------------------------------------------------------------------------------------------
+
+    /**
+     * Whether new commands are likely to succeed. This requires a known leader, an open node session and journal space.
+     * All known-chosen slots must also have been fed to the state machine.
+     */
+    public boolean isReady() {
+        return duties.isReady();
+    }
+
+    /** Returns the bytes that wait for the journal and for the state machine. */
+    public long backlogBytes() {
+        return disk.unforcedBytes() + feed.backlogBytes();
+    }
+
+    /** Whether this node leads, and takes commands. */
+    public boolean isLeading() {
+        return leaderMonitor.isSelfLeading();
+    }
+
+    /** Returns a number that rises with each leader. It is 0 unless this node leads, and has applied earlier slots. */
+    public long fencingToken() {
+        long slot = parts.replica.leadershipSlot();
+        return feed.applied() >= slot ? slot : 0;
+    }
+
+    /** Returns the protocol's part of {@link #status()}, which is cheaper than the whole. */
+    public ReplicaStatus replicaStatus() {
+        return parts.replica.status();
+    }
+
+    public DriverStatus status() {
+        return new DriverStatus(
+                parts.replica.status(),
+                parts.self,
+                boot,
+                feed.applied(),
+                isReady(),
+                disk.oldestMillis(),
+                disk.report(),
+                limiter.commands(),
+                limiter.bytes(),
+                duties.refusedBy(),
+                snapshots.floor(),
+                snapshots.status(),
+                divergenceDetector.divergence(),
+                parts.replica.isAsleep() ? 0 : leaderMonitor.longestGapMillis(),
+                leaderMonitor.lateHeartbeats(),
+                parts.filter.dropped(),
+                duties.clusterView(messages.backlogs().slowPeers()),
+                load.isLoading(),
+                divergenceDetector.divergences(),
+                fencingToken(),
+                log.status());
+    }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver;
+
+import io.paxos.internal.node.driver.state.Divergence;
+import io.paxos.internal.protocol.Notice;
+import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
+import io.paxos.model.HoldName;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.transport.Peer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Connects a driver to the network, and receives its events. Called on the driver's thread during an iteration.
+ * Implementations must not block, and must call the driver only after they have returned.
+ */
+public interface DriverPorts {
+
+    /** Sends the frame, without a delivery guarantee. */
+    void send(NodeId to, Frame frame);
+
+    /** The highest frame version that can be sent to the node. The default suits members that all run this code. */
+    default int frameVersion(NodeId node) {
+        return FrameCodec.VERSION_MAX;
+    }
+
+    /** Whether the transport seems to reach the node. Only then is its {@link #frameVersion} meaningful. */
+    default boolean isReachable(NodeId node) {
+        return true;
+    }
+
+    /** See {@link io.paxos.transport.Transport#backloggedPeers}. */
+    default Set<NodeId> backloggedPeers() {
+        return Set.of();
+    }
+
+    /** See {@link io.paxos.transport.Transport#congestedPeers}. */
+    default Map<NodeId, Duration> congestedPeers() {
+        return Map.of();
+    }
+
+    /** Passes the peers to {@link io.paxos.transport.Transport#members}, once they are known and at each change. */
+    default void setPeers(List<Peer> peers) {}
+
+    /** Returns the operations on the connections and addresses of peers. */
+    default PeerPorts peers() {
+        return PeerPorts.NONE;
+    }
+
+    /** Reports newly chosen slots, for monitoring. */
+    default void onChosen(List<Proposal> values) {}
+
+    /** Reports an event of interest to the operator or the application. */
+    void onNotice(Notice notice);
+
+    /** Reports that this leader transfers its leadership to a preferred node. */
+    default void onPreferredLeaderReady(NodeId successor) {}
+
+    /** Reports that the log was trimmed beyond a hold at {@code heldSlot}, which no longer exists. */
+    default void onHoldDropped(HoldName name, long heldSlot, long firstSlot) {}
+
+    /** Reports that the retained log was trimmed early, because the volume is nearly full. */
+    default void onLogGaveWay(long freeBytes, long firstSlot) {}
+
+    /** Reports that entries younger than the retained age were trimmed, because the log has reached its bound. */
+    default void onAgeNotRetained(long bytesMax, long firstSlot) {}
+
+    /** Reports that a received snapshot has left this member without the log that its retention asks for. */
+    default void onRetainedLogSkipped(long firstSlot) {}
+
+    /** Reports that the held slot has become unreadable, although the hold is within the bound. The hold stays. */
+    default void onHoldPassed(HoldName name, long heldSlot, long firstSlot) {}
+
+    /**
+     * Reports that this member's state differs from another member's. The node keeps running. The call is not repeated
+     * while the same difference lasts.
+     */
+    void onDiverged(Divergence divergence);
+
+    /**
+     * Stops the node because continuing would be unsafe. The driver no longer steps the core.
+     *
+     * @param reason a message for the operator
+     */
+    void mustStop(String reason);
+
+    /** Like {@link #mustStop}, for a write that has not ended. A restart can help. */
+    default void onDiskStalled(String reason) {
+        mustStop(reason);
+    }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver;
+
+import io.paxos.internal.node.driver.member.MemberDuties;
+import io.paxos.internal.node.driver.state.DivergenceDetector;
+import io.paxos.internal.node.driver.state.SnapshotCoordinator;
+import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.Timing;
+import io.paxos.message.Frame;
+import io.paxos.message.Message;
+import io.paxos.message.Message.AppliedDigest;
+import io.paxos.message.Message.Heartbeat;
+import io.paxos.message.Message.SnapshotPiece;
+import io.paxos.message.Message.SnapshotRequest;
+import io.paxos.message.Message.StateHashes;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+
+/** Passes each frame that the {@link FrameFilter} admits to its handler. Also reports slow and congested links. */
+final class MessageRouter {
+    private final DriverParts parts;
+    private final SnapshotCoordinator snapshots;
+    private final DivergenceDetector divergenceDetector;
+    private final MemberDuties duties;
+    private final BacklogMonitor backlogs;
+
+    MessageRouter(
+            DriverParts parts,
+            SnapshotCoordinator snapshots,
+            DivergenceDetector divergenceDetector,
+            MemberDuties duties,
+            Timing timing) {
+        this.parts = parts;
+        this.snapshots = snapshots;
+        this.divergenceDetector = divergenceDetector;
+        this.duties = duties;
+        this.backlogs =
+                new BacklogMonitor(parts.ports, parts.outbox, parts.clock, timing, this::onBacklog, this::onCongestion);
+    }
+
+    BacklogMonitor backlogs() {
+        return backlogs;
+    }
+
+    void receive(Frame frame) {
+        if (parts.disk.isBlocked()) { // replies would pile up behind the write that waits for space
+            parts.filter.countDropped(DropReason.JOURNAL_FULL, 1);
+            return;
+        }
+        duties.rivals().onFrame(frame);
+        long knownBoot = parts.filter.bootOf(frame.sender());
+        if (parts.filter.admits(frame, parts.outbox.founding(), parts.disk.isBehind(), !parts.disk.mayVote())) {
+            if (frame.boot() > knownBoot) {
+                divergenceDetector.onPeerStarted(frame.sender());
+                duties.onPeerStarted(frame.sender().node());
+                if (knownBoot > 0) {
+                    parts.core.step(new Event.PeerStarted(frame.sender()));
+                }
+            }
+            route(frame.sender(), frame.message());
+        } else if (parts.filter.revealsSecondFounding(frame, parts.outbox.founding())) {
+            parts.core.stop(FrameFilter.secondFoundingReason(frame.sender().node()));
+        }
+    }
+
+    /** Passes a message to its handler. Some bypass the core, and a node ignores beats and {@link AppliedDigest}. */
+    private void route(MemberId from, Message message) {
+        if (message instanceof SnapshotRequest request) {
+            if (!snapshots.onRequest(from, request)) {
+                parts.filter.countDropped(DropReason.READS_BUSY, 1);
+            }
+        } else if (message instanceof Message.SnapshotOrder order) {
+            snapshots.onOrder(from.node(), order);
+        } else if (message instanceof Message.SnapshotPending pending) {
+            snapshots.onPending(from.node(), pending);
+        } else if (message instanceof SnapshotPiece piece) {
+            snapshots.onPiece(from.node(), piece);
+        } else if (message instanceof StateHashes hashes) {
+            divergenceDetector.onHashes(from, hashes);
+        } else if (message instanceof Message.Forward forward) {
+            parts.core.stepAndDrain(new Event.MessageArrived(from, parts.time.takeTime(forward)));
+        } else if (message instanceof Message.ClockReading reading) {
+            parts.time.onReading(from.node(), reading);
+        } else if (message instanceof Message.Receiving) {
+            backlogs.report(from.node());
+            parts.commandFeeder.onOutboundBacklog(from.node());
+        } else if (!(message instanceof AppliedDigest
+                        || message instanceof Message.Beat
+                        || message instanceof Message.Relayed)
+                && !duties.take(from, message)) {
+            if (message instanceof Heartbeat heartbeat) {
+                parts.leaderMonitor.onHeartbeatReceived(heartbeat);
+            } else if (message instanceof Message.CatchUpPage page) {
+                snapshots.onPage(from.node(), page);
+            } else if (message instanceof Message.ForwardRefused || message instanceof Message.ClientRefused) {
+                parts.commandFeeder.onForwardRefused();
+            }
+            parts.core.stepAndDrain(new Event.MessageArrived(from, message));
+        }
+    }
+
+    private void onBacklog(NodeId peer) {
+        parts.core.stepAndDrain(new Event.LinkBacklogged(peer));
+        parts.commandFeeder.onBacklog(peer);
+        snapshots.onBacklog(peer);
+    }
+
+    private void onCongestion(Event.LinkCongested link) {
+        parts.core.stepAndDrain(link);
+        parts.commandFeeder.onCongestion(link);
+    }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.command;
+
+import io.paxos.internal.base.admission.WitnessGate;
+import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.client.CommandOutcome.Reason;
+import io.paxos.internal.node.client.CommandOutcome.Refused;
+import io.paxos.message.Message.RefusalReason;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
+
+/** The outcomes that a node reports for its own unsuccessful commands, with their texts. */
+public final class NodeOutcomes {
+
+    public static final Refused NO_LEADER =
+            new Refused(Reason.NO_LEADER, "no leader took the command within its deadline; it never left this node");
+
+    public static final Refused OVERLOADED = new Refused(
+            Reason.OVERLOADED,
+            "too many commands or callbacks are in progress; the command never left this node."
+                    + " Try again later, or limit the commands in flight as PaxosNode.submit describes");
+
+    public static final Refused CLOSED = new Refused(Reason.CLOSED, "the node was closed; the command never left it");
+
+    public static final Refused LOST =
+            new Refused(Reason.LOST, "the command was not applied before its node restarted, and never will be");
+
+    public static final Refused WITNESS_FULL = new Refused(
+            Reason.OVERLOADED, WitnessGate.IS_FULL + "; the command never left this node. See the node's health");
+
+    public static final Refused WITNESS =
+            new Refused(Reason.CLOSED, "this node is a witness, and serves no client: use a full member");
+
+    private static final String DEADLINE_PASSED = "its deadline passed before its outcome was known";
+
+    public static final String NODE_CLOSED = "the node was closed before its outcome was known";
+
+    public static final String NODE_REMOVED = "this node was removed from the cluster: use a current member";
+
+    /** The outcome of a command that a removed node has not sent. */
+    public static final Refused REMOVED = new Refused(Reason.CLOSED, NODE_REMOVED);
+
+    private NodeOutcomes() {}
+
+    /** Returns the outcome of a command that was in flight at its deadline. */
+    public static CommandOutcome timedOut(SessionId session, long boot, long sequence) {
+        return new CommandOutcome.Unknown(session, boot, sequence, DEADLINE_PASSED, true);
+    }
+
+    /**
+     * Returns whether the answer to a lookup reveals the command's outcome. Of the refusals, only {@link #LOST} does.
+     * Any other one concerns the lookup, for example because the node was closed.
+     */
+    public static boolean settlesLookup(CommandOutcome answer) {
+        return answer instanceof Refused refused
+                ? refused.reason() == Reason.LOST
+                : answer instanceof CommandOutcome.Applied || answer instanceof CommandOutcome.ResultGone;
+    }
+
+    /** Returns the reason that a client receives when a member refuses its commands. */
+    public static SessionReceiver.Refusal refusalOf(RefusalReason reason) {
+        return reason == RefusalReason.OVERLOADED
+                ? SessionReceiver.Refusal.OVERLOADED
+                : SessionReceiver.Refusal.NO_LEADER;
+    }
+
+    static CommandOutcome closedInFlight(SessionId session, long boot, long sequence) {
+        return new CommandOutcome.Unknown(session, boot, sequence, NODE_CLOSED, false);
+    }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.member;
+
+import io.paxos.internal.node.driver.ApplyFeed;
+import io.paxos.internal.node.driver.PauseAwareClock;
+import io.paxos.internal.protocol.Timing;
+import io.paxos.message.Message.DurableProgress;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a leader from giving a vote to a node that has stored the log, but not applied it. Otherwise a move from A to
+ * B could remove A while B still needs minutes before it can answer.
+ *
+ * <p>The core knows only what members store. So this class lowers the progress of such a node to its applied slot,
+ * and the core waits for it. The measure is the leader's own state machine, because a load can make all of them lag.
+ *
+ * <p>While a requested change waits for such a node, a {@link CatchUpBrake} may slow the leader.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class FutureVoters {
+    /** How many election timeouts a new voter's state machine may be behind the leader's. */
+    private static final int LAG_TIMEOUTS_MAX = 2;
+
+    /** A request counts for this many election timeouts, because hosts take turns between several changes. */
+    static final int REQUEST_TIMEOUTS = 8;
+
+    private record Request(Membership next, long atMillis) {}
+
+    private record Awaited(MemberId member, CatchUpBrake brake) {}
+
+    private final MemberStates states;
+    private final ApplyFeed feed;
+    private final PauseAwareClock clock;
+    private final Timing timing;
+
+    /** This node's applied slot at each recent report, by time. */
+    private final TreeMap<Long, Long> ownAppliedByTime = new TreeMap<>();
+
+    private @Nullable Request request;
+    private @Nullable Awaited awaited;
+    private long awaitedUntilMillis;
+
+    FutureVoters(MemberStates states, ApplyFeed feed, PauseAwareClock clock, Timing timing) {
+        this.states = states;
+        this.feed = feed;
+        this.clock = clock;
+        this.timing = timing;
+    }
+
+    /** Records that a caller on any node has requested this membership. */
+    void onRequested(Membership next) {
+        request = new Request(next, clock.iterationMillis());
+    }
+
+    /** Returns the report as the leader's core must count it. Asks a node without a vote for its applied slot. */
+    DurableProgress discount(MemberId from, DurableProgress progress, MembershipHistory history) {
+        if (!history.isComplete() || history.current().isVoter(from) || states.cannotReport(from.node())) {
+            return progress;
+        }
+        states.ask(from.node());
+        MemberStates.Report report = states.reportOf(from.node());
+        long applied =
+                report != null && report.sender().equals(from) ? report.state().applied() : 0;
+        boolean isCurrent = applied >= Math.max(recentlyApplied(), history.lastChangeSlot());
+        reportToBrake(from, progress, applied, !isCurrent, history.current());
+        return isCurrent
+                ? progress
+                : new DurableProgress(
+                        Math.min(applied, progress.knownChosen()),
+                        progress.featureLevel(),
+                        progress.promised(),
+                        progress.snapshotBytesReceived(),
+                        progress.snapshotBytes());
+    }
+
+    /** The brake serves one member at a time: the first lagging one that the request gives a vote. */
+    private void reportToBrake(
+            MemberId member, DurableProgress progress, long applied, boolean isLagging, Membership current) {
+        if (request == null || !request.next.succeeds(current) || !request.next.isVoter(member)) {
+            return;
+        }
+        long nowMillis = clock.iterationMillis();
+        if (awaited == null && isLagging) {
+            var brake = new CatchUpBrake(timing, applied, feed.logEnd(), nowMillis);
+            awaited = new Awaited(member, brake);
+        }
+        if (awaited == null || !awaited.member.equals(member)) {
+            return;
+        }
+        awaitedUntilMillis = request.atMillis + REQUEST_TIMEOUTS * timing.electionTimeoutMaxMillis();
+        if (progress.snapshotBytes() > 0) {
+            awaited.brake.onFetching(applied);
+        }
+        awaited.brake.onReport(applied, feed.logEnd(), isLagging, nowMillis);
+        if (!isLagging && !awaited.brake.isEngaged()) {
+            awaited = null;
+        }
+    }
+
+    /**
+     * Returns whether this node must open no slots now, so that a future voter can catch up. The promotion releases the
+     * brake, because the leader then runs phase 1 again.
+     */
+    boolean holdsSlots(boolean isLeading) {
+        long nowMillis = clock.iterationMillis();
+        if (!isLeading || nowMillis >= awaitedUntilMillis) {
+            awaited = null;
+        }
+        return awaited != null && awaited.brake.holdsSlots(feed.applied() < feed.knownChosen(), nowMillis);
+    }
+
+    /** Whether {@link #holdsSlots} must be called at each tick. */
+    boolean isBraking() {
+        return awaited != null && awaited.brake.isEngaged();
+    }
+
+    /** Returns this node's applied slot at the oldest recent report. */
+    private long recentlyApplied() {
+        long nowMillis = clock.iterationMillis();
+        ownAppliedByTime
+                .headMap(nowMillis - LAG_TIMEOUTS_MAX * timing.electionTimeoutMaxMillis())
+                .clear();
+        ownAppliedByTime.putIfAbsent(nowMillis, feed.applied());
+        return ownAppliedByTime.firstEntry().getValue();
+    }
+}

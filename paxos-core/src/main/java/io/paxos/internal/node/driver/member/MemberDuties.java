@@ -1,0 +1,295 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.member;
+
+import io.paxos.internal.node.apply.RestorePoint;
+import io.paxos.internal.node.driver.ApplyFeed;
+import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.EffectExecutor;
+import io.paxos.internal.node.driver.LeaderMonitor;
+import io.paxos.internal.node.driver.PauseAwareClock;
+import io.paxos.internal.node.driver.TickPort;
+import io.paxos.internal.node.driver.read.ReadScheduler;
+import io.paxos.internal.node.driver.state.DivergenceDetector;
+import io.paxos.internal.node.driver.state.SnapshotCoordinator;
+import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.Notice;
+import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.Timing;
+import io.paxos.message.Message;
+import io.paxos.model.DurableState;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The duties of a node as a member, besides the log. It exchanges addresses and member states, runs membership changes,
+ * transfers leadership to a preferred member, and watches for rival clusters. It also judges the readiness.
+ *
+ * <p>Used only by the driver's thread.
+ */
+public final class MemberDuties {
+    /** With many busy groups, each inspects its connections this many times less often. */
+    private static final int CROWDED_POLL_FACTOR = 10;
+
+    private final DriverParts parts;
+    private final EffectExecutor core;
+    private final PauseAwareClock clock;
+    private final ApplyFeed feed;
+    private final LeaderMonitor leaderMonitor;
+    private final SnapshotCoordinator snapshots;
+    private final ReadScheduler reads;
+    private final int release;
+    private final long heartbeatMillis;
+
+    private final KnownMembers members;
+    private final PendingChanges changes;
+    private final UncertainVoters uncertainVoters;
+    private final RivalClusters rivals;
+    private final MemberStates memberStates;
+    private final FetchingMembers fetchingMembers;
+    private final LeaderPreference preference;
+    private final FutureVoters futureVoters;
+    private final ApplyLag applyLag;
+
+    private final long reportMillisMax;
+
+    /** When the status no longer shows any member's report as recent. */
+    private long reportsEndMillis;
+
+    private boolean removed;
+    private @Nullable MemberId refusedBy;
+    private @Nullable Membership refusingMembership;
+
+    public MemberDuties(
+            DriverParts parts,
+            DurableState recovered,
+            RestorePoint restored,
+            int release,
+            DriverOptions options,
+            SnapshotCoordinator snapshots,
+            DivergenceDetector divergenceDetector,
+            ReadScheduler reads) {
+        this.parts = parts;
+        this.core = parts.core;
+        this.clock = parts.clock;
+        this.feed = parts.feed;
+        this.leaderMonitor = parts.leaderMonitor;
+        this.snapshots = snapshots;
+        this.reads = reads;
+        this.release = release;
+        Timing timing = options.timing();
+        this.reportMillisMax = MemberStates.RECENT_POLLS * timing.electionTimeoutMaxMillis();
+        this.heartbeatMillis = timing.heartbeatMillis();
+        var reports = new ProgressReports(parts.self, clock, 2 * timing.electionTimeoutMaxMillis());
+        var exchange = new KnownAddresses(parts.ports, parts.outbox::send, timing);
+        this.memberStates = new MemberStates(
+                parts.self.node(),
+                release,
+                this::ownState,
+                parts.ports,
+                parts.outbox::send,
+                parts.session::setReleases,
+                timing);
+        this.members = new KnownMembers(
+                parts.self, parts.ports, parts.filter, snapshots, divergenceDetector, reports, exchange, memberStates);
+        this.rivals = new RivalClusters(parts.ports, parts.outbox, members, clock, timing);
+        this.uncertainVoters = new UncertainVoters(recovered, restored, core, members, feed);
+        this.fetchingMembers = new FetchingMembers(timing.electionTimeoutMaxMillis());
+        this.preference = new LeaderPreference(parts.self.node(), options.preferredLeaders(), timing);
+        this.futureVoters = new FutureVoters(memberStates, feed, clock, timing);
+        this.changes = new PendingChanges(parts, members, futureVoters, timing);
+        this.applyLag = new ApplyLag(timing);
+        members.recover(recovered, restored);
+    }
+
+    public KnownMembers members() {
+        return members;
+    }
+
+    public PendingChanges changes() {
+        return changes;
+    }
+
+    public RivalClusters rivals() {
+        return rivals;
+    }
+
+    // ---- input ----------------------------------------------------------------------------------------------
+
+    /** Handles a message about members. Returns false if the caller must still pass the message to the core. */
+    public boolean take(MemberId from, Message message) {
+        if (message instanceof Message.Addresses addresses) {
+            members.onAddresses(from.node(), addresses);
+        } else if (message instanceof Message.MemberState state) {
+            var report = new MemberStates.Report(from, parts.filter.bootOf(from), state, clock.iterationMillis());
+            memberStates.onReport(report, members.others());
+        } else if (message instanceof Message.WitnessState state) {
+            snapshots.witnessLog().onState(from, state);
+        } else if (message instanceof Message.DurableProgress progress) {
+            members.reports().add(from, progress, feed.knownChosen());
+            snapshots.witnessLog().onProgress(from, progress);
+            Message counted =
+                    leaderMonitor.isSelfElected() ? futureVoters.discount(from, progress, members.history()) : progress;
+            core.stepAndDrain(new Event.MessageArrived(from, counted));
+        } else if (message instanceof Message.ChangeRequest request) {
+            futureVoters.onRequested(request.next());
+            return changes.deferIfUpgradeRequired(from.node(), request);
+        } else {
+            return false;
+        }
+        reportsEndMillis = clock.iterationMillis() + reportMillisMax;
+        return true;
+    }
+
+    public void onPeerStarted(NodeId peer) {
+        memberStates.forget(peer);
+    }
+
+    /** Records the notices that concern members, and ignores the others. */
+    public void onNotice(Notice notice) {
+        if (notice instanceof Notice.LeaderChanged changed) {
+            preference.onLeaderChanged(changed, clock.iterationMillis());
+        } else if (notice instanceof Notice.MembershipChanged changed) {
+            members.onChosen(changed.history());
+        } else if (notice instanceof Notice.Refused refused) {
+            refusedBy = refused.by();
+            refusingMembership = refused.membership();
+        }
+    }
+
+    // ---- iterations -----------------------------------------------------------------------------------------
+
+    /** Notifies the core of what the applied slots reveal about the voters. */
+    public void reportVoters() {
+        uncertainVoters.update();
+    }
+
+    /** Checks for rivals. Call it before commands reach the core, because a node with a rival must not propose them. */
+    public void pollRivals() {
+        rivals.onTime();
+        if (!rivals.permitLeading()) {
+            reportHealth();
+        }
+    }
+
+    /** Notifies the core if this member's ability to vote or to lead has changed. */
+    public void reportHealth() {
+        boolean holdsSlots = futureVoters.holdsSlots(leaderMonitor.isSelfLeading());
+        Event.HealthChanged change =
+                parts.disk.takeChange(!rivals.permitLeading(), parts.time.permitsLeading(), holdsSlots);
+        if (change != null) {
+            core.stepAndDrain(change);
+        }
+        Event.ApplyPaceChanged pace = applyLag.takeChange(feed.applied(), feed.knownChosen(), clock.coreMillis());
+        if (pace != null) {
+            core.stepAndDrain(pace);
+        }
+    }
+
+    /** Advances removal, addresses, changes and the exchange of member states. */
+    public void endIteration(boolean isCrowded) {
+        // Wait until all chosen slots are applied, so that callers get the results that precede the removal.
+        removed = members.isOutsideMembership()
+                && feed.applied() == feed.knownChosen()
+                && parts.replica.status().role() == ReplicaStatus.Role.REMOVED;
+        if (removed) {
+            parts.session.onRemoved();
+            reads.onRemoved();
+        }
+        members.publishPeers();
+        members.pollConnections(clock.iterationMillis(), (isCrowded ? CROWDED_POLL_FACTOR : 1) * heartbeatMillis);
+        members.announceAddress(parts.session);
+        changes.endIteration(removed);
+        if (clock.iterationMillis() >= comparisonMillis()) {
+            parts.time.compareClocks(members, parts.self, clock.iterationMillis());
+        }
+        // Before the first leader, a member may not have stored the founding, and would count the frame as foreign.
+        if (leaderMonitor.isKnown() && !removed && memberStates.isPollDue(clock.iterationMillis())) {
+            pollMemberStates(clock.iterationMillis());
+        }
+    }
+
+    private long comparisonMillis() {
+        return parts.outbox.founding() == null || removed ? Long.MAX_VALUE : parts.time.dueMillis();
+    }
+
+    /** See {@link TickPort.Timed}. */
+    public long dueMillis(Set<NodeId> runningVoters) {
+        long pollMillis = leaderMonitor.isKnown() ? memberStates.dueMillis(runningVoters) : Long.MAX_VALUE;
+        long statusMillis = reportsEndMillis > clock.iterationMillis() ? reportsEndMillis : Long.MAX_VALUE;
+        return hasUrgentWork() ? 0 : Math.min(Math.min(pollMillis, statusMillis), comparisonMillis());
+    }
+
+    public boolean hasUrgentWork() {
+        return !changes.isEmpty() || futureVoters.isBraking();
+    }
+
+    private void pollMemberStates(long nowMillis) {
+        boolean leads = leaderMonitor.isSelfLeading();
+        boolean isFull = !parts.disk.report().mayVote();
+        memberStates.poll(members.others(), node -> isFull || (leads && preference.ranksAboveSelf(node)), nowMillis);
+        if (leads && snapshots.floor() > 0) {
+            pollFetchingMembers(nowMillis);
+        }
+        // A successor would repeat the wait for inherited timestamps, so a chain of transfers could stall the log.
+        NodeId successor = leads && parts.replica.isRecoveredLeader()
+                ? preference.poll(memberStates::reportOf, members.history(), feed.knownChosen(), nowMillis)
+                : null;
+        if (successor != null) {
+            parts.ports.onPreferredLeaderReady(successor);
+            core.stepAndDrain(new Event.TransferRequested(successor));
+        }
+    }
+
+    private void pollFetchingMembers(long nowMillis) {
+        List<NodeId> learners = members.history().current().learners().stream()
+                .filter(parts.ports::isReachable)
+                .toList();
+        for (NodeId member :
+                fetchingMembers.poll(parts.replica.memberProgress(), learners, snapshots.floor(), nowMillis)) {
+            parts.outbox.send(member, new Message.ProgressRequest(feed.knownChosen()));
+        }
+    }
+
+    private Message.MemberState ownState(boolean wantsReply) {
+        boolean canLead =
+                !parts.self.isWitness() && isReady() && parts.disk.report().fitToLead() && parts.time.permitsLeading();
+        return new Message.MemberState(release, feed.applied(), canLead, wantsReply);
+    }
+
+    // ---- status ---------------------------------------------------------------------------------------------
+
+    /** Whether a leader is known, and this node can receive values from it. */
+    public boolean canCatchUp() {
+        return leaderMonitor.isKnown() && parts.disk.mayVote() && !removed;
+    }
+
+    public boolean isReady() {
+        return !core.isStopped()
+                && canCatchUp()
+                && parts.session.isOpen()
+                && rivals.permitLeading()
+                && feed.isCaughtUp();
+    }
+
+    public @Nullable MemberId refusedBy() {
+        return refusedBy;
+    }
+
+    public ClusterView clusterView(List<NodeId> slowPeers) {
+        MembersView view = parts.outbox.founding() == null
+                ? null
+                : members.view(
+                        parts.replica.memberProgress(),
+                        memberStates.releases(),
+                        memberStates.recentSenders(clock.iterationMillis()));
+        Membership membership = view == null ? null : view.history().current();
+        List<NodeId> replaced =
+                membership == null || leaderMonitor.isKnown() ? List.of() : parts.filter.replacedVoters(membership);
+        return new ClusterView(membership, refusingMembership, replaced, view, slowPeers, rivals.known());
+    }
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.member;
+
+import io.paxos.internal.base.admission.Objection;
+import io.paxos.model.NodeId;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The releases of the members' state machines, as far as one node knows them.
+ *
+ * @param byNode the last reported releases, including this node's. The map is never modified
+ * @param silent the members with a state machine that have not reported their release
+ * @param common the highest release that every member is taken to have
+ * @param awaitsReports whether the node has only just begun to ask the silent members
+ */
+public record MemberReleases(Map<NodeId, Integer> byNode, List<NodeId> silent, int common, boolean awaitsReports) {
+
+    /** The view of a node that does not know its members yet. */
+    public static final MemberReleases NONE = new MemberReleases(Map.of(), List.of(), 0, true);
+
+    /** Returns whether a member has reported a higher release than this one. */
+    public boolean hasLaterThan(int release) {
+        return byNode.values().stream().anyMatch(reported -> reported > release);
+    }
+
+    /** Returns why a command that needs this release must not enter the log now, or null. */
+    public @Nullable Objection objectionTo(int required) {
+        if (required <= common) {
+            return null;
+        }
+        List<NodeId> older = byNode.entrySet().stream()
+                .filter(member -> member.getValue() < required)
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!older.isEmpty()) {
+            return Objection.needsRelease(required, older.toString());
+        }
+        return awaitsReports
+                ? new Objection(Objection.Cause.UNDECIDED, "the members have not reported their releases yet")
+                : Objection.needsRelease(required, "or start " + silent + ", whose release is unknown");
+    }
+}

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.state;
+
+import io.paxos.internal.node.apply.StateDigest;
+import io.paxos.internal.node.driver.state.Divergence.Subject;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares this member's hashes of a slot with those of the other voters, and stops the node or reports a difference.
+ * <pre>
+ *   value      compared between              if a majority of the voters agrees on another hash
+ *   log        all members                   stop
+ *   digest     members of the same release   stop
+ *   results    members of the same release   stop if the release is above 0, otherwise report
+ * </pre>
+ *
+ * <p>{@link StateDigest} describes the three values. The release is the version that the application declares. At
+ * release 0, different results do not stop the node, because the application may have been upgraded without declaring
+ * it. The node also stays ready and answers reads. Otherwise a rolling upgrade would wait indefinitely for its first
+ * node, which differs from all others. Results never decide which commands take effect.
+ *
+ * <p>A report about digests or results ends when later slots agree. Later slots do not repair a log. A report about the
+ * log therefore lasts until one of the two members restarts, even if this member belongs to the majority.
+ *
+ * <p>A store outlives a restart, so the comparison that a restart causes does not end a report about its results.
+ */
+public final class HashComparison {
+
+    private final MemberId self;
+    private final DivergenceRules rules;
+    private final Consumer<Divergence> report;
+    private final Consumer<String> stop;
+    private final List<Finding> findings =
+            List.of(new Finding(Subject.LOG), new Finding(Subject.DIGEST), new Finding(Subject.RESULTS));
+
+    private long divergences;
+    private long lastDivergedSlot;
+
+    /** The outcome of the comparisons of one subject so far. */
+    private static final class Finding {
+        private final Subject subject;
+
+        /** Members that were reported as different and still differ. Prevents a new report at every comparison. */
+        private final Set<MemberId> reportedMembers = new TreeSet<>();
+
+        private @Nullable Divergence openDifference;
+
+        /** The newest slot that decided {@link #recordDifference}. Late hashes of earlier slots do not change it. */
+        private long slot;
+
+        Finding(Subject subject) {
+            this.subject = subject;
+        }
+    }
+
+    public HashComparison(MemberId self, DivergenceRules rules, Consumer<Divergence> report, Consumer<String> stop) {
+        this.self = self;
+        this.rules = rules;
+        this.report = report;
+        this.stop = stop;
+    }
+
+    /** @param others the hashes of the same slot that other voters have sent so far */
+    void compare(Membership membership, StateDigest own, Map<MemberId, StateDigest> others) {
+        for (Finding finding : findings) {
+            if (hashOf(own, finding.subject, own).isPresent() && !compare(finding, membership, own, others)) {
+                return;
+            }
+        }
+    }
+
+    /** Returns false if the node stops. */
+    private boolean compare(
+            Finding finding, Membership membership, StateDigest own, Map<MemberId, StateDigest> others) {
+        Subject subject = finding.subject;
+        long ownHash = hashOf(own, subject, own).getAsLong();
+        int majority = membership.fullVoters().size() / 2 + 1; // A witness has no hashes.
+        Map<MemberId, Long> hashes = comparableHashes(subject, own, others);
+        Divergence difference = null;
+        for (Map.Entry<MemberId, Long> other : hashes.entrySet()) {
+            if (other.getValue() != ownHash) {
+                difference = new Divergence(subject, own.slot(), ownHash, other.getKey(), other.getValue());
+                int voters = Collections.frequency(hashes.values(), other.getValue());
+                if (voters >= majority && own.slot() > lastDivergedSlot) {
+                    lastDivergedSlot = own.slot();
+                    divergences++;
+                }
+                if (voters >= majority && (subject != Subject.RESULTS || own.release() > 0)) {
+                    stop.accept(difference.reasonToStop(voters, rules.remedy()));
+                    return false;
+                }
+            } else if (subject != Subject.LOG && own.slot() >= finding.slot) {
+                finding.reportedMembers.remove(other.getKey());
+            }
+        }
+        if (subject != Subject.LOG) {
+            int agreeing = Collections.frequency(hashes.values(), ownHash) + (membership.isVoter(self) ? 1 : 0);
+            update(finding, own.slot(), difference, agreeing >= majority, others.keySet());
+        } else if (difference != null) {
+            recordDifference(finding, difference);
+        }
+        return true;
+    }
+
+    private static Map<MemberId, Long> comparableHashes(
+            Subject subject, StateDigest own, Map<MemberId, StateDigest> others) {
+        Map<MemberId, Long> hashes = new TreeMap<>();
+        others.forEach((member, other) -> {
+            if (subject == Subject.LOG || other.release() == own.release()) {
+                hashOf(other, subject, own).ifPresent(hash -> hashes.put(member, hash));
+            }
+        });
+        return hashes;
+    }
+
+    private void update(
+            Finding finding,
+            long slot,
+            @Nullable Divergence difference,
+            boolean majorityAgrees,
+            Set<MemberId> senders) {
+        if (slot < finding.slot) {
+            return;
+        }
+        boolean differenceEnded = difference == null
+                && finding.openDifference != null
+                && senders.contains(finding.openDifference.member());
+        if (majorityAgrees || differenceEnded) {
+            if (outlastsAgreement(finding, slot)) {
+                return;
+            }
+            finding.slot = slot;
+            finding.openDifference = null;
+        } else if (difference != null) {
+            finding.slot = slot;
+            recordDifference(finding, difference);
+        }
+    }
+
+    /** Whether the slot is a restart's comparison, and a report about the results of an earlier interval must stay. */
+    private boolean outlastsAgreement(Finding finding, long slot) {
+        return rules.outlastsRestart()
+                && finding.subject == Subject.RESULTS
+                && slot % StateDigest.EVERY_SLOTS != 0
+                && slot > finding.slot;
+    }
+
+    DivergenceRules rules() {
+        return rules;
+    }
+
+    private void recordDifference(Finding finding, Divergence difference) {
+        boolean isNew = finding.reportedMembers.add(difference.member()) && finding.openDifference == null;
+        finding.openDifference = difference;
+        if (isNew) {
+            report.accept(difference);
+        }
+    }
+
+    /** Ends the reports about a node that has restarted. Its new process is compared again. */
+    void forget(NodeId node) {
+        for (Finding finding : findings) {
+            finding.reportedMembers.removeIf(member -> member.node().equals(node));
+            if (finding.openDifference != null
+                    && finding.openDifference.member().node().equals(node)) {
+                finding.openDifference = null;
+            }
+        }
+    }
+
+    /** Returns the number of slots at which a majority of the voters had another hash. */
+    long divergences() {
+        return divergences;
+    }
+
+    /** Returns the most serious open report, or null. */
+    @Nullable
+    Divergence divergence() {
+        for (int i = 0; i < findings.size(); i++) {
+            if (findings.get(i).openDifference != null) {
+                return findings.get(i).openDifference;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the hash to compare, if there is one. A digest replaces the results, unless they include events. */
+    private static OptionalLong hashOf(StateDigest hashes, Divergence.Subject subject, StateDigest own) {
+        return switch (subject) {
+            case LOG -> hashes.log();
+            case DIGEST -> hashes.digest();
+            case RESULTS -> hashes.digest().isPresent() && !own.hasEvents() ? OptionalLong.empty() : hashes.results();
+        };
+    }
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.state;
+
+import io.paxos.internal.node.apply.ApplyTask;
+import io.paxos.internal.node.apply.MemberTable;
+import io.paxos.internal.node.apply.SnapshotReadRequest;
+import io.paxos.message.Message.SnapshotPiece;
+import io.paxos.message.Message.SnapshotRequest;
+import io.paxos.model.Founding;
+import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The snapshot operations that a driver needs from its runtime. Called on the driver's thread. Implementations must not
+ * block or re-enter the driver. They execute the calls in order and report the results later.
+ */
+public interface SnapshotPorts {
+
+    /**
+     * Captures the state after all slots queued so far, and writes it durably. Then calls
+     * {@link SnapshotCoordinator#onSaved} or {@link SnapshotCoordinator#onNotTaken}.
+     *
+     * @param founding the id and initial membership of the cluster
+     * @param floor the last slot that is trimmed from the journal
+     */
+    void take(Founding founding, long floor);
+
+    /** Returns where the state lives. For a store, the driver calls {@link #flush} in place of {@link #take}. */
+    StateKind stateKind();
+
+    /**
+     * Makes the store durable up to all slots queued so far. Then calls {@link SnapshotCoordinator#onSaved} or
+     * {@link SnapshotCoordinator#onNotTaken}.
+     */
+    void flush(ApplyTask.Flush flush);
+
+    /** Deletes the snapshots whose state the store includes, unless they are held. Reports no result. */
+    void deleteObsolete();
+
+    /** Continues the write or flush that has called {@link SnapshotCoordinator#awaitMark}. */
+    void resumeWrite();
+
+    /** Fails that write or flush instead, and then calls {@link SnapshotCoordinator#onNotTaken}. */
+    void cancelWrite(String reason);
+
+    /** Reads a piece for another member, and then calls {@link SnapshotCoordinator#onPieceRead}. */
+    void readPiece(SnapshotReadRequest read);
+
+    /**
+     * Protects this snapshot from deletion and releases the previously held one. {@link SnapshotId#NONE} only releases.
+     * The snapshot may already be deleted. Reports no result.
+     */
+    void hold(SnapshotId id);
+
+    /**
+     * Starts or resumes receiving a snapshot. Then calls {@link SnapshotCoordinator#onStored} with the offset to
+     * continue at, or {@link SnapshotCoordinator#onStoreFailed}.
+     */
+    void receive(SnapshotId id);
+
+    /**
+     * Appends a piece, and then calls {@link SnapshotCoordinator#onStored} or
+     * {@link SnapshotCoordinator#onStoreFailed}.
+     */
+    void store(SnapshotId id, long offset, Value piece);
+
+    /** Closes the files of the snapshot being received, and keeps their content. Reports no result. */
+    void stopReceiving();
+
+    /**
+     * Verifies a completely received snapshot and makes it durable. Restores from it after all slots queued so far,
+     * unless the state is then at least as new. Then calls {@link SnapshotCoordinator#onInstallFinished} or
+     * {@link SnapshotCoordinator#onStoreFailed}.
+     */
+    void install(SnapshotId id);
+
+    /**
+     * Returns a piece of a snapshot that holds only the members. It uses no file, and so returns at once. Returns null
+     * if the request names a snapshot with other members.
+     */
+    @Nullable
+    SnapshotPiece readWitnessPiece(Founding founding, long slot, MemberTable members, SnapshotRequest request);
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.runtime;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.paxos.internal.node.driver.Driver;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.runtime.report.EventReporter;
+import io.paxos.internal.node.runtime.report.StatusPublisher;
+import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The leadership transfer of a node that closes. It spares the cluster an election timeout or a lease. */
+record ClosingTransfer(NodeComponents components, CoreInbox inbox, StatusPublisher publisher, EventReporter reporter) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClosingTransfer.class);
+
+    /** Transfers leadership if this node leads and can reach another voter. Waits at most one election timeout. */
+    void run() {
+        long deadline = System.nanoTime()
+                + MILLISECONDS.toNanos(components.settings().options().timing().electionTimeoutMaxMillis());
+        releaseReaderLease(deadline);
+        DriverStatus current = publisher.status();
+        NodeId node = current.self().node();
+        Membership membership = current.cluster().membership();
+        boolean canReachOtherVoter = membership != null
+                && membership.voters().stream()
+                        .map(MemberId::node)
+                        .anyMatch(voter ->
+                                !voter.equals(node) && components.transport().isReachable(voter));
+        if (!isSelfLeader(current) || !canReachOtherVoter) {
+            return;
+        }
+        CompletableFuture<Boolean> transferStarted = new CompletableFuture<>();
+        inbox.put(driver -> {
+            reporter.onClosing();
+            driver.transferLeadership(null);
+            transferStarted.complete(driver.status().replica().role() == ReplicaStatus.Role.HANDING_OVER);
+        });
+        try {
+            if (transferStarted.get(deadline - System.nanoTime(), NANOSECONDS)) {
+                publisher.await(
+                        status -> !status.replica().leader().isNone() && !isSelfLeader(status),
+                        NANOSECONDS.toMillis(deadline - System.nanoTime()));
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException notBegun) {
+            LOG.debug("{}: closes without transferring leadership", node, notBegun);
+        }
+    }
+
+    private void releaseReaderLease(long deadline) {
+        if (reporter.hasReaderLease()) {
+            inbox.put(Driver::onClosing);
+            try {
+                publisher.await(
+                        status -> !reporter.hasReaderLease(), NANOSECONDS.toMillis(deadline - System.nanoTime()));
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private static boolean isSelfLeader(DriverStatus status) {
+        return status.replica().leader().owner().equals(status.self());
+    }
+}

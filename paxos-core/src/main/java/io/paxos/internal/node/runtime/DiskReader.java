@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.runtime;
+
+import io.paxos.internal.base.health.CallTimer;
+import io.paxos.internal.base.health.MonitoredTask;
+import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.node.apply.SnapshotReadRequest;
+import io.paxos.internal.node.driver.JournalRead;
+import io.paxos.internal.node.work.FileTask;
+import io.paxos.internal.node.work.JournalTasks;
+import io.paxos.internal.node.work.SnapshotTasks;
+import io.paxos.journal.UnknownSlotsException;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the read thread, which reads the log and snapshots so that the {@link CoreLoop} never waits for a read. */
+final class DiskReader implements SerialTask {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskReader.class);
+
+    private final BatchQueue<FileTask> reads = new BatchQueue<>();
+    private final JournalTasks journal;
+    private final SnapshotTasks snapshots;
+    private final StopSignal stop;
+    private final TaskHealth health;
+
+    /** The first unreadable slot that the last warning was about. Only the read thread uses it. */
+    private long lastWarnedSlot;
+
+    DiskReader(JournalTasks journal, SnapshotTasks snapshots, StopSignal stop, TaskHealth health) {
+        this.health = health;
+        this.journal = journal;
+        this.snapshots = snapshots;
+        this.stop = stop;
+    }
+
+    void read(JournalRead read) {
+        reads.put(() -> ShortageRetry.run(stop, () -> journal.read(read, this::warnAboutLoss)));
+    }
+
+    void serve(SnapshotReadRequest read) {
+        reads.put(() -> snapshots.serve(read));
+    }
+
+    /** Wakes the read thread so that it can end. */
+    void close() {
+        reads.close();
+    }
+
+    @Override
+    public BatchQueue<?> queue() {
+        return reads;
+    }
+
+    @Override
+    public long runOnce() throws IOException {
+        for (FileTask read : reads.poll()) {
+            CallTimer.Calls calls = health.begin(MonitoredTask.FILE_READ);
+            try {
+                read.run();
+            } finally {
+                calls.end();
+            }
+        }
+        return UNTIL_WOKEN;
+    }
+
+    private void warnAboutLoss(UnknownSlotsException unknown) {
+        if (unknown.slots().first() != lastWarnedSlot) {
+            lastWarnedSlot = unknown.slots().first(); // warn once, although the driver repeats the read
+            LOG.warn("{}; they are fetched from another member", unknown.getMessage());
+        }
+    }
+
+    /** Runs another short file operation on this thread. */
+    void enqueue(FileTask task) {
+        reads.put(task);
+    }
+}

@@ -1,0 +1,618 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.runtime;
+
+import io.paxos.internal.base.health.MonitoredTask;
+import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.node.apply.InFlightGuard;
+import io.paxos.internal.node.apply.NodeAddress;
+import io.paxos.internal.node.apply.ReadFailure;
+import io.paxos.internal.node.apply.ReadTask;
+import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.driver.Driver;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.command.NodeOutcomes;
+import io.paxos.internal.node.driver.command.SubmissionLimiter;
+import io.paxos.internal.node.driver.command.SubmittedCommand;
+import io.paxos.internal.node.driver.member.WitnessLog;
+import io.paxos.internal.node.driver.read.LogAnswer;
+import io.paxos.internal.node.event.EventLog;
+import io.paxos.internal.node.runtime.NodeThreads.ThreadRole;
+import io.paxos.internal.node.runtime.report.EventReporter;
+import io.paxos.internal.node.runtime.report.LeaderReporter;
+import io.paxos.internal.node.runtime.report.MembershipReporter;
+import io.paxos.internal.node.runtime.report.NodeClock;
+import io.paxos.internal.node.runtime.report.NodeInstruments;
+import io.paxos.internal.node.runtime.report.RoutineLog;
+import io.paxos.internal.node.runtime.report.StatusObserver;
+import io.paxos.internal.node.runtime.report.StatusPublisher;
+import io.paxos.internal.node.runtime.request.CallbackExecutor;
+import io.paxos.internal.node.runtime.request.ClientSessions;
+import io.paxos.internal.node.runtime.request.LeaderTasks;
+import io.paxos.internal.node.runtime.request.LogRequest;
+import io.paxos.internal.node.runtime.request.OpenChanges;
+import io.paxos.internal.node.runtime.request.OpenReads;
+import io.paxos.internal.node.runtime.request.OpenSubmissions;
+import io.paxos.internal.node.runtime.request.TransferRequests;
+import io.paxos.internal.node.time.CommitClock;
+import io.paxos.internal.node.work.DriverInput;
+import io.paxos.internal.node.work.JournalTasks;
+import io.paxos.internal.node.work.NodeCore;
+import io.paxos.internal.node.work.NodeEnvironment;
+import io.paxos.internal.node.work.NodeLoad;
+import io.paxos.internal.node.work.NodeSeeds;
+import io.paxos.internal.node.work.NodeTicks;
+import io.paxos.internal.node.work.VolumeShare;
+import io.paxos.journal.JournalDamage;
+import io.paxos.model.DurableState;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
+import io.paxos.model.SlotRange;
+import io.paxos.transport.Introduction;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Assembles a node, starts its threads and accepts the requests of callers. Thread-safe.
+ *
+ * <pre>
+ *   RUNNING ── close() ───────────────────▶ CLOSED   pending commands end as "never sent" or "outcome unknown"
+ *      └────── a thread throws, or the ───▶ FAILED   pending commands fail; the listener is notified once
+ *              core requests a stop
+ * </pre>
+ *
+ * <p>In both cases the node sends no further message, and {@link NodeShutdown} ends its threads. The <em>core</em> is
+ * the protocol logic, which one thread at a time runs under the {@link CoreLock}.
+ */
+public final class NodeRuntime {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
+
+    private final NodeComponents components;
+    private final NodeSettings settings;
+    private final DurableState recovered;
+    private final String node;
+    private final StopSignal stop = new StopSignal();
+    private final SubmissionLimiter limiter;
+    private final CallbackExecutor callbacks;
+    private final OpenSubmissions submissions;
+    private final OpenReads reads;
+    private final CoreInbox inbox;
+    private final SnapshotWorker snapshotWorker;
+    private final ApplyWorker applyWorker;
+    private final EventReporter reporter;
+    private final TransferRequests transfers;
+    private final ClientSessions clients;
+    private final CoreLock coreLock;
+    private final StatusPublisher publisher;
+    private final NodeThreads threads;
+    private final NodeShutdown shutdown;
+    private final OpenChanges changes;
+    private final NodeInstruments instruments;
+    private final LeaderTasks leaderTasks;
+    private final JournalTasks journalTasks;
+    private final EventLog events;
+    private final InFlightGuard inFlight;
+    private final WitnessLog witnessLog;
+
+    /**
+     * Assembles a node and restores the state machine from the newest snapshot. Starts no thread.
+     *
+     * @throws IOException if a verified snapshot cannot be read, or the state machine rejects it
+     */
+    public NodeRuntime(NodeComponents components) throws IOException {
+        this.components = components;
+        this.settings = components.settings();
+        this.recovered = components.journal().recovered();
+        this.node = components.name();
+        NodeEnvironment environment = components.environment();
+        long tickMillis = NodeTicks.intervalMillis(settings.options().timing().heartbeatMillis());
+        this.instruments = new NodeInstruments(node, new NodeClock(), tickMillis);
+        this.limiter = new SubmissionLimiter(settings.submittedCommandsMax(), settings.submittedBytesMax());
+        int resultsMax = settings.submittedCommandsMax() + settings.readsMax();
+        this.callbacks = new CallbackExecutor(
+                node,
+                components.completionExecutor(),
+                resultsMax,
+                components.listener(),
+                stop,
+                components.threads(),
+                tasks());
+        this.reads = new OpenReads(settings.readsMax(), callbacks);
+        this.inbox = new CoreInbox(
+                environment,
+                settings.inboxBytesMax(),
+                components.transport().lendsThreads(),
+                stop,
+                instruments.protocol()::onMessage);
+        this.submissions = new OpenSubmissions(callbacks, instruments.commands(), inbox::runCore);
+        WorkerThreads workers = WorkerThreads.assemble(components, inbox, callbacks, stop, instruments);
+        this.snapshotWorker = workers.snapshots();
+        this.applyWorker = workers.apply();
+        this.transfers =
+                new TransferRequests(callbacks, settings.options().timing().electionTimeoutMaxMillis());
+        var leaderReporter = new LeaderReporter(
+                recovered.self().node(), components.listener()::leaderChanged, callbacks::notifyListener);
+        var membershipReporter = new MembershipReporter(recovered, components, callbacks);
+        this.reporter =
+                new EventReporter(node, callbacks, transfers, membershipReporter, leaderReporter, environment.limits());
+        this.clients = new ClientSessions(
+                node, applyWorker, inbox, stop, settings.submittedBytesMax(), instruments.commands());
+        var volume = new VolumeShare(
+                components.directory().totalBytes(),
+                this::diskFreeBytes,
+                environment.limits().volumeUsage());
+        CoreLoop loop = newCoreLoop(workers, volume, tickMillis);
+        this.witnessLog = loop.witnessLog();
+        this.publisher = loop.publisher();
+        this.leaderTasks =
+                new LeaderTasks(node, stop, callbacks::run, instruments::uptimeNanos, Thread::start, tasks());
+        tasks().include(MonitoredTask.LEADER_TASK, leaderTasks::problems);
+        publisher.observe(leaderTasks);
+        this.coreLock = loop.lock();
+        this.threads = new NodeThreads(node, stop, components.threads());
+        this.changes = new OpenChanges(inbox, callbacks, stop);
+        var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, changes, clients, publisher);
+        this.shutdown = new NodeShutdown(
+                node,
+                components,
+                stop,
+                callbacks,
+                leaderReporter,
+                requests,
+                threads,
+                workers.queueClosers(),
+                workers.tasks().applier().diskState());
+        shutdown.runAtEnd(volume::close);
+        this.inFlight = workers.tasks().applier().state().inFlight();
+        this.journalTasks = workers.tasks().journal();
+        this.events = workers.tasks().snapshots().events();
+        tasks().include(MonitoredTask.EVENTS, events::problems);
+        workers.addTo(threads, stop, environment.limits(), tasks());
+        threads.add(ThreadRole.CORE, loop);
+        threads.add(ThreadRole.STOP, newWatchdog(loop, workers.reader(), leaderReporter));
+        NodeLoad load = loadOf(loop);
+        environment.ticks().begin(settings.options(), load, instruments.clock().originNanos());
+        instruments.stalls().excuseSleepOf(environment.ticks());
+        environment.limits().join(load);
+        shutdown.runAtEnd(environment.limits()::leave);
+    }
+
+    private CoreWatchdog newWatchdog(CoreLoop loop, DiskReader reader, LeaderReporter leaderReporter) {
+        NodeThreads.Body checks = () -> {
+            instruments.stalls().check();
+            boolean isStalled = instruments.isCoreStalled();
+            leaderReporter.setCoreStalled(isStalled);
+            leaderTasks.check(isStalled);
+            if (isStalled && inbox.isEmpty()) {
+                inbox.put(driver -> {}); // The core may have fallen asleep since, and a later check must end the stall.
+            }
+            components.freeSpace().refresh(task -> reader.enqueue(task::run));
+        };
+        long stopAfterMillis = settings.options().disk().stopAfterMillis();
+        return new CoreWatchdog(
+                stop,
+                inbox.ticks(),
+                stopAfterMillis,
+                loop::iterations,
+                () -> shutdown.attempt(checks),
+                shutdown::shutDown);
+    }
+
+    private NodeLoad loadOf(CoreLoop loop) {
+        return new NodeLoad() {
+            @Override
+            public long valueBytes() {
+                return inbox.queuedFrameBytes() + loop.backlogBytes();
+            }
+
+            @Override
+            public long commandBytes() {
+                return limiter.bytes() + publisher.status().replica().pendingBytes();
+            }
+
+            @Override
+            public boolean needsTicks() {
+                return leaderTasks.needsChecks();
+            }
+
+            @Override
+            public boolean hasInputs() {
+                return !inbox.isEmpty();
+            }
+        };
+    }
+
+    private CoreLoop newCoreLoop(WorkerThreads workers, VolumeShare volume, long tickMillis) {
+        Executor fileThread = task -> workers.reader().enqueue(task::run);
+        var peers =
+                new TransportPeers(settings.plan(), components.transport(), components.journal(), fileThread, tasks());
+        var ports = new RuntimePorts(components.transport(), peers, clients, reporter, stop, instruments);
+        NodeCore core = new NodeCore(
+                workers.tasks(),
+                settings.plan(),
+                settings.joining(),
+                settings.options(),
+                limiter,
+                ports,
+                NodeSeeds.draw(new SecureRandom()));
+        core.driver().log().useVolume(volume);
+        core.enter(components.environment());
+        return new CoreLoop(core, inbox, workers, ports, stop, callbacks, submissions, instruments, tickMillis);
+    }
+
+    /**
+     * Opens the transport and starts the threads.
+     *
+     * @throws IOException if the transport cannot be opened. The node has then stopped and closed its journal
+     */
+    public void start() throws IOException {
+        new RoutineLog(LOG, inbox.limits())
+                .log(
+                        "{}: starts boot {} of {}, with slots up to {} known chosen",
+                        node,
+                        recovered.boot(),
+                        recovered.self(),
+                        recovered.knownChosen());
+        instruments.stalls().onStatus(instruments.uptimeNanos()); // The time of the restore is not a stall.
+        boolean started = false;
+        try {
+            threads.get(ThreadRole.STOP).start();
+            if (settings.joining()) {
+                components.transport().joining();
+            }
+            components
+                    .transport()
+                    .start(new Introduction(settings.cluster(), recovered.self(), recovered.boot()), inbox);
+            components
+                    .transport()
+                    .advertisedAddress()
+                    .ifPresent(address -> clients.advertise(new NodeAddress(address, "")));
+            threads.get(ThreadRole.JOURNAL).start();
+            threads.get(ThreadRole.APPLY).start();
+            threads.get(ThreadRole.READ).start();
+            if (!components.journal().isVerified() || !events.isVerified()) {
+                threads.get(ThreadRole.VERIFY).start();
+            }
+            threads.get(ThreadRole.SNAPSHOT).start();
+            threads.get(ThreadRole.CORE).start(); // Start it last, because it lets other threads run the core.
+            started = true;
+        } finally {
+            if (!started) {
+                shutDownAfterFailedStart();
+            }
+        }
+    }
+
+    /** Shuts down after a failed start. Uses the calling thread if the stop thread did not start. */
+    private void shutDownAfterFailedStart() {
+        stop.close();
+        if (!threads.get(ThreadRole.STOP).isStarted()) {
+            shutdown.shutDown();
+        }
+        close();
+    }
+
+    // ---- requests ---------------------------------------------------------------------------------------------------
+
+    /**
+     * Submits a command.
+     *
+     * @param submission its completion receives the outcome of an accepted command once, on the completion executor
+     * @return the refusal, or null if the node accepted the command
+     */
+    public @Nullable CommandOutcome submit(SubmittedCommand submission) {
+        return submit(submission, !submissions.willRunCore());
+    }
+
+    /** Works like {@link #submit}, but the command may wait for {@link #flushSubmissions} or the core's next tick. */
+    public @Nullable CommandOutcome submitWithoutFlush(SubmittedCommand submission) {
+        return submit(submission, false);
+    }
+
+    /** Lets the core take the submitted commands. */
+    public void flushSubmissions() {
+        if (!submissions.willRunCore() && !coreLock.isHeldByCurrentThread()) {
+            inbox.wakeCore();
+        }
+    }
+
+    private @Nullable CommandOutcome submit(SubmittedCommand submission, boolean wakesCore) {
+        StopSignal.Stop earlierStop = stop.reason();
+        if (earlierStop != null) {
+            instruments.commands().onRefused();
+            return earlierStop.outcome();
+        }
+        if (callbacks.isOverloaded()
+                || inbox.limits().refusesCommands()
+                || !limiter.tryReserve(submission.payload().length)) {
+            instruments.commands().onRefused();
+            return NodeOutcomes.OVERLOADED;
+        }
+        OpenSubmissions.Ticket ticket = submissions.open(submission.completion());
+        DriverInput input = driver -> driver.submit(submission.with(ticket));
+        if (wakesCore) {
+            inbox.put(input);
+        } else {
+            inbox.putWithoutWakeup(input);
+        }
+        shutdown.completeIfMissed(ticket);
+        return null;
+    }
+
+    /**
+     * Reads the state machine. The reader receives exactly one answer or failure.
+     *
+     * @param onExecutor whether the reader completes a future, and therefore needs the completion executor
+     */
+    public void read(ReadTask read, boolean onExecutor) {
+        openRead(read.reader(), onExecutor, ticket -> driver -> driver.read(read.with(ticket)));
+    }
+
+    /** See {@link io.paxos.internal.node.driver.state.SnapshotCoordinator#keepForBackup}. */
+    public void keepForBackup(long millis) {
+        inbox.put(driver -> driver.snapshots().keepForBackup(millis));
+    }
+
+    /** Returns the clock for commit times, which the replicas of a host share. */
+    public CommitClock commitClock() {
+        return components.environment().time().clock();
+    }
+
+    /**
+     * Passes a request of a log reader to the driver. It counts as one read.
+     *
+     * @param request runs during an iteration, and gets the completion for the driver
+     * @param receiver gets one answer, on the completion executor unless the request is refused at once
+     */
+    public void requestLog(BiConsumer<Driver, Consumer<LogAnswer>> request, Consumer<LogAnswer> receiver) {
+        LogRequest reader = new LogRequest(receiver);
+        openRead(reader, true, ticket -> driver -> request.accept(driver, answer -> reader.complete(ticket, answer)));
+    }
+
+    /** Returns the events that belong to the pages of {@link #requestLog}. */
+    public EventLog events() {
+        return events;
+    }
+
+    /** Only the applying thread may use the result. */
+    public InFlightGuard inFlight() {
+        return inFlight;
+    }
+
+    /** See {@link WitnessLog#isFull}. */
+    public boolean isWitnessFull() {
+        return witnessLog.isFull();
+    }
+
+    /** See {@link WitnessLog#problems}. */
+    public List<String> witnessProblems() {
+        return witnessLog.problems();
+    }
+
+    /** Returns whether this node holds the lease of a local reader. */
+    public boolean hasReaderLease() {
+        return reporter.hasReaderLease();
+    }
+
+    private void openRead(ReadTask.Reader reader, boolean onExecutor, Function<OpenReads.Ticket, DriverInput> input) {
+        StopSignal.Stop earlierStop = stop.reason();
+        if (earlierStop != null) {
+            reader.failed(earlierStop.readFailure());
+            return;
+        }
+        OpenReads.Ticket ticket = reads.open(reader, onExecutor);
+        if (ticket == null) {
+            String detail = "too many reads (readsMax is " + settings.readsMax()
+                    + ") or callbacks are in progress; try again later";
+            reader.failed(new ReadFailure(ReadFailure.Kind.OVERLOADED, detail, null));
+            return;
+        }
+        inbox.put(input.apply(ticket));
+        StopSignal.Stop concurrentStop = stop.reason();
+        if (concurrentStop != null) { // A shutdown that has already begun may have missed this ticket.
+            ticket.failed(concurrentStop.readFailure());
+        }
+    }
+
+    /** Takes a snapshot, or joins the one in progress. The future holds its slot once it is durable. */
+    public CompletableFuture<Long> snapshot() {
+        CompletableFuture<Long> snapshotSlot = snapshotWorker.nextSnapshotSlot();
+        inbox.put(driver -> {
+            if (!driver.snapshots().takeNow()) {
+                snapshotWorker.failWaiters();
+            }
+        });
+        if (stop.isRequested()) {
+            snapshotWorker.failWaiters();
+        }
+        return snapshotSlot;
+    }
+
+    /**
+     * Transfers leadership. The future holds the new leader.
+     *
+     * @param target the successor, or null for the most suitable voter
+     */
+    public CompletableFuture<NodeId> transferLeadership(@Nullable NodeId target) {
+        return transfers.request(target, inbox, stop);
+    }
+
+    /** Transfers leadership because the node is about to close. A missing successor then causes no warning. */
+    public CompletableFuture<NodeId> transferBeforeClose() {
+        inbox.put(driver -> reporter.onClosing());
+        return transferLeadership(null);
+    }
+
+    /**
+     * Looks up a command whose outcome was unknown.
+     *
+     * @param completion receives one outcome by the timeout, on the completion executor
+     */
+    public void lookUpOutcome(
+            SessionId session, long boot, long sequence, long timeoutMillis, SubmittedCommand.Completion completion) {
+        OpenSubmissions.Ticket ticket = submissions.openLookup(completion);
+        inbox.put(driver -> driver.lookUpOutcome(session, boot, sequence, timeoutMillis, ticket));
+        shutdown.completeIfMissed(ticket);
+    }
+
+    /** Returns the sessions of remote clients. */
+    public ClientSessions clients() {
+        return clients;
+    }
+
+    public LeaderTasks leaderTasks() {
+        return leaderTasks;
+    }
+
+    /** Adds an observer, and returns an action that removes it. */
+    public Runnable observeStatus(StatusObserver observer) {
+        return publisher.observe(observer);
+    }
+
+    /** Runs code of the application on the completion executor. */
+    public void runCallback(Runnable callback) {
+        callbacks.run(callback);
+    }
+
+    public OpenChanges changes() {
+        return changes;
+    }
+
+    public OptionalLong diskFreeBytes() {
+        return components.freeSpace().bytes();
+    }
+
+    public TaskHealth tasks() {
+        return instruments.tasks();
+    }
+
+    public NodeInstruments instruments() {
+        return instruments;
+    }
+
+    /** Returns the number of local and remote commands that wait for their outcome. */
+    public long waitingCommands() {
+        return submissions.size() + instruments.commands().remoteWaiting();
+    }
+
+    /** Returns whether this replica of a host currently skips ticks. */
+    public boolean isIdle() {
+        return inbox.ticks().isAsleep();
+    }
+
+    /** Runs a quick action when the node ends. */
+    public void runAtEnd(Runnable action) {
+        shutdown.runAtEnd(action);
+    }
+
+    /** Returns the latest published status. */
+    public DriverStatus status() {
+        return publisher.status();
+    }
+
+    /** Returns the damage that the journal has found, oldest first. */
+    public List<JournalDamage> damage() {
+        return components.journal().damage();
+    }
+
+    /** Returns the slots whose contents this node currently lacks because of journal damage, in ascending order. */
+    public List<SlotRange> unknownSlots() {
+        return components.journal().unknown();
+    }
+
+    /** Returns why the node has stopped, as the outcome for new commands. Returns null while it runs. */
+    public @Nullable CommandOutcome stopOutcome() {
+        StopSignal.Stop reason = stop.reason();
+        return reason == null ? null : reason.outcome();
+    }
+
+    /** Waits for readiness, a stop or the timeout. Returns whether the node is ready. */
+    public boolean awaitReady(long millis) throws InterruptedException {
+        return publisher.await(
+                        status -> status.ready()
+                                && instruments.stallReport().reasons().isEmpty(),
+                        millis)
+                && !stop.isRequested();
+    }
+
+    /** Returns whether the node has failed, and a restart would fail again or do harm. */
+    public boolean needsOperator(boolean isStateOnDisk) {
+        StopSignal.Stop reason = stop.reason();
+        return reason != null && reason.needsOperator(isStateOnDisk);
+    }
+
+    /** Returns whether the state machine builds a state from a received snapshot. */
+    public boolean isRestoring() {
+        return instruments.stalls().isRestoring();
+    }
+
+    /** Returns whether the node has stopped because {@code apply} ran out of memory. */
+    public boolean hasApplyLackedMemory() {
+        StopSignal.Stop reason = stop.reason();
+        return reason != null
+                && reason.kind() == StopSignal.Kind.APPLY_FAILED
+                && reason.cause() instanceof OutOfMemoryError;
+    }
+
+    /** Waits until the shutdown is complete, and returns {@link #stopOutcome()}. */
+    public CommandOutcome awaitEnd() throws InterruptedException {
+        if (isInsideNode()) {
+            throw new IllegalStateException("a thread of " + node + " cannot wait for the end of " + node);
+        }
+        stop.endedLatch().await();
+        return Objects.requireNonNull(stopOutcome());
+    }
+
+    /**
+     * Returns whether the calling thread runs the core. Such a thread must not wait for a result, because the core
+     * delivers both results and timeouts.
+     */
+    public boolean isCoreHeldByCurrentThread() {
+        return coreLock.isHeldByCurrentThread();
+    }
+
+    private boolean isInsideNode() {
+        return threads.containsCurrentThread()
+                || coreLock.isHeldByCurrentThread()
+                || applyWorker.isHeldByCurrentThread();
+    }
+
+    /**
+     * Transfers leadership, stops the node, and waits a limited time for the shutdown. A caller inside the node only
+     * requests the stop, because it would wait for itself.
+     */
+    public void close() {
+        if (isInsideNode()) {
+            stop.close();
+            return;
+        }
+        leaderTasks.stopAndAwait(); // before the transfer, so that the tasks of two leaders do not overlap
+        if (!stop.isRequested()) {
+            new ClosingTransfer(components, inbox, publisher, reporter).run();
+        }
+        stop.close();
+        shutdown.awaitCompletion();
+    }
+
+    /** Returns whether the node has stopped because its directory is a copy. */
+    public boolean isMarkedAsCopy() {
+        return journalTasks.isMarkedAsCopy();
+    }
+
+    /** Marks the directory as a copy, and stops the node. A host does this if one of its replicas proves to be one. */
+    public void stopAsCopy(String reason) {
+        components.journal().markAsCopy();
+        stop.failAsUnsafe(reason);
+    }
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.runtime;
+
+import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.model.ClusterId;
+import io.paxos.model.FoundingPlan;
+
+/**
+ * The settings of a node's runtime. They hold no resource, so several nodes can share them.
+ *
+ * @param cluster the cluster's name
+ * @param plan the members and quorums that are configured for the cluster's first start
+ * @param joining whether the node joins a running cluster, in which case {@code plan} only names the nodes to contact
+ * @param options the driver's configuration
+ * @param submittedCommandsMax maximum number of submitted commands in flight
+ * @param submittedBytesMax maximum total size of these commands
+ * @param readsMax maximum number of pending reads
+ * @param snapshotWritePercentMax maximum share of time spent writing a snapshot
+ * @param inboxBytesMax maximum size of the received frames that wait to be processed; further frames are dropped
+ */
+public record NodeSettings(
+        ClusterId cluster,
+        FoundingPlan plan,
+        boolean joining,
+        DriverOptions options,
+        int submittedCommandsMax,
+        long submittedBytesMax,
+        int readsMax,
+        int snapshotWritePercentMax,
+        long inboxBytesMax) {}

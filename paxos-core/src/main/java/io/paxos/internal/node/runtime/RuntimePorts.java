@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.runtime;
+
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.PeerPorts;
+import io.paxos.internal.node.driver.state.Divergence;
+import io.paxos.internal.node.runtime.report.EventReporter;
+import io.paxos.internal.node.runtime.report.NodeInstruments;
+import io.paxos.internal.node.runtime.request.ClientSessions;
+import io.paxos.internal.protocol.Notice;
+import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
+import io.paxos.model.HoldName;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.transport.Peer;
+import io.paxos.transport.Transport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Connects the driver to the transport, and passes its events to clients, listener and meters. Needs the core lock. */
+final class RuntimePorts implements DriverPorts {
+
+    private final Transport transport;
+    private final PeerPorts peers;
+    private final ClientSessions clients;
+    private final EventReporter reporter;
+    private final StopSignal stop;
+    private final NodeInstruments instruments;
+
+    private boolean hasUnflushedFrames;
+
+    RuntimePorts(
+            Transport transport,
+            PeerPorts peers,
+            ClientSessions clients,
+            EventReporter reporter,
+            StopSignal stop,
+            NodeInstruments instruments) {
+        this.transport = transport;
+        this.peers = peers;
+        this.clients = clients;
+        this.reporter = reporter;
+        this.stop = stop;
+        this.instruments = instruments;
+    }
+
+    /** Sends the frames that the transport has collected since the last call. */
+    void flush() {
+        if (hasUnflushedFrames && !stop.isRequested()) {
+            hasUnflushedFrames = false;
+            transport.flush();
+        }
+    }
+
+    /** Passes on a status that the node has just published. */
+    void onStatus(DriverStatus status, long nowMillis) {
+        clients.onStatus(status);
+        reporter.onStatus(status, nowMillis);
+    }
+
+    @Override
+    public void send(NodeId to, Frame frame) {
+        // A stopping node sends nothing, not even frames that it has already prepared.
+        if (!stop.isRequested()) {
+            instruments.protocol().onMessage(frame.message());
+            transport.send(to, frame);
+            hasUnflushedFrames = true;
+        }
+    }
+
+    @Override
+    public int frameVersion(NodeId node) {
+        // Warn about a peer that runs an old release. The transport also returns the oldest version for a disconnected
+        // peer, so warn only if the peer is connected both before and after the version is read.
+        boolean connected = transport.isReachable(node);
+        int version = transport.frameVersion(node);
+        if (connected && version == FrameCodec.VERSION && transport.isReachable(node)) {
+            reporter.warnAboutOldFrameVersion(node);
+        }
+        return version;
+    }
+
+    @Override
+    public boolean isReachable(NodeId node) {
+        return transport.isReachable(node);
+    }
+
+    @Override
+    public Set<NodeId> backloggedPeers() {
+        return transport.backloggedPeers();
+    }
+
+    @Override
+    public Map<NodeId, Duration> congestedPeers() {
+        return transport.congestedPeers();
+    }
+
+    @Override
+    public PeerPorts peers() {
+        return peers;
+    }
+
+    @Override
+    public void setPeers(List<Peer> members) {
+        transport.members(members);
+    }
+
+    @Override
+    public void onChosen(List<Proposal> values) {
+        instruments.protocol().onChosen(values);
+    }
+
+    @Override
+    public void onNotice(Notice notice) {
+        if (notice instanceof Notice.CommandsRefused refused) {
+            clients.onCommandsRefused(refused);
+        } else if (notice instanceof Notice.LeaderChanged changed) {
+            instruments.protocol().onLeaderChanged(changed);
+            clients.onLeaderChanged(changed.leader().owner().node());
+        }
+        reporter.onNotice(notice);
+    }
+
+    @Override
+    public void onPreferredLeaderReady(NodeId successor) {
+        reporter.onPreferredLeaderReady(successor);
+    }
+
+    @Override
+    public void onLogGaveWay(long freeBytes, long firstSlot) {
+        reporter.onLogGaveWay(freeBytes, firstSlot);
+    }
+
+    @Override
+    public void onAgeNotRetained(long bytesMax, long firstSlot) {
+        reporter.onAgeNotRetained(bytesMax, firstSlot);
+    }
+
+    @Override
+    public void onRetainedLogSkipped(long firstSlot) {
+        reporter.onRetainedLogSkipped(firstSlot);
+    }
+
+    @Override
+    public void onHoldDropped(HoldName name, long heldSlot, long firstSlot) {
+        reporter.onHoldDropped(name, heldSlot, firstSlot);
+    }
+
+    @Override
+    public void onHoldPassed(HoldName name, long heldSlot, long firstSlot) {
+        reporter.onHoldPassed(name, heldSlot, firstSlot);
+    }
+
+    @Override
+    public void onDiverged(Divergence divergence) {
+        reporter.onDivergence(divergence);
+    }
+
+    @Override
+    public void mustStop(String reason) {
+        stop.failAsUnsafe(reason);
+    }
+
+    @Override
+    public void onDiskStalled(String reason) {
+        stop.fail(reason);
+    }
+}

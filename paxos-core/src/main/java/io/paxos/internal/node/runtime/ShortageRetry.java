@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.runtime;
+
+import io.paxos.internal.node.work.FileTask;
+import io.paxos.storage.ResourceShortageException;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Repeats a read while its file cannot be opened for lack of file descriptors. Blocks the calling thread. */
+final class ShortageRetry {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShortageRetry.class);
+    private static final long RETRY_MILLIS = 100;
+
+    private ShortageRetry() {}
+
+    /**
+     * Returns when the read has succeeded or the node stops. Any other failure of the read is thrown.
+     *
+     * @param read must be safe to repeat, so it must change nothing until it has opened all its files
+     */
+    static void run(StopSignal stop, FileTask read) throws IOException {
+        boolean warned = false;
+        while (!stop.isRequested()) {
+            try {
+                read.run();
+                return;
+            } catch (IOException failed) {
+                if (!(failed instanceof ResourceShortageException
+                        || failed.getCause() instanceof ResourceShortageException)) {
+                    throw failed;
+                }
+                if (!warned) {
+                    warned = true;
+                    LOG.warn("a read waits until its file can be opened: {}. Check ulimit -n", failed.getMessage());
+                }
+            }
+            pause(stop);
+        }
+    }
+
+    private static void pause(StopSignal stop) {
+        try {
+            stop.requestedLatch().await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException ignored) {
+            // Application code may have set the interrupt flag. Only the stop signal ends the node's own threads.
+        }
+    }
+}

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.runtime;
+
+import io.paxos.internal.node.apply.ApplyFailedException;
+import io.paxos.internal.node.apply.ReadFailure;
+import io.paxos.internal.node.apply.store.StoreFailedException;
+import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.driver.command.NodeOutcomes;
+import io.paxos.internal.protocol.InvariantViolation;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Signals that a node must stop, and later that it has stopped. The first reason wins. A stop request works even if the
+ * heap is exhausted. Thread-safe.
+ */
+public final class StopSignal {
+
+    /** Distinguishes a regular close from a failure. */
+    enum Kind {
+        CLOSED,
+        /** A resource has failed, such as the disk, the heap or a thread. */
+        FAILED,
+        /** The state machine threw an exception. */
+        APPLY_FAILED,
+        /** The node's data or settings contradict the cluster's. */
+        UNSAFE
+    }
+
+    /**
+     * The reason for a stop.
+     *
+     * @param reason a sentence for the operator
+     * @param cause the exception, if there was one
+     */
+    public record Stop(Kind kind, String reason, @Nullable Throwable cause) {
+
+        boolean isFailure() {
+            return kind != Kind.CLOSED;
+        }
+
+        /**
+         * Returns whether a restart would fail again or do harm.
+         *
+         * @param isStateOnDisk whether {@code apply} uses a disk, whose errors can be temporary
+         */
+        boolean needsOperator(boolean isStateOnDisk) {
+            return kind == Kind.UNSAFE
+                    || (kind == Kind.APPLY_FAILED && !isStateOnDisk && !(cause instanceof OutOfMemoryError));
+        }
+
+        CommandOutcome outcome() {
+            return kind == Kind.CLOSED ? NodeOutcomes.CLOSED : new CommandOutcome.Failed(reason, cause);
+        }
+
+        ReadFailure readFailure() {
+            return kind == Kind.CLOSED
+                    ? new ReadFailure(ReadFailure.Kind.CLOSED, reason, null)
+                    : new ReadFailure(ReadFailure.Kind.FAILED, "the node stopped permanently: " + reason, cause);
+        }
+    }
+
+    static final Stop CLOSED = new Stop(Kind.CLOSED, "the node was closed", null);
+    private static final Stop OUT_OF_MEMORY = new Stop(Kind.FAILED, "the JVM is out of memory", null);
+
+    private final AtomicReference<@Nullable Stop> stop = new AtomicReference<>();
+    private final CountDownLatch requestedLatch = new CountDownLatch(1);
+    private final CountDownLatch endedLatch = new CountDownLatch(1);
+    private volatile Runnable listener = () -> {};
+
+    public void close() {
+        request(CLOSED);
+    }
+
+    /** Stops the node because of an exception. The activity, such as "journal", begins the message. Never throws. */
+    public void fail(Object activity, Throwable cause) {
+        Stop failure;
+        try {
+            boolean isUnsafe = cause instanceof InvariantViolation
+                    || (cause instanceof StoreFailedException store && store.isDivergence());
+            Kind kind = isUnsafe ? Kind.UNSAFE : Kind.FAILED;
+            failure = cause instanceof ApplyFailedException thrown
+                    ? new Stop(Kind.APPLY_FAILED, String.valueOf(thrown.getMessage()), thrown.getCause())
+                    : new Stop(kind, activity + ": " + cause, cause);
+        } catch (Throwable noMemory) {
+            failure = OUT_OF_MEMORY;
+        }
+        request(failure);
+    }
+
+    /** Stops the node because of a failure without an exception. */
+    void fail(String reason) {
+        request(new Stop(Kind.FAILED, reason, null));
+    }
+
+    /** Stops the node because continuing would be unsafe, also after a restart. */
+    void failAsUnsafe(String reason) {
+        request(new Stop(Kind.UNSAFE, reason, null));
+    }
+
+    private void request(Stop reason) {
+        stop.compareAndSet(null, reason);
+        requestedLatch.countDown();
+        try {
+            listener.run();
+        } catch (OutOfMemoryError noMemory) {
+            // The watchdog sees the stop at its next check.
+        }
+    }
+
+    /** Sets what runs after each request. It must not block. */
+    void setListener(Runnable action) {
+        listener = action;
+    }
+
+    public boolean isRequested() {
+        return stop.get() != null;
+    }
+
+    /** Returns whether the node was closed without an earlier failure. */
+    boolean isOrderly() {
+        Stop reason = stop.get();
+        return reason != null && reason.kind() == Kind.CLOSED;
+    }
+
+    /** Returns the reason for the stop, or null while the node runs. */
+    public @Nullable Stop reason() {
+        return stop.get();
+    }
+
+    CountDownLatch requestedLatch() {
+        return requestedLatch;
+    }
+
+    CountDownLatch endedLatch() {
+        return endedLatch;
+    }
+}

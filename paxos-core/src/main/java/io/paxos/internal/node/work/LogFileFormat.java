@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.work;
+
+import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.node.apply.LogIndex;
+import io.paxos.internal.node.event.EventManifest;
+import io.paxos.internal.node.event.EventManifest.EventFile;
+import io.paxos.model.Batch;
+import io.paxos.model.CommitTimes;
+import io.paxos.model.FoundingId;
+import io.paxos.model.HoldName;
+import io.paxos.storage.Crc32c;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Encodes the files {@code log-index} and {@code log-holds}. See {@code docs/log-format.md}. The decoders throw an
+ * {@link IOException} for any content that the encoders cannot produce.
+ */
+public final class LogFileFormat {
+    private static final byte[] INDEX_MAGIC = "PAXOSIDX".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] HOLDS_MAGIC = "PAXOSHLD".getBytes(StandardCharsets.US_ASCII);
+    private static final short VERSION = 1;
+
+    /** The version of an index that ends with an {@link EventManifest}. */
+    private static final short VERSION_WITH_EVENTS = 2;
+
+    /** Like {@link #VERSION_WITH_EVENTS}, and each note has a commit time. */
+    private static final short VERSION_WITH_TIMES = 3;
+
+    private static final int EVENT_FILE_BYTES = 3 * 8;
+    private static final int HEADER_BYTES = 8 + 2;
+    private static final int NOTE_BYTES = 8 + 4 + 4 + 8;
+    private static final int SAMPLE_BYTES = 3 * 8;
+
+    private LogFileFormat() {}
+
+    /** The content of the file {@code log-index}. */
+    record StoredIndex(LogIndex index, EventManifest events) {}
+
+    static ByteBuffer encodeIndex(FoundingId founding, StoredIndex stored) {
+        LogIndex index = stored.index;
+        List<LogIndex.Note> notes = index.notes();
+        boolean hasTimes = hasCommitTimes(notes);
+        boolean hasEvents = hasTimes || !stored.events.equals(EventManifest.EMPTY);
+        int noteBytes = NOTE_BYTES + (hasTimes ? Long.BYTES : 0);
+        int length = 16 + 8 + 4 + notes.size() * noteBytes + 4 + index.samples().size() * SAMPLE_BYTES;
+        ByteBuffer out = hasEvents
+                ? begin(
+                        INDEX_MAGIC,
+                        hasTimes ? VERSION_WITH_TIMES : VERSION_WITH_EVENTS,
+                        length + 8 + 4 + stored.events.files().size() * EVENT_FILE_BYTES)
+                : begin(INDEX_MAGIC, VERSION, length);
+        out.putLong(founding.high())
+                .putLong(founding.low())
+                .putLong(index.start())
+                .putInt(notes.size());
+        for (LogIndex.Note note : notes) {
+            out.putLong(note.slot()).putInt(note.firstSkipped()).putInt(note.skippedCount());
+            out.putLong(note.agreedTimeMillis());
+            if (hasTimes) {
+                out.putLong(note.commitMicros());
+            }
+        }
+        out.putInt(index.samples().size());
+        for (LogIndex.Sample sample : index.samples()) {
+            out.putLong(sample.slot()).putLong(sample.bytes()).putLong(sample.agreedTimeMillis());
+        }
+        if (hasEvents) {
+            out.putLong(stored.events.start()).putInt(stored.events.files().size());
+            for (EventFile file : stored.events.files()) {
+                out.putLong(file.firstSlot()).putLong(file.lastSlot()).putLong(file.bytes());
+            }
+        }
+        return finish(out);
+    }
+
+    private static boolean hasCommitTimes(List<LogIndex.Note> notes) {
+        return notes.stream().anyMatch(note -> note.commitMicros() != 0);
+    }
+
+    static StoredIndex decodeIndex(ByteBuffer file, FoundingId founding) throws IOException {
+        ByteBuffer in = bodyOf(file, INDEX_MAGIC, VERSION_WITH_TIMES);
+        short version = file.getShort(INDEX_MAGIC.length);
+        boolean hasTimes = version == VERSION_WITH_TIMES;
+        try {
+            require(new FoundingId(in.getLong(), in.getLong()).equals(founding), "it belongs to another cluster");
+            long start = in.getLong();
+            require(start >= 0, "its start is negative");
+            LogIndex index = LogIndex.of(start, readNotes(in, start, hasTimes), readSamples(in));
+            EventManifest events = version == VERSION ? EventManifest.EMPTY : readEvents(in);
+            require(hasTimes == hasCommitTimes(index.notes()), "its notes have no commit time");
+            require(
+                    version != VERSION_WITH_EVENTS || !events.equals(EventManifest.EMPTY),
+                    "its list of events is empty");
+            require(!in.hasRemaining(), "bytes are left over");
+            return new StoredIndex(index, events);
+        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
+            throw new IOException("it is malformed", malformed);
+        }
+    }
+
+    private static List<LogIndex.Note> readNotes(ByteBuffer in, long start, boolean hasTimes) throws IOException {
+        List<LogIndex.Note> notes = new ArrayList<>();
+        long previousSlot = start;
+        for (long left = Integer.toUnsignedLong(in.getInt()); left > 0; left--) {
+            var note = new LogIndex.Note(
+                    in.getLong(), in.getInt(), in.getInt(), in.getLong(), hasTimes ? in.getLong() : 0);
+            AllowedRange.require("commit time", note.commitMicros(), 0, CommitTimes.MICROS_MAX);
+            require(note.slot() > start && note.slot() >= previousSlot, "its notes are out of order");
+            AllowedRange.require("first skipped command", note.firstSkipped(), 0, Batch.COMMANDS_MAX);
+            AllowedRange.require("skipped commands", note.skippedCount(), 0, Batch.COMMANDS_MAX);
+            notes.add(note);
+            previousSlot = note.slot();
+        }
+        return notes;
+    }
+
+    private static List<LogIndex.Sample> readSamples(ByteBuffer in) throws IOException {
+        List<LogIndex.Sample> samples = new ArrayList<>();
+        long previousSlot = -1;
+        for (long left = Integer.toUnsignedLong(in.getInt()); left > 0; left--) {
+            var sample = new LogIndex.Sample(in.getLong(), in.getLong(), in.getLong());
+            require(sample.slot() > previousSlot, "its samples are out of order");
+            samples.add(sample);
+            previousSlot = sample.slot();
+        }
+        return samples;
+    }
+
+    private static EventManifest readEvents(ByteBuffer in) throws IOException {
+        long start = in.getLong();
+        List<EventFile> files = new ArrayList<>();
+        for (long left = Integer.toUnsignedLong(in.getInt()); left > 0; left--) {
+            files.add(new EventFile(in.getLong(), in.getLong(), in.getLong()));
+        }
+        return new EventManifest(start, files);
+    }
+
+    public static ByteBuffer encodeHolds(SortedMap<HoldName, Long> holds) {
+        int length = 2;
+        for (HoldName name : holds.keySet()) {
+            length += 1 + name.text().length() + 8;
+        }
+        ByteBuffer out = begin(HOLDS_MAGIC, VERSION, length).putShort((short) holds.size());
+        holds.forEach((name, slot) -> out.put((byte) name.text().length())
+                .put(name.text().getBytes(StandardCharsets.US_ASCII))
+                .putLong(slot));
+        return finish(out);
+    }
+
+    public static SortedMap<HoldName, Long> decodeHolds(ByteBuffer file) throws IOException {
+        ByteBuffer in = bodyOf(file, HOLDS_MAGIC, VERSION);
+        TreeMap<HoldName, Long> holds = new TreeMap<>();
+        try {
+            for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
+                byte[] text = new byte[Byte.toUnsignedInt(in.get())];
+                in.get(text);
+                HoldName name = new HoldName(new String(text, StandardCharsets.US_ASCII));
+                require(holds.isEmpty() || holds.lastKey().compareTo(name) < 0, "its names are out of order");
+                holds.put(name, AllowedRange.require("slot", in.getLong(), 1, Long.MAX_VALUE));
+            }
+        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
+            throw new IOException("it is malformed", malformed);
+        }
+        require(!in.hasRemaining(), "bytes are left over");
+        return holds;
+    }
+
+    private static ByteBuffer begin(byte[] magic, short version, int bodyBytes) {
+        return ByteBuffer.allocate(HEADER_BYTES + bodyBytes + 4).put(magic).putShort(version);
+    }
+
+    private static ByteBuffer finish(ByteBuffer out) {
+        return out.putInt(Crc32c.of(out, 0, out.position())).flip();
+    }
+
+    /** Checks the header and the checksum, and returns the bytes between them. */
+    private static ByteBuffer bodyOf(ByteBuffer file, byte[] magic, short versionMax) throws IOException {
+        int end = file.limit() - 4;
+        require(end >= HEADER_BYTES && file.getInt(end) == Crc32c.of(file, 0, end), "its checksum is wrong");
+        require(file.slice(0, magic.length).equals(ByteBuffer.wrap(magic)), "it is another kind of file");
+        short version = file.getShort(magic.length);
+        require(version >= VERSION && version <= versionMax, "its version is unknown to this release");
+        return file.slice(HEADER_BYTES, end - HEADER_BYTES);
+    }
+
+    private static void require(boolean condition, String otherwise) throws IOException {
+        if (!condition) {
+            throw new IOException(otherwise);
+        }
+    }
+}

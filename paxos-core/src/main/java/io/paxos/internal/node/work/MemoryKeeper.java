@@ -1,0 +1,279 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.work;
+
+import io.paxos.internal.node.apply.Application;
+import io.paxos.internal.node.apply.ApplyTask;
+import io.paxos.internal.node.apply.CapturedState;
+import io.paxos.internal.node.apply.InstallResult;
+import io.paxos.internal.node.apply.LogApplier;
+import io.paxos.internal.node.apply.LogIndex;
+import io.paxos.internal.node.apply.PreparedRestore;
+import io.paxos.internal.node.apply.RestorePoint;
+import io.paxos.internal.node.apply.SnapshotContent;
+import io.paxos.internal.node.apply.SnapshotFiles;
+import io.paxos.internal.node.apply.StartupState;
+import io.paxos.internal.node.driver.read.LogRetention;
+import io.paxos.internal.node.driver.state.StateKind;
+import io.paxos.model.DurableState;
+import io.paxos.model.Founding;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.SnapshotId;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Saves a state in memory as snapshots. If a snapshot fails, the node keeps its log and tries again when the next one
+ * is due.
+ */
+final class MemoryKeeper implements StateKeeper {
+    private final Application application;
+    private final StateFiles files;
+    private final SnapshotFiles snapshots;
+    private final boolean isLogTheState;
+    private final ReportInbox inbox;
+    private final SnapshotTasks.Owner owner;
+
+    /** The capture that waits for {@link SnapshotTask.ResumeWrite}. */
+    private SnapshotTask.@Nullable Write postponed;
+
+    MemoryKeeper(
+            Application application,
+            StateFiles files,
+            LogRetention retention,
+            ReportInbox inbox,
+            SnapshotTasks.Owner owner) {
+        this.application = application;
+        this.files = files;
+        this.snapshots = files.snapshots();
+        this.isLogTheState = retention.isLogTheState();
+        this.inbox = inbox;
+        this.owner = owner;
+    }
+
+    @Override
+    public StateKind kind() {
+        return StateKind.MEMORY;
+    }
+
+    @Override
+    public StateFiles files() {
+        return files;
+    }
+
+    @Override
+    public StartupState open(DurableState recovered) throws IOException {
+        return StartupState.find(snapshots.store(), recovered);
+    }
+
+    @Override
+    public RestorePoint restore(StartupState startup, DurableState recovered, LogApplier logApplier)
+            throws IOException {
+        return startup.restore(logApplier, snapshots, recovered);
+    }
+
+    // ---- the apply thread -----------------------------------------------------------------------------------
+
+    @Override
+    public InstallResult install(SnapshotId id, LogApplier logApplier) throws IOException {
+        return snapshots.restore(id, null, logApplier);
+    }
+
+    @Override
+    public String installName() {
+        return "restore()";
+    }
+
+    @Override
+    public void runApplyStep(ApplyTask task, LogApplier logApplier, TaskApplier.Owner calls) {
+        if (!(task instanceof ApplyTask.Take take)) {
+            throw new IllegalArgumentException("unknown task: " + task);
+        }
+        calls.beforeCall("snapshot()");
+        logApplier.trimLogIndex(take.floor());
+        capture(take.founding(), logApplier);
+        calls.afterCall();
+    }
+
+    /** Captures the state and queues its write, unless the newest snapshot holds it. */
+    private void capture(Founding founding, LogApplier logApplier) {
+        long slot = logApplier.applied();
+        long newestSlot = snapshots.newest().slot();
+        if (slot <= newestSlot) {
+            reportExisting(newestSlot);
+            return;
+        }
+        try {
+            owner.queue(new SnapshotTask.Write(founding, logApplier.capture()));
+        } catch (UnsupportedOperationException unsupported) {
+            owner.onUnsupported(slot, unsupported);
+            reportFailure(unsupported);
+        } catch (Throwable thrown) {
+            onFailure(slot, thrown);
+        }
+    }
+
+    // ---- the snapshot thread --------------------------------------------------------------------------------
+
+    @Override
+    public @Nullable StateWrite writeOf(SnapshotTask task) {
+        boolean writes = task instanceof SnapshotTask.Write || task instanceof SnapshotTask.ResumeWrite;
+        return writes ? StateWrite.SNAPSHOT : null;
+    }
+
+    @Override
+    public void runFileStep(SnapshotTask task, Consumer<ApplyTask> applyQueue) {
+        if (task instanceof SnapshotTask.Write write) {
+            beginWrite(write);
+        } else if (task instanceof SnapshotTask.ResumeWrite) {
+            SnapshotTask.Write write = Objects.requireNonNull(postponed);
+            postponed = null;
+            write(write.founding(), write.capture());
+        } else if (task instanceof SnapshotTask.CancelWrite cancel) {
+            SnapshotContent capture = Objects.requireNonNull(postponed).capture();
+            postponed = null;
+            abandon(capture, new IOException(cancel.reason()));
+        } else {
+            throw new IllegalArgumentException("unknown task: " + task);
+        }
+    }
+
+    @Override
+    public @Nullable PreparedRestore prepareRestore(SnapshotId id) {
+        try {
+            return snapshots.prepareRestore(application, thrown -> owner.onPreparationFailed(id, thrown));
+        } catch (IOException failure) {
+            owner.onPreparationFailed(id, failure);
+            return null;
+        }
+    }
+
+    @Override
+    public void close() {
+        if (postponed != null) {
+            postponed.capture().state().release();
+            postponed = null;
+        }
+    }
+
+    /**
+     * Stores the index first. If readers or a witness need the log, the snapshot then waits for the journal's mark. A
+     * restart with a snapshot above the mark would delete the log.
+     */
+    private void beginWrite(SnapshotTask.Write write) {
+        SnapshotContent capture = write.capture();
+        try {
+            if (capture.slot() > snapshots.newest().slot()
+                    && (files.log().beforeSnapshot(write.founding().id(), capture.logIndex()) || hasWitness(write))) {
+                postponed = write;
+                inbox.put(driver -> driver.snapshots().awaitMark(capture.slot()));
+                return;
+            }
+        } catch (IOException failure) {
+            abandon(capture, failure);
+            return;
+        }
+        write(write.founding(), capture);
+    }
+
+    /** A witness that a change in progress removes counts too. */
+    private static boolean hasWitness(SnapshotTask.Write write) {
+        MembershipHistory history = write.capture().history();
+        if (history == null) {
+            return write.founding().membership().hasWitness();
+        }
+        return history.current().hasWitness()
+                || (history.previous() != null && history.previous().hasWitness());
+    }
+
+    private void abandon(SnapshotContent capture, IOException failure) {
+        try {
+            discard(capture.state());
+        } catch (Throwable thrown) {
+            failure.addSuppressed(thrown);
+        }
+        onFailure(capture.slot(), failure);
+    }
+
+    private void write(Founding founding, SnapshotContent capture) {
+        try {
+            long newestSlot = snapshots.newest().slot();
+            if (capture.slot() <= newestSlot) {
+                discard(capture.state());
+                reportExisting(newestSlot);
+                return;
+            }
+            if (isLogTheState) {
+                pinSampledSnapshots(capture.logIndex());
+            }
+            SnapshotId id =
+                    snapshots.write(founding, capture, owner.beforeWrite().observedBy(owner::onWriteStep));
+            LogIndex index = isLogTheState ? withSamplesAtSnapshots(capture.logIndex()) : capture.logIndex();
+            long floor = snapshots.store().floor();
+            owner.afterWrite(id);
+            inbox.put(driver -> {
+                driver.snapshots().onSaved(id, floor, index);
+                owner.onTaken(id.slot());
+            });
+        } catch (Throwable thrown) {
+            onFailure(capture.slot(), thrown);
+        }
+    }
+
+    /** Keeps a snapshot at each slot that can become the floor, so that a new member can fetch all log after it. */
+    private void pinSampledSnapshots(LogIndex index) {
+        snapshots.store().pin(slot -> index.sampleUpTo(slot).slot() == slot);
+    }
+
+    /** Leaves out the samples whose snapshots have failed. */
+    private LogIndex withSamplesAtSnapshots(LogIndex index) {
+        Set<Long> slots =
+                snapshots.store().kept().stream().map(SnapshotId::slot).collect(Collectors.toSet());
+        return index.withSamplesAt(slots::contains);
+    }
+
+    /**
+     * Discards a capture that is obsolete or cannot be stored. Still writes it, because a state machine without
+     * {@code releaseCapture} can free its resources only at the end of {@code writeTo}.
+     */
+    private static void discard(CapturedState state) throws IOException {
+        try {
+            state.writeTo(new DataOutputStream(OutputStream.nullOutputStream()));
+        } finally {
+            state.release();
+        }
+    }
+
+    /** Ends an attempt that needs no new snapshot. The slot is 0 if the node has no state at all. */
+    private void reportExisting(long slot) {
+        if (slot == 0) {
+            reportFailure(null);
+            return;
+        }
+        inbox.put(driver -> {
+            driver.snapshots().onNotTaken();
+            owner.onTaken(slot);
+        });
+    }
+
+    /** @throws OutOfMemoryError if that is the failure, because it can affect every thread of the node */
+    private void onFailure(long slot, Throwable thrown) {
+        if (thrown instanceof OutOfMemoryError fatal) {
+            throw fatal;
+        }
+        owner.onWriteFailed(slot, thrown);
+        reportFailure(thrown);
+    }
+
+    private void reportFailure(@Nullable Throwable failure) {
+        inbox.put(driver -> {
+            driver.snapshots().onNotTaken();
+            owner.onNotTaken(failure);
+        });
+    }
+}

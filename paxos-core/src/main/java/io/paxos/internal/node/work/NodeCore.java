@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.work;
+
+import io.paxos.internal.node.driver.Driver;
+import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.command.SubmissionLimiter;
+import io.paxos.internal.protocol.Replica;
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
+import io.paxos.model.FoundingPlan;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Assembles the {@link Driver} of a node, connects it to the workers, and runs it in iterations. The owner calls
+ * {@link #runIteration} and then {@link #dispatchOutput}, from one thread at a time.
+ */
+public final class NodeCore {
+
+    private final IterationOutput output;
+    private final Driver driver;
+    private final TaskApplier applier;
+    private final int commandBytesMax;
+    private boolean wasBrief;
+
+    /**
+     * @param plan the members and quorums that are configured for the cluster's first start
+     * @param joining whether the node joins a running cluster, in which case the plan only names the nodes to contact
+     * @param limiter limits the submitted commands in flight; the owner reserves capacity before it submits a command
+     * @param ports the network, and the receiver of events
+     */
+    public NodeCore(
+            NodeWorkers workers,
+            FoundingPlan plan,
+            boolean joining,
+            DriverOptions options,
+            SubmissionLimiter limiter,
+            DriverPorts ports,
+            NodeSeeds seeds) {
+        Replica replica = new Replica(
+                workers.recovered(),
+                plan,
+                seeds.foundingId(),
+                options.timing(),
+                options.limits(),
+                options.leases(),
+                seeds.replica(),
+                joining);
+        this.output = new IterationOutput(workers);
+        this.applier = workers.applier();
+        this.commandBytesMax = options.limits().batchBytesMax() - Batch.HEADER_BYTES - Command.OVERHEAD_BYTES;
+        this.driver = new Driver(
+                replica,
+                workers.recovered(),
+                workers.restored(),
+                workers.applier().state().release(),
+                options,
+                limiter,
+                ports,
+                output,
+                seeds.driver());
+        driver.snapshots().resumeFrom(workers.partialSnapshot());
+        driver.snapshots()
+                .restoreCoveredSlot(workers.snapshots().files().store().floor());
+        driver.log()
+                .restore(
+                        workers.applier().state().logIndex(),
+                        workers.snapshots().logFiles().holds());
+    }
+
+    /** Shares the clock, and lets a node without a host deliver its own messages. Call it before the first turn. */
+    public void enter(NodeEnvironment environment) {
+        driver.useTime(environment.time(), applier.state().rules()::pauseCommand);
+        applier.state().useClock(environment.time().clock());
+        if (environment.isAlone()) {
+            applier.deliverAloneUpTo(commandBytesMax);
+        }
+    }
+
+    public Driver driver() {
+        return driver;
+    }
+
+    /**
+     * Passes the inputs to the driver in one iteration. If this method throws, the node must stop.
+     *
+     * @param nowMillis the time of the workers' clock; no input may be newer
+     * @param mayBeBrief see {@link NodeTicks#allowsBriefIteration}
+     * @return false if the node stopped before all inputs were processed; the output must then be dropped
+     */
+    public boolean runIteration(
+            long nowMillis, List<DriverInput> inputs, boolean mayBeBrief, BooleanSupplier isStopped) {
+        driver.beginIteration(nowMillis, mayBeBrief);
+        for (int i = 0; i < inputs.size(); i++) {
+            if (isStopped.getAsBoolean()) {
+                return false;
+            }
+            inputs.get(i).applyTo(driver);
+            driver.afterInput();
+        }
+        wasBrief = !driver.endIteration();
+        return true;
+    }
+
+    /** Returns whether the last iteration has only advanced slots. */
+    public boolean wasBrief() {
+        return wasBrief;
+    }
+
+    /** Passes the tasks that the driver has produced since the last call to the owner's queues. */
+    public void dispatchOutput(WorkQueues queues) {
+        output.dispatchTo(queues);
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.work;
+
+import io.paxos.internal.node.time.NodeTime;
+import io.paxos.journal.Journal;
+import io.paxos.model.NodeId;
+
+/**
+ * What one start of a node may share with other nodes of its process. The node uses every environment alike.
+ *
+ * @param name names the node in log lines and threads
+ * @param isAlone whether the node has no host, so that it delivers its own messages
+ * @param operatorCommand the command with which an operator changes the members; empty if no operator does that
+ * @param idleCheckMillis the interval at which an idle journal checks that it still owns its directory
+ */
+public record NodeEnvironment(
+        String name,
+        boolean isAlone,
+        String operatorCommand,
+        long idleCheckMillis,
+        NodeTicks ticks,
+        SharedLimits limits,
+        NodeTime time) {
+
+    public NodeEnvironment with(NodeTime other) {
+        return new NodeEnvironment(name, isAlone, operatorCommand, idleCheckMillis, ticks, limits, other);
+    }
+
+    /** Returns the environment of a lone node. */
+    public static NodeEnvironment alone(NodeId node) {
+        return unshared(node.toString(), true, "member", NodeTicks.ALL);
+    }
+
+    /** Returns an environment in which the node has only its own limits, and no clock for commit times. */
+    public static NodeEnvironment unshared(String name, boolean isAlone, String operatorCommand, NodeTicks ticks) {
+        long checkMillis = Journal.OWNERSHIP_CHECK_MILLIS;
+        return new NodeEnvironment(
+                name, isAlone, operatorCommand, checkMillis, ticks, SharedLimits.NONE, NodeTime.off());
+    }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.work;
+
+import io.paxos.internal.node.apply.SnapshotContent;
+import io.paxos.internal.node.apply.store.StoreFlush;
+import io.paxos.model.Founding;
+import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
+
+/** A change of the snapshot files. {@link SnapshotTasks} runs these tasks in order. */
+public sealed interface SnapshotTask {
+
+    /** Writes this node's own snapshot. Whichever code takes the task from its queue must release the capture. */
+    record Write(Founding founding, SnapshotContent capture) implements SnapshotTask {}
+
+    /** Continues a write or a flush that has waited for the journal's mark. */
+    record ResumeWrite() implements SnapshotTask {}
+
+    /** Fails a write or a flush whose wait for the journal's mark has timed out. */
+    record CancelWrite(String reason) implements SnapshotTask {}
+
+    /** Stores the log index for a flush of the store, and then waits for the journal's mark. */
+    record PrepareFlush(StoreFlush flush) implements SnapshotTask {}
+
+    /** Flushes the store, and copies it if that is wanted. */
+    record Flush(StoreFlush flush) implements SnapshotTask {}
+
+    /** Deletes the snapshots whose state the store includes. */
+    record DeleteObsolete() implements SnapshotTask {}
+
+    /** Retains the snapshot that another member is fetching, and releases the previously retained one. */
+    record Hold(SnapshotId id) implements SnapshotTask {}
+
+    /** Starts or resumes receiving a snapshot. */
+    record Receive(SnapshotId id) implements SnapshotTask {}
+
+    /** Stores a piece of the incoming snapshot. */
+    record Store(SnapshotId id, long offset, Value piece) implements SnapshotTask {}
+
+    /** Verifies the received snapshot, makes it durable, and queues its installation. */
+    record Finish(SnapshotId id) implements SnapshotTask {}
+
+    /** Closes the file of the incoming snapshot. */
+    record StopReceiving() implements SnapshotTask {}
+}

@@ -1,0 +1,250 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.work;
+
+import io.paxos.internal.node.apply.ApplyTask;
+import io.paxos.internal.node.apply.PreparedRestore;
+import io.paxos.internal.node.apply.SnapshotFiles;
+import io.paxos.internal.node.apply.SnapshotReadRequest;
+import io.paxos.internal.node.event.EventLog;
+import io.paxos.model.HoldName;
+import io.paxos.model.SnapshotId;
+import io.paxos.snapshot.DivergenceMarker;
+import io.paxos.snapshot.WriteThrottle;
+import io.paxos.storage.IoFailures;
+import java.io.IOException;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores received snapshots, and reads snapshots for other members. The {@link StateKeeper} saves the node's own state.
+ *
+ * <p>One thread at a time may call {@link #run} and {@link #close}. Any thread may call {@link #serve} and {@link
+ * #storeHolds}.
+ */
+public final class SnapshotTasks {
+
+    /** Queues captures, and observes the snapshots. Each method runs on the thread of the work that it concerns. */
+    public interface Owner {
+
+        /** Queues a task for {@link #run}. Called on the applying thread. */
+        void queue(SnapshotTask task);
+
+        /** Returns the throttle for the write that begins. Received snapshots have a separate rate limit. */
+        default WriteThrottle beforeWrite() {
+            return WriteThrottle.NONE;
+        }
+
+        /** The write or copy has made progress. */
+        default void onWriteStep() {}
+
+        default void afterWrite(SnapshotId id) {}
+
+        /** A checkpoint of the store is ready for another member. Follows {@link #beforeWrite}. */
+        default void afterOffer(SnapshotId id) {}
+
+        /** The store is durable, so the log before it may be trimmed. */
+        default void afterFlush() {}
+
+        /** The store was flushed, but not copied. */
+        default void onCopyFailed(long slot, IOException failure) {
+            onWriteFailed(slot, failure);
+        }
+
+        /** The state machine could not capture its state, or the capture could not be written. */
+        default void onWriteFailed(long slot, Throwable thrown) {}
+
+        /**
+         * The capture threw {@link UnsupportedOperationException}. That usually means that the state machine does not
+         * support snapshots, but a bug in its snapshot code can throw it too.
+         */
+        default void onUnsupported(long slot, UnsupportedOperationException thrown) {}
+
+        /** An attempt has ended with a durable snapshot of this slot. Called during an iteration of the core. */
+        default void onTaken(long slot) {}
+
+        /**
+         * An attempt has ended without a snapshot. Called during an iteration of the core.
+         *
+         * @param failure null if the node has applied nothing yet
+         */
+        default void onNotTaken(@Nullable Throwable failure) {}
+
+        default void onReceiving(SnapshotId id, long offset) {}
+
+        /**
+         * Runs the restore on another thread, because it waits for the pieces that this thread stores.
+         *
+         * @return false if no thread is available
+         */
+        default boolean tryStart(PreparedRestore restore) {
+            return false;
+        }
+
+        /** The state cannot be built during the transfer. The node restores it afterwards. */
+        default void onPreparationFailed(SnapshotId id, Throwable thrown) {}
+
+        /** A restore has read this many bytes of the snapshot. Called for each chunk. */
+        default void onRestoreProgress(SnapshotId id, long bytes) {}
+
+        default void onReceived(SnapshotId id) {}
+
+        default void onReceiveFailed(SnapshotId id, IOException failure) {}
+
+        default void onServeFailed(SnapshotReadRequest read, IOException failure) {}
+
+        /** A member that cannot read an archive needs the state, and this node has nothing else. */
+        default void onArchiveRefused() {}
+
+        /** The node starts without its stored log index, or without its holds. */
+        default void onLogFileUnusable(String name, IOException failure) {}
+    }
+
+    private final StateKeeper keeper;
+    private final SnapshotFiles files;
+    private final ReportInbox inbox;
+    private final Owner owner;
+
+    /** The restore that follows the latest transfer, or null. */
+    private @Nullable PreparedRestore prepared;
+
+    SnapshotTasks(StateKeeper keeper, ReportInbox inbox, Owner owner) {
+        this.keeper = keeper;
+        this.files = keeper.files().snapshots();
+        this.inbox = inbox;
+        this.owner = owner;
+    }
+
+    StateKeeper keeper() {
+        return keeper;
+    }
+
+    LogFiles logFiles() {
+        return keeper.files().log();
+    }
+
+    /** Returns the events for the readers of the log. */
+    public EventLog events() {
+        return logFiles().events();
+    }
+
+    SnapshotFiles files() {
+        return files;
+    }
+
+    /** Marks the store and the snapshots as wrong. Any thread may call this. */
+    void markAsDiverged() {
+        DivergenceMarker.create(keeper.files().directory());
+    }
+
+    /** Returns how the task may write this node's state, or null if it does not. */
+    public @Nullable StateWrite writeOf(SnapshotTask task) {
+        return keeper.writeOf(task);
+    }
+
+    /**
+     * Runs one task, and reports its result or failure to the driver.
+     *
+     * @param applyQueue receives the task that installs a received snapshot
+     */
+    public void run(SnapshotTask task, Consumer<ApplyTask> applyQueue) {
+        if (task instanceof SnapshotTask.Hold hold) {
+            files.hold(hold.id());
+        } else if (task instanceof SnapshotTask.Receive receive) {
+            runReceiveStep(receive.id(), () -> receive(receive.id()));
+        } else if (task instanceof SnapshotTask.Store store) {
+            runReceiveStep(store.id(), () -> store(store));
+        } else if (task instanceof SnapshotTask.Finish finish) {
+            runReceiveStep(finish.id(), () -> finish(finish.id(), applyQueue));
+        } else if (task instanceof SnapshotTask.StopReceiving) {
+            stopReceiving();
+        } else {
+            keeper.runFileStep(task, applyQueue);
+        }
+    }
+
+    /** Closes the file of an incoming snapshot, and releases a capture that waits. */
+    public void close() {
+        keeper.close();
+        events().close();
+        stopReceiving();
+    }
+
+    /** Stores the holds, and reports the outcome to the driver. */
+    public void storeHolds(SortedMap<HoldName, Long> holds) {
+        try {
+            logFiles().storeHolds(holds);
+            inbox.put(driver -> driver.log().onHoldsStored(null));
+        } catch (IOException failure) {
+            inbox.put(driver -> driver.log().onHoldsStored(IoFailures.describe(failure)));
+        }
+    }
+
+    // ---- serving --------------------------------------------------------------------------------------------
+
+    /** Reads a piece for another member. If that fails, the member is answered as if the snapshot did not exist. */
+    public void serve(SnapshotReadRequest read) {
+        SnapshotFiles.Piece piece = readPiece(read);
+        inbox.put(driver -> driver.snapshots().onPieceRead(read, piece.id(), piece.bytes()));
+    }
+
+    private SnapshotFiles.Piece readPiece(SnapshotReadRequest read) {
+        try {
+            SnapshotFiles.Piece piece = files.read(read);
+            return keeper.mayServe(read, piece.id()) ? piece : SnapshotFiles.Piece.NONE;
+        } catch (IOException failure) {
+            owner.onServeFailed(read, failure);
+            return SnapshotFiles.Piece.NONE;
+        }
+    }
+
+    // ---- receiving ------------------------------------------------------------------------------------------
+
+    private void runReceiveStep(SnapshotId id, FileTask step) {
+        try {
+            step.run();
+        } catch (IOException failure) {
+            stopReceiving();
+            owner.onReceiveFailed(id, failure);
+            inbox.put(driver -> driver.snapshots().onStoreFailed(id));
+        }
+    }
+
+    private void receive(SnapshotId id) throws IOException {
+        stopReceiving();
+        long offset = files.receive(id);
+        owner.onReceiving(id, offset);
+        prepared = keeper.prepareRestore(id);
+        if (prepared != null && !owner.tryStart(prepared)) {
+            cancelPreparation();
+        }
+        inbox.put(driver -> driver.snapshots().onStored(id, offset));
+    }
+
+    private void store(SnapshotTask.Store task) throws IOException {
+        SnapshotId id = task.id();
+        long end = task.offset() + task.piece().length();
+        if (files.store(id, task.offset(), task.piece())) {
+            inbox.put(driver -> driver.snapshots().onStored(id, end));
+        }
+    }
+
+    private void finish(SnapshotId id, Consumer<ApplyTask> applyQueue) throws IOException {
+        if (files.finish(id)) {
+            owner.onReceived(id);
+            applyQueue.accept(new ApplyTask.Install(id, prepared));
+        }
+    }
+
+    private void stopReceiving() {
+        cancelPreparation();
+        files.stopReceiving();
+    }
+
+    private void cancelPreparation() {
+        if (prepared != null) {
+            prepared.cancel();
+            prepared = null;
+        }
+    }
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.work;
+
+import io.paxos.internal.node.apply.SnapshotFiles;
+import io.paxos.internal.node.driver.read.LogRetention;
+import io.paxos.snapshot.DivergenceMarker;
+import io.paxos.snapshot.SnapshotStore;
+import io.paxos.storage.DirectoryTree;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** The files of a node besides its journal and its store. */
+record StateFiles(Storage directory, SnapshotFiles snapshots, LogFiles log) {
+
+    /**
+     * Opens the directory, after it has discarded the snapshots of a diverged state.
+     *
+     * @param stores must hold no diverged store; null if there are none
+     * @param floor the last slot that is trimmed from the journal
+     */
+    static StateFiles open(Storage directory, @Nullable DirectoryTree stores, LogRetention retention, long floor)
+            throws IOException {
+        DivergenceMarker.discardMarkedState(directory, stores);
+        SnapshotStore snapshots = SnapshotStore.open(directory);
+        if (retention.isLogTheState()) {
+            snapshots.pin(slot -> slot >= floor);
+        }
+        return new StateFiles(directory, new SnapshotFiles(snapshots), new LogFiles(directory, retention));
+    }
+}

@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.work;
+
+import io.paxos.internal.node.apply.AppliedReport;
+import io.paxos.internal.node.apply.ApplyTask;
+import io.paxos.internal.node.apply.CommandStatus;
+import io.paxos.internal.node.apply.InstallResult;
+import io.paxos.internal.node.apply.LogApplier;
+import io.paxos.internal.node.apply.PreparedRestore;
+import io.paxos.internal.node.apply.ReadBatchResult;
+import io.paxos.internal.node.apply.store.DiskState;
+import io.paxos.internal.node.apply.store.StoreFailedException;
+import io.paxos.internal.node.driver.Driver;
+import io.paxos.model.Founding;
+import io.paxos.model.Proposal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies chosen slots in order, and runs the tasks between them: snapshots, reads, lookups and session attachments.
+ * One thread at a time may run it. If {@link #run} throws, the node must stop before the next call.
+ */
+public final class TaskApplier {
+
+    /**
+     * Maximum number of slots to apply before their results are reported to the core. Without a limit, the first
+     * results of a long batch would wait for its last slot.
+     */
+    public static final int SLOTS_PER_REPORT = 64;
+
+    /** A report also ends with the slot that reaches this total size. */
+    static final int BYTES_PER_REPORT = 128 << 10;
+
+    /** A report also ends with the slot that reaches this duration. Otherwise a slow node would seem to hang. */
+    static final long MILLIS_PER_REPORT = 500;
+
+    /** Controls and observes a batch, on the applying thread. */
+    public interface Owner {
+
+        /** Returns whether the node has stopped. The rest of the batch is then dropped. */
+        boolean isStopped();
+
+        /** Returns whether the applying thread will run the core after this batch in any case. */
+        default boolean runsCoreNext() {
+            return false;
+        }
+
+        /** The following report may end before the last of these slots. The remaining ones are then announced again. */
+        default void beforeSlots(List<Proposal> slots) {}
+
+        /** Precedes the delivery of the report. */
+        default void afterSlots(AppliedReport report) {}
+
+        /** Precedes a call that blocks further slots. Its name is for the operator, such as "a query". */
+        default void beforeCall(String name) {}
+
+        /** Precedes an installation, instead of {@link #beforeCall}. It may take long while it makes progress. */
+        default void beforeInstall(String name) {}
+
+        default void afterCall() {}
+
+        /** Runs a read that is safe to repeat, because it changes nothing until it has opened all its files. */
+        default void readFiles(FileTask read) throws IOException {
+            read.run();
+        }
+
+        /** Precedes the delivery of the report. */
+        default void afterInstall(InstallResult report) {}
+
+        /** Follows each task that does not apply slots. */
+        default void afterTask() {}
+    }
+
+    private final LogApplier logApplier;
+    private final SnapshotTasks snapshots;
+    private final StateKeeper keeper;
+    private final ReportInbox inbox;
+    private final LongSupplier clockMillis;
+
+    private volatile boolean reportsAtOnce;
+
+    /** The size limit of a command, or 0 in a replica of a host. */
+    private volatile int loneCommandBytesMax;
+
+    /** @param clockMillis the clock that also times the driver's iterations */
+    public TaskApplier(LogApplier logApplier, SnapshotTasks snapshots, ReportInbox inbox, LongSupplier clockMillis) {
+        this.logApplier = logApplier;
+        this.snapshots = snapshots;
+        this.keeper = snapshots.keeper();
+        this.inbox = inbox;
+        this.clockMillis = clockMillis;
+    }
+
+    /** Returns the applied state. Only the applying thread may use it, unless a method allows others. */
+    public LogApplier state() {
+        return logApplier;
+    }
+
+    /** Returns the state on disk, or null if the state is in memory. */
+    public @Nullable DiskState diskState() {
+        return keeper.diskState();
+    }
+
+    /** Sets the cluster. Any thread may call this, before the first slot. */
+    void setFounding(Founding founding) {
+        logApplier.setFoundingMembership(founding.membership());
+        keeper.setFounding(founding);
+    }
+
+    /** Sets whether each report wakes the core, because readers of the log wait. Any thread may call this. */
+    void setReportsAtOnce(boolean atOnce) {
+        reportsAtOnce = atOnce;
+    }
+
+    /**
+     * Runs the tasks in order. Consecutive slots share their reports.
+     *
+     * @throws IOException if a received snapshot cannot be restored
+     */
+    public void run(List<ApplyTask> batch, Owner owner) throws IOException {
+        if (batch.size() == 1 && batch.get(0) instanceof ApplyTask.Slots only) {
+            apply(only.chosen(), owner);
+            return;
+        }
+        List<Proposal> slots = new ArrayList<>();
+        for (ApplyTask task : batch) {
+            if (task instanceof ApplyTask.Slots more) {
+                slots.addAll(more.chosen());
+                continue;
+            }
+            apply(slots, owner);
+            slots.clear();
+            if (owner.isStopped()) {
+                return;
+            }
+            runTask(task, owner);
+            owner.afterTask();
+        }
+        apply(slots, owner);
+    }
+
+    private void apply(List<Proposal> slots, Owner owner) {
+        int from = 0;
+        while (from < slots.size() && !owner.isStopped()) {
+            int to = endOfReport(slots, from);
+            List<Proposal> chunk = to - from == slots.size() ? slots : slots.subList(from, to);
+            owner.beforeSlots(chunk);
+            AppliedReport report = applyOrMark(chunk);
+            from += (int) (report.slot() - chunk.get(0).slot()) + 1;
+            owner.afterSlots(report);
+            keeper.onSlotsApplied();
+            long eventBytes = logApplier.takeEventBytes();
+            if (eventBytes > 0) { // Only a snapshot lets the node delete events, so they bring it forward.
+                inbox.putWithoutWakeup(driver -> driver.snapshots().onResultsStored(eventBytes));
+            }
+            if (logApplier.takeHasPostponed()) {
+                inbox.put(Driver::onCommandPostponed);
+            }
+            // The core completes the futures, so it must run at once if a caller waits for these results.
+            if ((report.concernsOwnSession() || reportsAtOnce) && !owner.runsCoreNext()) {
+                inbox.putAndRun(driver -> driver.onApplied(report));
+            } else {
+                inbox.putWithoutWakeup(driver -> driver.onApplied(report));
+            }
+            if (loneCommandBytesMax > 0 && logApplier.rules().hasMessagesToDeliver()) {
+                owner.beforeCall("validate()");
+                deliverAlone();
+                owner.afterCall();
+            }
+        }
+    }
+
+    /** Lets the node deliver its own messages, because no host does. Call it before the first slot. */
+    void deliverAloneUpTo(int commandBytesMax) {
+        loneCommandBytesMax = commandBytesMax;
+    }
+
+    private void deliverAlone() {
+        byte[] payload = logApplier.rules().nextDelivery(loneCommandBytesMax);
+        if (payload != null) {
+            inbox.put(driver -> driver.submitDelivery(payload));
+        }
+    }
+
+    private AppliedReport applyOrMark(List<Proposal> slots) {
+        try {
+            if (slots.size() == 1) {
+                return logApplier.apply(slots); // The common case needs no clock.
+            }
+            long dueMillis = clockMillis.getAsLong() + MILLIS_PER_REPORT;
+            return logApplier.applyUntil(slots, () -> clockMillis.getAsLong() >= dueMillis);
+        } catch (StoreFailedException failed) {
+            if (failed.isDivergence()) {
+                snapshots.markAsDiverged();
+            }
+            throw failed;
+        }
+    }
+
+    private static int endOfReport(List<Proposal> slots, int from) {
+        int to = from;
+        long bytes = 0;
+        while (to < slots.size() && to - from < SLOTS_PER_REPORT && bytes < BYTES_PER_REPORT) {
+            bytes += slots.get(to++).value().length();
+        }
+        return to;
+    }
+
+    private void runTask(ApplyTask task, Owner owner) throws IOException {
+        if (task instanceof ApplyTask.Install install) {
+            owner.beforeInstall(keeper.installName());
+            owner.readFiles(() -> install(install, owner));
+            owner.afterCall();
+        } else if (task instanceof ApplyTask.Reads reads) {
+            owner.beforeCall("a query");
+            ReadBatchResult report = reads.readAll(logApplier, clockMillis);
+            owner.afterCall();
+            inbox.putAndRun(driver -> driver.onReadsDone(report));
+        } else if (task instanceof ApplyTask.Attach attach) {
+            owner.beforeCall("a lookup of results");
+            logApplier.attach(attach.session(), attach.boot(), attach.receiver());
+            owner.afterCall();
+        } else if (task instanceof ApplyTask.Detach detach) {
+            logApplier.detach(detach.session(), detach.receiver());
+        } else if (task instanceof ApplyTask.StatusLookup lookup) {
+            owner.beforeCall("a lookup of results");
+            CommandStatus status = logApplier.statusOf(lookup.session(), lookup.boot(), lookup.sequence());
+            owner.afterCall();
+            inbox.put(driver -> driver.completeLookup(lookup.id(), status));
+        } else {
+            keeper.runApplyStep(task, logApplier, owner);
+        }
+    }
+
+    private void install(ApplyTask.Install install, Owner owner) throws IOException {
+        PreparedRestore prepared = install.prepared();
+        InstallResult early = prepared == null ? null : prepared.install(logApplier);
+        if (early == null && prepared != null && owner.isStopped()) {
+            return; // the stop has cancelled the preparation
+        }
+        InstallResult report = early == null ? keeper.install(install.id(), logApplier) : early;
+        owner.afterInstall(report);
+        inbox.put(driver -> driver.snapshots().onInstallFinished(report));
+    }
+}

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.protocol;
+
+import io.paxos.internal.base.admission.CommandRules;
+import io.paxos.internal.base.admission.CommandRules.AtFullWitness;
+import io.paxos.internal.base.admission.WitnessGate;
+import io.paxos.internal.protocol.Notice.CommandsRefused;
+import io.paxos.internal.protocol.learner.Learner;
+import io.paxos.internal.protocol.proposer.PendingCommands;
+import io.paxos.internal.protocol.proposer.Proposer;
+import io.paxos.message.Message.ClientRefused;
+import io.paxos.message.Message.Forward;
+import io.paxos.message.Message.ForwardRefused;
+import io.paxos.message.Message.RefusalReason;
+import io.paxos.model.Ballot;
+import io.paxos.model.Command;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Routes commands to the leader. A leader queues them, and a follower forwards them. A follower that cannot reach the
+ * leader sends them to a <em>relay</em>: another member that can. A command passes through at most one relay.
+ *
+ * <p>This class neither stores nor retries commands, because the submitting node or client resends lost ones.
+ */
+final class CommandForwarder {
+
+    private final SharedState shared;
+    private final Memberships memberships;
+    private final Proposer proposer;
+    private final PendingCommands pending;
+    private final FollowedLeader followed;
+    private final Learner learner;
+
+    CommandForwarder(SharedState shared, Proposer proposer, PendingCommands pending) {
+        this.shared = shared;
+        this.memberships = shared.memberships;
+        this.proposer = proposer;
+        this.pending = pending;
+        this.followed = shared.followed;
+        this.learner = shared.learner;
+    }
+
+    /** Handles commands submitted at this node, by the node itself or by its clients. */
+    void onSubmitted(List<Command> commands, EffectsBuilder out) {
+        if (proposer.takesCommands()) {
+            refuseHere(offer(commands), RefusalReason.OVERLOADED, out);
+        } else if (!proposer.isIdle() || followed.ballot().isNone()) {
+            refuseHere(commands, RefusalReason.NO_LEADER, out);
+        } else {
+            out.sendNow(followed.nextHop(), new Forward(1, commands));
+        }
+    }
+
+    static void refuseHere(List<Command> commands, RefusalReason reason, EffectsBuilder out) {
+        if (!commands.isEmpty()) {
+            CommandsRefused.ofAll(commands, reason).forEach(out::notice);
+        }
+    }
+
+    /** Handles commands that another member forwarded. */
+    void onForward(MemberId from, Forward forward, EffectsBuilder out) {
+        if (proposer.takesCommands()) {
+            proposer.announcePromptly(out);
+            refuse(from.node(), RefusalReason.OVERLOADED, offer(forward.commands()), out);
+            return;
+        }
+        NodeId leader = followed.ballot().owner().node();
+        boolean mayRelay = forward.relays() > 0 && followed.hasDirectContact() && !leader.equals(from.node());
+        if (proposer.isIdle() && mayRelay) {
+            out.sendNow(leader, new Forward(0, forward.commands()));
+        } else {
+            refuse(from.node(), RefusalReason.NO_LEADER, forward.commands(), out);
+        }
+    }
+
+    /** Returns the ballot of the current leader, or {@link Ballot#NONE} if no live leader is known. */
+    Ballot leader(EffectsBuilder out) {
+        return proposer.isElected() ? proposer.ballot() : followed.liveBallot(out.nowMillis());
+    }
+
+    private void refuse(NodeId to, RefusalReason reason, List<Command> commands, EffectsBuilder out) {
+        if (commands.isEmpty()) {
+            return;
+        }
+        for (CommandsRefused first : CommandsRefused.ofAll(commands, reason)) {
+            Ballot leader = leader(out);
+            out.sendNow(
+                    to,
+                    first.session().owner() == 0
+                            ? new ClientRefused(
+                                    reason, first.session(), first.firstSequence(), leader, learner.knownChosen())
+                            : new ForwardRefused(
+                                    reason,
+                                    first.firstSequence(),
+                                    originOf(first.session()),
+                                    leader,
+                                    learner.knownChosen()));
+        }
+    }
+
+    private MemberId originOf(SessionId session) {
+        boolean isNodeSession = session.owner() > 0 && session.owner() <= NodeId.NUMBER_MAX && session.tag() != 0;
+        return isNodeSession
+                ? new MemberId(new NodeId((int) session.owner()), new Incarnation(session.tag()))
+                : memberships.self();
+    }
+
+    /** Reports a refusal of a client's commands to the driver. A relay does not pass such a refusal on. */
+    static void onRefused(ClientRefused refused, EffectsBuilder out) {
+        out.notice(new CommandsRefused(refused.session(), refused.firstSequence(), refused.reason()));
+    }
+
+    /** Reports a refusal for this node's session, or relays it to the member that owns the session. */
+    void onRefused(MemberId from, ForwardRefused refused, EffectsBuilder out) {
+        if (refused.origin().equals(memberships.self())) {
+            out.notice(new CommandsRefused(
+                    SessionId.ofNode(memberships.self()), refused.firstSequence(), refused.reason()));
+        } else if (memberships.isPeer(refused.origin().node())
+                && !refused.origin().node().equals(from.node())) {
+            out.sendNow(refused.origin().node(), refused);
+        }
+    }
+
+    /** Returns the refused commands, or at least the first of each session. */
+    private List<Command> offer(List<Command> commands) {
+        if (WitnessGate.isVouchedFor(commands)) {
+            return pending.offer(commands.subList(0, commands.size() - 1));
+        }
+        return shared.witnessGate.isFull() ? offerAtFullWitness(commands) : pending.offer(commands);
+    }
+
+    /** Admits or refuses the commands of each session together, as {@link PendingCommands} does. */
+    private List<Command> offerAtFullWitness(List<Command> commands) {
+        Map<SessionId, List<Command>> bySession = new LinkedHashMap<>();
+        for (Command command : commands) {
+            bySession
+                    .computeIfAbsent(command.session(), key -> new ArrayList<>())
+                    .add(command);
+        }
+        List<Command> refused = new ArrayList<>();
+        for (List<Command> ofSession : bySession.values()) {
+            refused.addAll(passesWitnessGate(ofSession) ? pending.offer(ofSession) : ofSession);
+        }
+        return refused;
+    }
+
+    /** A node that cannot reach the witness does not vouch. The writes that travel with its start or repair pass. */
+    private boolean passesWitnessGate(List<Command> ofSession) {
+        if (ofSession.stream().anyMatch(each -> treatmentOf(each) == AtFullWitness.PASSES)) {
+            return true;
+        }
+        return ofSession.stream().noneMatch(each -> treatmentOf(each) == AtFullWitness.REFUSED)
+                && ofSession.stream().allMatch(each -> shared.witnessGate.admit(each.kind(), each.payload().length));
+    }
+
+    /** A node opens its session once for each start, and is not ready before that. */
+    private static AtFullWitness treatmentOf(Command command) {
+        boolean startsNode =
+                command.kind() == Command.Kind.SESSION_OPEN && command.session().owner() != 0;
+        return startsNode
+                ? AtFullWitness.PASSES
+                : CommandRules.of(command.kind()).atFullWitness();
+    }
+}

@@ -1,0 +1,361 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.protocol;
+
+import io.paxos.internal.protocol.acceptor.Acceptor;
+import io.paxos.internal.protocol.learner.Learner;
+import io.paxos.internal.protocol.proposer.Proposer;
+import io.paxos.internal.protocol.read.LeaseGrants;
+import io.paxos.message.Message.Canvass;
+import io.paxos.message.Message.CanvassReply;
+import io.paxos.message.Message.Prepare;
+import io.paxos.message.Message.ProgressRequest;
+import io.paxos.model.Ballot;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.VoterSet;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+
+/**
+ * Decides when to start an election. After a randomized timeout without a leader that has a quorum, the replica
+ * <em>canvasses</em> (Raft: pre-vote): it asks whether the others would promise its ballot (Raft: vote for it). A
+ * canvass changes no durable state and resets no other member's timer. So a replica that cannot win does not disrupt
+ * the cluster.
+ * <pre>
+ *   waiting ── timeout without a live leader ──▶ canvassing ── phase-1 and phase-2 quorums agree ──▶ Proposer.begin
+ *      ▲                                             │
+ *      └── a live leader, or a new promise ──────────┴── timeout: canvass again with a new nonce
+ * </pre>
+ *
+ * <p>Unlike in Raft, a candidate needs no up-to-date log. It learns the missing values in phase 1.
+ */
+final class Election {
+
+    private final Timing timing;
+    private final Memberships memberships;
+    private final Learner learner;
+    private final Acceptor acceptor;
+    private final FollowedLeader followed;
+    private final Proposer proposer;
+    private final MemberHealth health;
+    private final LeaseGrants grants;
+    private final PeerClaims peers;
+    private final SplittableRandom random;
+    private final ElectionBackoff backoff;
+    private boolean started;
+    private long dueMillis;
+    private long failuresSeen;
+
+    private long postponedMillis;
+
+    /** When a leader or a candidate last reset the timer. */
+    private long contactMillis;
+    /** When this witness last polled the voters. */
+    private long polledMillis;
+
+    /** Whether the timeout has passed, and only the claim of a leader or candidate prevents a canvass. */
+    private boolean isHeldByClaim;
+
+    private boolean awaitsPermit;
+    private boolean wasRefused;
+
+    /** Whether this replica has canvassed since it last had a leader. */
+    private boolean hasCanvassed;
+
+    /** The nonce of the canvass in progress, or 0. */
+    private long nonce;
+
+    /**
+     * The members that support the current canvass. This is not a {@link VoterSet}, because the voters can change
+     * during a canvass.
+     */
+    private final TreeSet<MemberId> supporters = new TreeSet<>();
+
+    private Ballot lastPrepareBallot = Ballot.NONE;
+    private long lastPrepareSlot;
+    private long lastPrepareMillis;
+
+    /** Whether the owner of {@link #lastPrepareBallot} may still be in phase 1. */
+    private boolean candidateIsPreparing;
+
+    /** Until this time, a candidate counts as still collecting the pages of this member's promise. */
+    private long pagingUntilMillis = Long.MIN_VALUE;
+
+    Election(
+            Timing timing,
+            Memberships memberships,
+            Learner learner,
+            Acceptor acceptor,
+            FollowedLeader followed,
+            Proposer proposer,
+            MemberHealth health,
+            LeaseGrants grants,
+            PeerClaims peers,
+            SplittableRandom random) {
+        this.peers = peers;
+        this.timing = timing;
+        this.memberships = memberships;
+        this.learner = learner;
+        this.acceptor = acceptor;
+        this.followed = followed;
+        this.proposer = proposer;
+        this.health = health;
+        this.grants = grants;
+        this.random = random;
+        this.backoff = new ElectionBackoff(random);
+    }
+
+    void onTime(EffectsBuilder out) {
+        long now = out.nowMillis();
+        followed.forgetIfSilent(now);
+        awaitsPermit = false;
+        if (!started) {
+            started = true;
+            postpone(now);
+        }
+        if (proposer.failures() != failuresSeen) {
+            failuresSeen = proposer.failures();
+            backoff.recordFailure();
+            postpone(now);
+        }
+        pollAsWitness(out);
+        if (!proposer.isIdle() || !health.mayCanvass()) {
+            postpone(now); // only an idle replica that is able to lead starts an election
+            return;
+        }
+        if (acceptor.promised().isNone()
+                && followed.ballot().isNone()
+                && peers.view().needsPermit()
+                && isFirstToCanvass()) {
+            dueMillis = now; // A new group has no leader to wait for.
+        }
+        if (now >= dueMillis && !grants.isBound(now) && !leavesElectionToOthers(now)) {
+            awaitsPermit = peers.view().needsPermit();
+            if (!awaitsPermit) {
+                canvass(out);
+            } else if (peers.isCandidateQueued()) {
+                postponedMillis = now;
+            }
+        }
+    }
+
+    /**
+     * Asks the voters for their commit indexes while no leader is live. A removed node gets no heartbeats. If it has
+     * missed the change, its canvass reveals the longer log, but a witness never canvasses.
+     */
+    private void pollAsWitness(EffectsBuilder out) {
+        long now = out.nowMillis();
+        if (memberships.self().isWitness()
+                && !followed.isLive(now)
+                && now - Math.max(contactMillis, polledMillis) >= timing.electionTimeoutMaxMillis()) {
+            polledMillis = now;
+            pollVoters(out);
+        }
+    }
+
+    private void pollVoters(EffectsBuilder out) {
+        memberships.otherVoters().forEach(other -> out.sendNow(other, new ProgressRequest(learner.knownChosen())));
+    }
+
+    /** A lost host ends the timeouts of all its followers at once, so they canvass in an agreed order. */
+    private boolean leavesElectionToOthers(long nowMillis) {
+        boolean wasHeld = isHeldByClaim;
+        isHeldByClaim = peers.excusesAnyLeader(acceptor.promised(), contactMillis, nowMillis);
+        if (wasHeld && !isHeldByClaim) {
+            postpone(nowMillis);
+            if (peers.isFirstCandidate(false)) {
+                dueMillis = nowMillis + timing.heartbeatMillis(); // The other hosts must notice the loss too.
+            }
+        }
+        return wasHeld || isHeldByClaim;
+    }
+
+    /** Canvasses, unless the need has ended since the replica asked its host. */
+    void onPermit(EffectsBuilder out) {
+        onTime(out);
+        if (awaitsPermit) {
+            canvass(out);
+            dueMillis = out.nowMillis() + peers.load().stretch(dueMillis - out.nowMillis());
+        }
+    }
+
+    /** @param isRequested whether a caller waits for a leader */
+    ElectionNeed need(boolean isRequested, long nowMillis) {
+        if (!proposer.isIdle()) {
+            return proposer.isRecovered() ? ElectionNeed.NONE : ElectionNeed.RUNNING;
+        }
+        if (!awaitsPermit) {
+            return isCanvassing() && !wasRefused && !isHeldByClaim ? ElectionNeed.RUNNING : ElectionNeed.NONE;
+        }
+        if (!isRequested && yieldMillis(nowMillis) > 0) {
+            return ElectionNeed.NONE;
+        }
+        return peers.view().hasOldHost() || peers.haveQuorum(learner.knownChosen() + 1)
+                ? ElectionNeed.WAITING
+                : ElectionNeed.WAITING_WITHOUT_QUORUM;
+    }
+
+    private boolean isFirstToCanvass() {
+        return !hasCanvassed
+                && peers.isFirstCandidate(acceptor.promised().isNone())
+                && peers.haveQuorum(learner.knownChosen() + 1);
+    }
+
+    /** Whether the others should wait for this replica's turn. After one failed canvass, they try too. */
+    boolean isQueuedFirst() {
+        return awaitsPermit && isFirstToCanvass();
+    }
+
+    /** Returns how much longer the first candidate may need, because it waits for a permit on a crowded host. */
+    private long yieldMillis(long nowMillis) {
+        boolean yields = peers.load().isCrowded()
+                && !peers.isFirstCandidate(acceptor.promised().isNone());
+        return yields ? postponedMillis + peers.load().stretch(peers.excusedMillis()) - nowMillis : 0;
+    }
+
+    /** Returns for how long a replica without a leader needs no tick. */
+    long millisUntilDue(long nowMillis) {
+        if (awaitsPermit) {
+            return yieldMillis(nowMillis) > 0 ? yieldMillis(nowMillis) : Long.MAX_VALUE;
+        }
+        return isHeldByClaim ? timing.electionTimeoutMaxMillis() : Math.max(0, dueMillis - nowMillis);
+    }
+
+    private void canvass(EffectsBuilder out) {
+        hasCanvassed = true;
+        postpone(out.nowMillis());
+        if (!memberships.votesIn(learner.knownChosen() + 1)) {
+            // Other voters govern the next slot. Compare commit indexes with them, because either side may have to
+            // catch up.
+            pollVoters(out);
+            return;
+        }
+        nonce = random.nextLong(1, Long.MAX_VALUE);
+        supporters.clear();
+        supporters.add(memberships.self());
+        for (NodeId other : memberships.otherVoters()) {
+            out.sendNow(other, new Canvass(nonce, learner.knownChosen()));
+        }
+        campaignIfGranted(out);
+    }
+
+    /**
+     * Answers a canvass. Refuses if the disk is full, if a {@linkplain LeaseGrants read lease} forbids a new promise,
+     * or if this member follows a {@linkplain FollowedLeader#isLive live} leader.
+     *
+     * <p>Also refuses while a candidate collects this member's promise. Suppose that this takes longer than an election
+     * timeout. A member with a short promise would time out and restart phase 1, and no candidate would ever finish.
+     */
+    void onCanvass(MemberId from, Canvass canvass, EffectsBuilder out) {
+        followed.onCanvass(from);
+        onCandidacyEnded(from);
+        boolean wouldPromise = health.mayVote()
+                && !followed.isLive(out.nowMillis())
+                && !grants.isBound(out.nowMillis())
+                && out.nowMillis() >= pagingUntilMillis;
+        out.sendAfterWrites(
+                from.node(),
+                new CanvassReply(
+                        canvass.nonce(),
+                        wouldPromise,
+                        acceptor.promised(),
+                        followed.liveBallot(out.nowMillis()),
+                        learner.knownChosen()));
+    }
+
+    void onCanvassReply(MemberId from, CanvassReply reply, EffectsBuilder out) {
+        proposer.noteBallot(reply.promised());
+        if (reply.nonce() != nonce || !proposer.isIdle() || !health.canLead()) {
+            return;
+        }
+        wasRefused |= !reply.granted();
+        if (reply.granted()) {
+            supporters.add(from);
+            campaignIfGranted(out);
+        } else if (!reply.leader().owner().equals(memberships.self())) { // the sender may still follow this replica
+            followed.onLeaderNamed(from.node(), reply.leader(), out.nowMillis());
+        }
+    }
+
+    private void campaignIfGranted(EffectsBuilder out) {
+        long slot = learner.knownChosen() + 1;
+        VoterSet support = memberships.forSlot(slot).votersAmong(supporters);
+        boolean hasQuorums = memberships.isPhase1Quorum(slot, support) && memberships.isPhase2Quorum(slot, support);
+        if (hasQuorums && health.canLead() && memberships.votesIn(slot) && !grants.isBound(out.nowMillis())) {
+            nonce = 0;
+            proposer.begin(out);
+        }
+    }
+
+    /** Resets the election timer after a heartbeat from a leader with a quorum. */
+    void onLeaderContact(long nowMillis) {
+        backoff.reset();
+        hasCanvassed = false;
+        contactMillis = nowMillis;
+        postpone(nowMillis);
+    }
+
+    /**
+     * Resets the election timer when a candidate requests the next part (page) of this member's promise. Transferring
+     * many pages can take longer than one timeout. A repeated request is no progress and does not reset the timer.
+     */
+    void onCandidateProgress(Prepare prepare, long nowMillis) {
+        if (prepare.ballot().isAbove(lastPrepareBallot) || prepare.from() > lastPrepareSlot) {
+            if (prepare.ballot().equals(lastPrepareBallot)) {
+                pagingUntilMillis = nowMillis + timing.electionTimeoutMinMillis();
+            }
+            lastPrepareBallot = prepare.ballot();
+            lastPrepareSlot = prepare.from();
+            lastPrepareMillis = nowMillis;
+            contactMillis = nowMillis;
+            candidateIsPreparing = true;
+            postpone(nowMillis);
+        }
+    }
+
+    /** Records that the member is not in phase 1, because it canvasses or leads. */
+    void onCandidacyEnded(MemberId member) {
+        candidateIsPreparing &= !member.equals(lastPrepareBallot.owner());
+    }
+
+    /** Resets the election timer while a slow link delays the leader's heartbeats, or a page for a candidate. */
+    void onBacklog(NodeId peer, long nowMillis) {
+        waitForDelayed(peer, Backlog.DELAY_MILLIS_MAX, nowMillis);
+    }
+
+    /** Like {@link #onBacklog}. Also prolongs a canvass, because a new one would discard its late answers. */
+    void onCongestion(Event.LinkCongested link, long nowMillis) {
+        if (isCanvassing()) {
+            dueMillis = Math.max(dueMillis, postponedMillis + link.delayMillisMax());
+        }
+        waitForDelayed(link.peer(), link.delayMillisMax(), nowMillis);
+    }
+
+    private void waitForDelayed(NodeId peer, int delayMillisMax, long nowMillis) {
+        boolean delaysPage = candidateIsPreparing
+                && peer.equals(lastPrepareBallot.owner().node())
+                && nowMillis - lastPrepareMillis < delayMillisMax;
+        if (delaysPage) { // the candidate waits one timeout for the backlog to end, and may then ask again
+            pagingUntilMillis = nowMillis + 2 * timing.electionTimeoutMinMillis();
+        }
+        if (delaysPage || (peer.equals(followed.nextHop()) && followed.isDelayed(nowMillis))) {
+            postpone(nowMillis);
+        }
+    }
+
+    private void postpone(long nowMillis) {
+        postponedMillis = nowMillis;
+        isHeldByClaim = false;
+        awaitsPermit = false;
+        wasRefused = false;
+        nonce = 0;
+        dueMillis = nowMillis
+                + backoff.drawMillis(
+                        timing.electionTimeoutMinMillis(),
+                        timing.electionTimeoutMaxMillis() - timing.electionTimeoutMinMillis());
+    }
+
+    boolean isCanvassing() {
+        return nonce != 0;
+    }
+}

@@ -1,0 +1,361 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.protocol;
+
+import io.paxos.message.Message;
+import io.paxos.message.Message.Canvass;
+import io.paxos.message.Message.FollowAnswer;
+import io.paxos.message.Message.FoundingActivation;
+import io.paxos.message.Message.FoundingAdopted;
+import io.paxos.message.Message.FoundingGreeting;
+import io.paxos.message.Message.FoundingOffer;
+import io.paxos.message.Message.FoundingRefusal;
+import io.paxos.message.Message.Heartbeat;
+import io.paxos.model.Ballot;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.DurableState;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.FoundingPlan;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bootstraps a cluster. All initial voters agree on a <em>founding</em>, which names the incarnation (the data
+ * directory) of each voter. The voter with the lowest id, the <em>founder</em>, creates it from the configured
+ * membership, the <em>plan</em>. A member <em>adopts</em> the founding by storing it, and <em>activates</em> it once
+ * all voters have adopted it.
+ * <pre>
+ *   member   fresh ── offer that names this incarnation ──▶ adopted ── activation ──▶ activated ── forced ──▶ active
+ *   founder  fresh ── greeted by every founding node, none of which adopted anything ──▶ adopted (creates it)
+ *                                       adopted ── every founding member adopted ──▶ activated ── forced ──▶ active
+ * </pre>
+ *
+ * <p>Only an active member promises or votes. A member adopts at most one founding, which must name its own
+ * incarnation.
+ *
+ * <p><b>All voters adopt before any of them votes.</b> Suppose A and C choose a value, C is wiped, and B never met the
+ * old C. If B trusted the new C, the two could elect a leader and choose another value. But B has durably adopted a
+ * founding that names the old C, so the new C counts in no quorum.
+ *
+ * <p><b>Adopting only once is not enough.</b> A wiped founder could create a second founding, and two majorities could
+ * form. It cannot activate that founding, because the members of the first one never confirm it.
+ *
+ * <p>Learners do not take part, because safety does not depend on their state. The founding names them by node only.
+ * They can request it from an activated voter at any time ({@link NonVotingReplica}).
+ *
+ * <p>A member announces adoption and activation, even to itself, only after they are forced (fsynced).
+ */
+final class FoundingAgreement {
+
+    private final MemberId self;
+    private final FoundingPlan plan;
+    private final FoundingId idIfFounder;
+    private final Timing timing;
+    private final TreeMap<NodeId, MemberId> greetingSenders = new TreeMap<>();
+    private final TreeSet<NodeId> confirmed = new TreeSet<>();
+    private @Nullable Founding adopted;
+
+    /** The founding of a running cluster whose plan differs from this node's. Only used to explain a refusal. */
+    private @Nullable Founding mismatchedFounding;
+
+    private boolean activated;
+    private boolean isActivationDurable;
+    private long nextGreetingMillis = Long.MIN_VALUE;
+
+    FoundingAgreement(DurableState recovered, FoundingPlan plan, FoundingId idIfFounder, Timing timing) {
+        this.self = recovered.self();
+        this.plan = plan;
+        this.idIfFounder = idIfFounder;
+        this.timing = timing;
+        this.adopted = recovered.founding();
+        this.activated = recovered.activated();
+        this.isActivationDurable = recovered.activated();
+        greetingSenders.put(self.node(), self);
+    }
+
+    /** Whether this member may promise and vote: its activation is durable. */
+    boolean isActive() {
+        return isActivationDurable;
+    }
+
+    @Nullable
+    Founding adopted() {
+        return adopted;
+    }
+
+    FoundingId adoptedId() {
+        return adopted == null ? FoundingId.NONE : adopted.id();
+    }
+
+    /** Returns the nodes whose greeting, or whose confirmation to this founder, is still missing. */
+    List<NodeId> waitingFor() {
+        List<NodeId> waiting = new ArrayList<>();
+        if (isActivationDurable) {
+            return waiting;
+        }
+        for (NodeId node : plan.voters()) {
+            boolean awaitsConfirmations = isFounder() && adopted != null;
+            boolean done = awaitsConfirmations ? confirmed.contains(node) : greetingSenders.containsKey(node);
+            if (!done) {
+                waiting.add(node);
+            }
+        }
+        if (waiting.isEmpty() && !isFounder()) {
+            waiting.add(plan.founder());
+        }
+        return waiting;
+    }
+
+    private boolean isFounder() {
+        return plan.founder().equals(self.node());
+    }
+
+    void onTime(EffectsBuilder out) {
+        if (activated || out.nowMillis() < nextGreetingMillis) {
+            return;
+        }
+        nextGreetingMillis = out.nowMillis() + timing.retransmitMillis();
+        for (NodeId node : plan.voters()) {
+            if (!node.equals(self.node())) {
+                out.sendAfterWrites(node, new FoundingGreeting(adoptedId(), plan.checksum()));
+            }
+        }
+        if (adopted != null && isFounder()) {
+            offer(adopted, out);
+        }
+        createIfAllGreeted(out);
+    }
+
+    /**
+     * Sends the offer once the founder's own adoption is durable. Otherwise the founder could crash and forget a
+     * founding that other members have already adopted.
+     */
+    private void offer(Founding founding, EffectsBuilder out) {
+        for (MemberId voter : founding.membership().voters()) {
+            if (!confirmed.contains(voter.node()) && !voter.equals(self)) {
+                out.sendAfterWrites(voter.node(), new FoundingOffer(founding));
+            }
+        }
+        if (!confirmed.contains(self.node())) {
+            out.sendAfterWrites(self.node(), new FoundingAdopted(founding.id()));
+        }
+    }
+
+    private void createIfAllGreeted(EffectsBuilder out) {
+        if (!isFounder() || adopted != null || !greetingSenders.keySet().containsAll(plan.voters())) {
+            return;
+        }
+        List<MemberId> voters = plan.voters().stream().map(greetingSenders::get).toList();
+        Founding created;
+        try {
+            created =
+                    new Founding(idIfFounder, new Membership(1, voters, plan.learners(), plan.quorums(), plan.alpha()));
+        } catch (IllegalArgumentException invalid) { // Only the greetings reveal which voters are witnesses.
+            out.notice(new Notice.MustStop("the cluster cannot be founded: " + invalid.getMessage()));
+            return;
+        }
+        adopt(created, out);
+        offer(created, out);
+    }
+
+    private void adopt(Founding founding, EffectsBuilder out) {
+        adopted = founding;
+        out.write(new DurableRecord.FoundingAdopted(founding));
+    }
+
+    /** Handles a founding message. Returns false if the message is of another kind. */
+    boolean onMessage(MemberId from, Message message, EffectsBuilder out) {
+        if (message instanceof FoundingGreeting greeting) {
+            onGreeting(from, greeting, out);
+        } else if (message instanceof FoundingOffer offer) {
+            onOffer(from, offer, out);
+        } else if (message instanceof FoundingAdopted confirmation) {
+            onAdopted(from, confirmation, out);
+        } else if (message instanceof FoundingActivation activation) {
+            onActivation(from, activation, out);
+        } else if (message instanceof FoundingRefusal refusal) {
+            if (!isActivationDurable) {
+                Membership theirs =
+                        mismatchedFounding != null && mismatchedFounding.id().equals(refusal.id())
+                                ? mismatchedFounding.membership()
+                                : null;
+                out.notice(new Notice.Refused(from, refusal.id(), theirs));
+            }
+        } else if (!isActivationDurable && message instanceof FollowAnswer answer) {
+            if (!plan.matches(answer.founding().membership())) {
+                mismatchedFounding = answer.founding();
+            }
+        } else if (!activated && adopted != null && provesActivation(from, message, adopted)) {
+            activate(adopted, out);
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    /**
+     * Whether the sender got its vote from a membership change, which is possible only after the activation. This may
+     * be the only evidence: if all other founding voters were removed, none would answer this member's greeting.
+     */
+    private static boolean provesActivation(MemberId from, Message message, Founding founding) {
+        return (message instanceof Heartbeat || message instanceof Canvass)
+                && !founding.membership().isVoter(from);
+    }
+
+    /** Takes over the founding that this node has adopted and activated while it had no vote. */
+    void join(Founding founding) {
+        adopted = founding;
+        activated = true;
+        isActivationDurable = true;
+    }
+
+    private void onGreeting(MemberId from, FoundingGreeting greeting, EffectsBuilder out) {
+        if (activated) {
+            answerGreetingAfterActivation(from, greeting, out);
+        } else if (!plan.voters().contains(from.node())) {
+            requestStop(
+                    out, from + " greets as a founding voter but is not among the founding voters " + plan.voters());
+        } else if (greeting.configuration() != plan.checksum()) {
+            requestStop(
+                    out,
+                    from + " is configured with another founding plan than this node: " + plan.describe()
+                            + "; every founding member must be configured alike");
+        } else if (adopted != null && !adopted.membership().isVoter(from)) {
+            requestStop(
+                    out,
+                    from + " was reformatted after founding " + adopted.id()
+                            + " was adopted; no member has voted yet, so reformat all founding members");
+        } else if (!greeting.adopted().isNone()
+                && (adopted == null ? isFounder() : !greeting.adopted().equals(adoptedId()))) {
+            requestStop(
+                    out,
+                    from + " adopted founding " + greeting.adopted() + " but this node "
+                            + (adopted == null ? "is the founder and has adopted none" : "adopted " + adoptedId())
+                            + ": two foundings are in conflict");
+        } else {
+            greetingSenders.put(from.node(), from);
+            createIfAllGreeted(out);
+        }
+    }
+
+    private void answerGreetingAfterActivation(MemberId from, FoundingGreeting greeting, EffectsBuilder out) {
+        Founding mine = requireAdopted();
+        boolean ofThisFounding =
+                mine.membership().isVoter(from) && greeting.adopted().equals(mine.id());
+        if (ofThisFounding) {
+            out.sendAfterWrites(from.node(), new FoundingActivation(mine.id()));
+        } else {
+            if (greeting.configuration() != FoundingPlan.of(mine.membership()).checksum()) {
+                // A refusal has no field for its reason. Send the real membership first, so that the refused node can
+                // report how its configuration differs.
+                out.sendAfterWrites(from.node(), new FollowAnswer(mine, Ballot.NONE, 0));
+            }
+            out.sendAfterWrites(from.node(), new FoundingRefusal(mine.id()));
+        }
+    }
+
+    private void onOffer(MemberId from, FoundingOffer offer, EffectsBuilder out) {
+        Founding founding = offer.founding();
+        if (!from.node().equals(plan.founder()) || !founding.membership().isVoter(from)) {
+            return; // a valid offer comes from the founder and includes it
+        }
+        Founding mine = adopted;
+        if (mine != null && !mine.id().equals(founding.id())) {
+            onConflict(from, founding.id(), mine.id(), out);
+            return;
+        }
+        if (mine == null && !plan.matches(founding.membership())) {
+            requestStop(out, from + " offers a founding that differs from this node's plan: " + plan);
+            return;
+        }
+        if (mine == null && !founding.membership().isVoter(self)) {
+            requestStop(
+                    out,
+                    "founding " + founding.id() + " of " + from + " names another incarnation of this node than " + self
+                            + ": this directory was reformatted after its first contact with the founder");
+            return;
+        }
+        if (adopted == null) {
+            adopt(founding, out);
+        }
+        out.sendAfterWrites(from.node(), new FoundingAdopted(founding.id()));
+    }
+
+    private void onAdopted(MemberId from, FoundingAdopted confirmation, EffectsBuilder out) {
+        Founding mine = adopted;
+        if (!isFounder() || mine == null) {
+            return;
+        }
+        if (!mine.id().equals(confirmation.id()) || !mine.membership().isVoter(from)) {
+            return;
+        }
+        confirmed.add(from.node());
+        if (confirmed.size() == mine.membership().voters().size() && !activated) {
+            activate(mine, out);
+            for (MemberId voter : mine.membership().voters()) {
+                if (!voter.equals(self)) {
+                    out.sendAfterWrites(voter.node(), new FoundingActivation(mine.id()));
+                }
+            }
+        }
+    }
+
+    private void onActivation(MemberId from, FoundingActivation activation, EffectsBuilder out) {
+        Founding mine = adopted;
+        if (mine == null) {
+            return;
+        }
+        if (!mine.id().equals(activation.id())) {
+            onConflict(from, activation.id(), mine.id(), out);
+            return;
+        }
+        if (from.equals(self)) {
+            if (!isActivationDurable) {
+                isActivationDurable = true;
+                out.notice(new Notice.FoundingActivated(mine.id()));
+            }
+        } else if (!activated && mine.membership().isVoter(from)) {
+            activate(mine, out);
+        }
+    }
+
+    /**
+     * Writes the activation. The member also sends itself a message, which arrives once that write is durable. Only
+     * then does the member become active.
+     */
+    private void activate(Founding founding, EffectsBuilder out) {
+        activated = true;
+        out.write(new DurableRecord.FoundingActivated(founding.id()));
+        out.sendAfterWrites(self.node(), new FoundingActivation(founding.id()));
+    }
+
+    /** Handles a conflicting founding. An activated member refuses the sender, and any other member stops. */
+    private void onConflict(MemberId from, FoundingId theirs, FoundingId mine, EffectsBuilder out) {
+        if (activated) {
+            out.sendAfterWrites(from.node(), new FoundingRefusal(mine));
+        } else {
+            requestStop(
+                    out,
+                    from + " refers to founding " + theirs + " but this node adopted " + mine
+                            + ": two foundings are in conflict");
+        }
+    }
+
+    private Founding requireAdopted() {
+        Founding founding = adopted;
+        if (founding == null) {
+            throw new InvariantViolation("activated without a founding");
+        }
+        return founding;
+    }
+
+    private static void requestStop(EffectsBuilder out, String reason) {
+        out.notice(new Notice.MustStop(reason));
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.protocol;
+
+import io.paxos.model.FoundingPlan;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+
+/** Messages for a node whose configuration differs from its cluster's initial membership. */
+public final class PlanMismatch {
+
+    private PlanMismatch() {}
+
+    /** Returns the text for an existing member, which ignores its configuration and uses the stored membership. */
+    public static String ofMember(FoundingPlan configured, Membership actual) {
+        return "the configured membership has no effect: this node is configured with " + configured.describe()
+                + ", but the cluster was founded with "
+                + FoundingPlan.of(actual).describe()
+                + ". These settings count only at the first start. Use a membership change to alter the members";
+    }
+
+    /**
+     * Returns the text for a node with a new data directory, which cannot join with its configuration.
+     *
+     * @param command the operator command that the advice names
+     */
+    public static String ofNewNode(NodeId self, NodeId reporter, Membership actual, String command) {
+        FoundingPlan actualPlan = FoundingPlan.of(actual);
+        String report = reporter + " reports that the cluster was founded with another plan: " + actualPlan.describe();
+        if (actualPlan.voters().contains(self)) {
+            return "this directory is not the one that " + self + " founded the cluster with, and " + report
+                    + ". Configure these values, start with rejoin, and run `" + command + " replace`";
+        }
+        if (actualPlan.isLearner(self)) {
+            return report + ". Configure these values";
+        }
+        return "this node is not a founding member: " + report + ". Start it with an empty directory and join."
+                + " Then run `" + command + " add`, or `" + command
+                + " replace` if it is a voter that lost its directory";
+    }
+}

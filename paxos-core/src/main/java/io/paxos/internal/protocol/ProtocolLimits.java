@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.protocol;
+
+import io.paxos.internal.base.AllowedRange;
+
+/**
+ * The size limits of the core. Excess input is refused with a reason, or dropped if the protocol retransmits it.
+ *
+ * @param inFlightSlotsMax slots that a leader has proposed and that are not yet chosen; the membership's {@code alpha}
+ *     also limits them
+ * @param batchBytesMax size of a slot's value; a single command may fill it
+ * @param batchCommandsMax commands in a slot's value
+ * @param pendingBytesMax total size of the commands that wait at the leader for a slot
+ * @param pageBytesMax size of a page: one message with votes for a candidate, values for a lagging member, or forwarded
+ *     commands; at least {@code batchBytesMax}
+ * @param pageSlotsMax slots in a page
+ * @param openVotesMax votes that an acceptor holds above its commit index; further accepts are dropped. Their total
+ *     size is also limited to 128 full batches, or 16 on a witness
+ */
+public record ProtocolLimits(
+        int inFlightSlotsMax,
+        int batchBytesMax,
+        int batchCommandsMax,
+        long pendingBytesMax,
+        int pageBytesMax,
+        int pageSlotsMax,
+        int openVotesMax) {
+
+    /** 64 slots in flight, batches of 1 MiB and 4,096 commands, 32 MiB pending, pages of 2 MiB and 1,024 slots. */
+    public static final ProtocolLimits DEFAULT =
+            new ProtocolLimits(64, 1 << 20, 4_096, 32L << 20, 2 << 20, 1_024, 8_192);
+
+    public ProtocolLimits {
+        AllowedRange.require("inFlightSlotsMax", inFlightSlotsMax, 1, 65_536);
+        AllowedRange.require("batchBytesMax", batchBytesMax, 1_024, 64 << 20);
+        AllowedRange.require("batchCommandsMax", batchCommandsMax, 1, 65_536);
+        AllowedRange.require("pendingBytesMax", pendingBytesMax, batchBytesMax, 1L << 40);
+        AllowedRange.require("pageBytesMax", pageBytesMax, batchBytesMax, 128 << 20);
+        AllowedRange.require("pageSlotsMax", pageSlotsMax, 1, 65_536);
+        AllowedRange.require("openVotesMax", openVotesMax, inFlightSlotsMax, 1 << 20);
+    }
+
+    /**
+     * Maximum total size of the values that a leader has proposed and that are not yet chosen. The last proposed value
+     * may exceed it. The limit is half of a transport's default queue per peer, because a full queue drops frames.
+     */
+    public long inFlightBytesMax() {
+        return 8L * batchBytesMax;
+    }
+
+    /**
+     * Maximum total size of an acceptor's votes above its known-chosen prefix (Raft: commit index). Further accepts are
+     * dropped. These votes stay in memory until the prefix passes them. A member that fetches a snapshot keeps voting
+     * while its prefix is stalled, so it could otherwise run out of memory.
+     */
+    public long openVotesBytesMax() {
+        return 128L * batchBytesMax;
+    }
+}

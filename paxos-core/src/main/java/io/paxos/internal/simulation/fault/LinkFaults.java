@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.simulation.fault;
+
+import io.paxos.internal.simulation.node.SimulatedNode;
+import io.paxos.internal.simulation.world.RunConfig;
+import io.paxos.internal.simulation.world.SimulatedCluster;
+import io.paxos.model.NodeId;
+import io.paxos.simulation.FaultClass;
+import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.simulation.trace.TraceEvent.Link;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+
+/** Cuts links in various topologies. Cuts can overlap, and a link works again when its last cut ends. */
+public final class LinkFaults implements FaultScheduler.Fault {
+
+    private final SimulatedCluster cluster;
+    private final FaultScheduler faultScheduler;
+    private final TreeMap<Long, List<Link>> activeCuts = new TreeMap<>();
+    private final int nodeCount;
+    private long lastId;
+
+    public LinkFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) {
+        this.cluster = cluster;
+        this.faultScheduler = faultScheduler;
+        this.nodeCount = cluster.nodes().size();
+    }
+
+    @Override
+    public void begin() {
+        if (nodeCount == 1) {
+            return;
+        }
+        RunConfig config = cluster.config();
+        if (config.has(FaultClass.ONE_WAY_CUTS)) {
+            faultScheduler.repeat(300, this::cutOneWay);
+        }
+        if (config.has(FaultClass.PARTITIONS)) {
+            faultScheduler.repeat(800, this::partition);
+        }
+        if (config.has(FaultClass.TOPOLOGIES)) {
+            faultScheduler.repeat(1_500, this::cutToTopology);
+        }
+        if (config.has(FaultClass.FLAPPING)) {
+            faultScheduler.repeat(100, this::flap);
+        }
+        if (config.has(FaultClass.SWIZZLE)) {
+            faultScheduler.repeat(2_000, this::swizzle);
+        }
+    }
+
+    @Override
+    public void end() {
+        for (long id : List.copyOf(activeCuts.keySet())) {
+            restore(id);
+        }
+    }
+
+    // ---- cutting --------------------------------------------------------------------------------------------
+
+    private long cut(String shape, List<Link> links) {
+        long id = ++lastId;
+        activeCuts.put(id, links);
+        links.forEach(cluster.network()::cut);
+        cluster.recorder().record(new TraceEvent.PartitionBegan(cluster.nowMicros(), id, shape, links));
+        return id;
+    }
+
+    private void restore(long id) {
+        List<Link> links = activeCuts.remove(id);
+        if (links != null) {
+            links.forEach(cluster.network()::restore);
+            cluster.recorder().record(new TraceEvent.PartitionEnded(cluster.nowMicros(), id));
+        }
+    }
+
+    private void cutFor(long millis, String shape, List<Link> links) {
+        if (!links.isEmpty()) {
+            long id = cut(shape, links);
+            cluster.scheduler().after(1_000 * millis, () -> restore(id));
+        }
+    }
+
+    /** Returns the directed links that match the predicate. It receives node indexes from 0. */
+    private List<Link> linksWhere(BiPredicate<Integer, Integer> isCut) {
+        List<Link> links = new ArrayList<>();
+        for (int from = 0; from < nodeCount; from++) {
+            for (int to = 0; to < nodeCount; to++) {
+                if (from != to && isCut.test(from, to)) {
+                    links.add(new Link(new NodeId(from + 1), new NodeId(to + 1)));
+                }
+            }
+        }
+        return links;
+    }
+
+    // ---- shapes ---------------------------------------------------------------------------------------------
+
+    private void cutOneWay() {
+        int from = faultScheduler.random().nextInt(nodeCount);
+        int to = faultScheduler.random().nextInt(nodeCount);
+        boolean allLinks = faultScheduler.oneIn(3);
+        // Cut all outgoing links of a node, all its incoming links, or one direction of one link.
+        String shape = !allLinks ? "one way" : from < to ? "mute" : "deaf";
+        cutFor(
+                faultScheduler.logUniform(20, 3_000),
+                shape,
+                linksWhere((a, b) -> !allLinks ? a == from && b == to : from < to ? a == from : b == from));
+    }
+
+    private void partition() {
+        int groups = faultScheduler.random().nextInt(2, 4);
+        int[] group = new int[nodeCount];
+        for (int i = 0; i < nodeCount; i++) {
+            group[i] = faultScheduler.random().nextInt(groups);
+        }
+        // A bridge node reaches all groups, which can create two majorities that share one node.
+        int bridge = faultScheduler.oneIn(4) ? faultScheduler.random().nextInt(nodeCount) : -1;
+        cutFor(
+                faultScheduler.logUniform(50, 4_000),
+                bridge < 0 ? groups + " parts" : "bridge at n" + (bridge + 1),
+                linksWhere((a, b) -> group[a] != group[b] && a != bridge && b != bridge));
+    }
+
+    /**
+     * Creates one of the topologies from Omni-Paxos, EuroSys 2023, section 2. In a star, only the centre reaches a
+     * quorum. A constrained election is a star whose centre has an outdated log. In a chain, each node reaches only the
+     * adjacent ones.
+     */
+    private void cutToTopology() {
+        int centre = faultScheduler.random().nextInt(nodeCount);
+        long millis = faultScheduler.logUniform(500, 4_000);
+        switch (faultScheduler.random().nextInt(3)) {
+            case 0 -> cutFor(millis, "star around n" + (centre + 1), linksBypassing(centre));
+            case 1 -> {
+                long isolationMillis = faultScheduler.logUniform(100, 1_000);
+                cutFor(
+                        isolationMillis,
+                        "n" + (centre + 1) + " alone",
+                        linksWhere((a, b) -> a == centre || b == centre));
+                cluster.scheduler().after(1_000 * isolationMillis, () -> {
+                    if (!faultScheduler.hasEnded()) {
+                        cutFor(millis, "constrained around n" + (centre + 1), linksBypassing(centre));
+                    }
+                });
+            }
+            default -> cutFor(millis, "chain", linksWhere((a, b) -> Math.abs(a - b) > 1));
+        }
+    }
+
+    private List<Link> linksBypassing(int centre) {
+        return linksWhere((a, b) -> a != centre && b != centre);
+    }
+
+    private void flap() {
+        int a = faultScheduler.random().nextInt(nodeCount);
+        int b = faultScheduler.random().nextInt(nodeCount);
+        cutFor(
+                faultScheduler.logUniform(2, 300),
+                "flap",
+                linksWhere((from, to) -> (from == a && to == b) || (from == b && to == a)));
+    }
+
+    /** Isolates nodes one by one, and reconnects them in another order (FoundationDB's swizzle-clogging). */
+    private void swizzle() {
+        List<SimulatedNode> victims = faultScheduler
+                .shuffled(cluster.nodes())
+                .subList(0, faultScheduler.random().nextInt(1, nodeCount + 1));
+        List<Long> cutIds = new ArrayList<>();
+        long atMicros = 0;
+        for (SimulatedNode node : victims) {
+            atMicros += faultScheduler.microsUpTo(300);
+            cluster.scheduler().after(atMicros, () -> {
+                if (!faultScheduler.hasEnded()) {
+                    int isolated = node.index();
+                    cutIds.add(cut("swizzle " + node.id(), linksWhere((a, b) -> a == isolated || b == isolated)));
+                }
+            });
+        }
+        atMicros += faultScheduler.microsUpTo(1_000);
+        for (int i = 0; i < victims.size(); i++) {
+            atMicros += faultScheduler.microsUpTo(300);
+            cluster.scheduler().after(atMicros, () -> {
+                if (!faultScheduler.hasEnded() && !cutIds.isEmpty()) {
+                    restore(cutIds.remove(faultScheduler.random().nextInt(cutIds.size())));
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.simulation.fault;
+
+import io.paxos.internal.simulation.node.SimulatedNode;
+import io.paxos.internal.simulation.world.SimulatedCluster;
+import io.paxos.model.NodeId;
+import io.paxos.simulation.FaultPlan;
+import io.paxos.simulation.Split;
+import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.simulation.trace.TraceEvent.Link;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/** Injects the fixed loss rate and the scheduled partitions of a {@link FaultPlan}. */
+public final class PlannedFaults {
+
+    private final SimulatedCluster cluster;
+    private final FaultPlan plan;
+    private final TreeMap<Long, List<Link>> activeCuts = new TreeMap<>();
+    private boolean ended;
+
+    public PlannedFaults(SimulatedCluster cluster, FaultPlan plan) {
+        this.cluster = cluster;
+        this.plan = plan;
+    }
+
+    public void begin() {
+        if (plan.lossPerMille() > 0) {
+            cluster.conditions().setLoss(plan.lossPerMille());
+        }
+        // Negative ids cannot collide with those of random partitions.
+        long id = 0;
+        for (Split split : plan.splits()) {
+            long splitId = --id;
+            cluster.scheduler().at(1_000 * split.fromMillis(), () -> cut(splitId, split));
+            cluster.scheduler().at(1_000 * split.untilMillis(), () -> restore(splitId));
+        }
+    }
+
+    public void end() {
+        List.copyOf(activeCuts.keySet()).forEach(this::restore);
+        ended = true;
+    }
+
+    private void cut(long id, Split split) {
+        List<Link> links = new ArrayList<>();
+        for (SimulatedNode from : cluster.nodes()) {
+            for (SimulatedNode to : cluster.nodes()) {
+                if (separates(split, from.id(), to.id())) {
+                    links.add(new Link(from.id(), to.id()));
+                }
+            }
+        }
+        if (ended || links.isEmpty()) {
+            return;
+        }
+        activeCuts.put(id, links);
+        links.forEach(cluster.network()::cut);
+        cluster.recorder().record(new TraceEvent.PartitionBegan(cluster.nowMicros(), id, "split", links));
+    }
+
+    private static boolean separates(Split split, NodeId a, NodeId b) {
+        return split.parts().stream()
+                        .filter(part -> part.contains(a) != part.contains(b))
+                        .count()
+                == 2;
+    }
+
+    private void restore(long id) {
+        List<Link> links = activeCuts.remove(id);
+        if (links != null) {
+            links.forEach(cluster.network()::restore);
+            cluster.recorder().record(new TraceEvent.PartitionEnded(cluster.nowMicros(), id));
+        }
+    }
+}

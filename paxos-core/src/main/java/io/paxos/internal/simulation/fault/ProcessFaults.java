@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.simulation.fault;
+
+import io.paxos.internal.simulation.node.SimulatedNode;
+import io.paxos.internal.simulation.world.RunConfig;
+import io.paxos.internal.simulation.world.SimulatedCluster;
+import io.paxos.simulation.FaultClass;
+import io.paxos.simulation.trace.TraceEvent;
+
+/** Injects kills, power losses, pauses and clock jumps. It also restarts stopped nodes, as an operator would. */
+final class ProcessFaults implements FaultScheduler.Fault {
+
+    private static final long OPERATOR_CHECK_INTERVAL_MILLIS = 40;
+    private static final int STARTUP_DISK_CALLS_MAX = 16;
+
+    private final SimulatedCluster cluster;
+    private final FaultScheduler faultScheduler;
+
+    ProcessFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) {
+        this.cluster = cluster;
+        this.faultScheduler = faultScheduler;
+    }
+
+    @Override
+    public void begin() {
+        RunConfig config = cluster.config();
+        faultScheduler.repeat(OPERATOR_CHECK_INTERVAL_MILLIS, this::restartSomeNodes);
+        if (config.has(FaultClass.KILLS)) {
+            long meanMillis = faultScheduler.logUniform(150, 2_000);
+            faultScheduler.repeat(meanMillis, this::kill);
+        }
+        if (config.has(FaultClass.POWER_LOSS)) {
+            long meanMillis = faultScheduler.logUniform(150, 2_000);
+            faultScheduler.repeat(meanMillis, () -> randomNode().crash(true));
+        }
+        if (config.has(FaultClass.POWER_LOSS_OF_ALL)) {
+            faultScheduler.repeat(1_500, () -> cluster.nodes().forEach(node -> node.crash(true)));
+        }
+        if (config.has(FaultClass.PAUSES)) {
+            faultScheduler.repeat(400, () -> pause(randomNode()));
+        }
+        if (config.has(FaultClass.CLOCK_JUMPS)) {
+            faultScheduler.repeat(500, this::jumpClock);
+        }
+    }
+
+    @Override
+    public void end() {}
+
+    private SimulatedNode randomNode() {
+        return faultScheduler.oneOf(cluster.nodes());
+    }
+
+    private void kill() {
+        SimulatedNode node = randomNode();
+        if (faultScheduler.oneIn(4)) {
+            node.close();
+        } else {
+            node.crash(false);
+        }
+    }
+
+    private void pause(SimulatedNode node) {
+        if (node.isUp()) {
+            node.pause(1_000 * faultScheduler.logUniform(1, 4_000));
+        }
+    }
+
+    private void jumpClock() {
+        SimulatedNode node = randomNode();
+        if (faultScheduler.oneIn(2)) {
+            pause(node);
+        }
+        long millis = faultScheduler.logUniform(1, 20_000);
+        node.clock().jump(cluster.nowMicros(), millis);
+        cluster.recorder().record(new TraceEvent.ClockJumped(cluster.nowMicros(), node.id(), millis));
+    }
+
+    private void restartSomeNodes() {
+        for (SimulatedNode node : cluster.nodes()) {
+            if (!node.isUp() && faultScheduler.oneIn(5)) {
+                if (cluster.config().has(FaultClass.POWER_LOSS) && faultScheduler.oneIn(5)) {
+                    node.crashDuringStart(faultScheduler.random().nextInt(1, STARTUP_DISK_CALLS_MAX + 1));
+                } else {
+                    node.start();
+                }
+            }
+        }
+    }
+}

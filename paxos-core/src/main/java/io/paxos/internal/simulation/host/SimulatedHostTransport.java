@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.simulation.host;
+
+import io.paxos.internal.simulation.node.SimulatedNode;
+import io.paxos.internal.simulation.node.SimulatedProcess;
+import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
+import io.paxos.message.Message;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Introduction;
+import io.paxos.transport.Transport;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Connects one process of a host to the simulated network. As with sockets, frames leave only at a flush, and those
+ * that arrive together form one batch. Checks {@code FramesAreFlushed}: no frame waits for the flush of a later pass.
+ */
+public final class SimulatedHostTransport implements Transport {
+    private final SimulatedHostProcess process;
+    private final HostCluster cluster;
+    private final SimulatedNode placementNode;
+
+    /** The node that each group last started here. Its network records the frames in the group's trace. */
+    private final Map<Integer, SimulatedProcess> senders = new HashMap<>();
+
+    private final List<Runnable> unflushed = new ArrayList<>();
+    private final Map<NodeId, List<Frame>> unread = new HashMap<>();
+    private long unflushedSinceMicros;
+    private long groupFrameMicros;
+    private boolean isOld;
+    private Set<NodeId> peersWithoutBeats = Set.of();
+    private Receiver receiver = frame -> {};
+
+    SimulatedHostTransport(SimulatedHostProcess process, HostCluster cluster, SimulatedNode placementNode) {
+        this.process = process;
+        this.cluster = cluster;
+        this.placementNode = placementNode;
+    }
+
+    void setSender(int group, SimulatedProcess sender) {
+        senders.put(group, sender);
+    }
+
+    @Override
+    public void start(Introduction self, Receiver frames) {
+        receiver = frames;
+    }
+
+    @Override
+    public void send(NodeId to, Frame frame) {
+        if (unflushed.isEmpty()) {
+            unflushedSinceMicros = cluster.nowMicros();
+        }
+        if (frame.message() instanceof Message.Beat) {
+            unflushed.add(() -> carryBeat(cluster.host(to), frame));
+            return;
+        }
+        if (frame.message() instanceof Message.Relayed) {
+            unflushed.add(() -> carry(cluster.host(to), frame));
+            return;
+        }
+        if (frame.group() != 0) {
+            groupFrameMicros = cluster.nowMicros();
+        }
+        unflushed.add(Objects.requireNonNull(senders.get(frame.group())).prepareSend(to, frame));
+    }
+
+    private void carryBeat(SimulatedHost to, Frame beat) {
+        if (!peersWithoutBeats.contains(to.id())) {
+            carry(to, beat);
+        }
+    }
+
+    private void carry(SimulatedHost to, Frame frame) {
+        cluster.placementGroup()
+                .network()
+                .carryBetweenHosts(
+                        placementNode, to.placementNode(), FrameCodec.encodedLength(frame), () -> to.onArrival(frame));
+    }
+
+    void loseBeatsTo(Set<NodeId> peers) {
+        peersWithoutBeats = peers;
+    }
+
+    /** Announces the last frame version without beats. */
+    void runOldRelease() {
+        isOld = true;
+    }
+
+    public boolean isOld() {
+        return isOld;
+    }
+
+    /** Returns when a replica last sent a frame. */
+    long groupFrameMicros() {
+        return groupFrameMicros;
+    }
+
+    @Override
+    public int frameVersion(NodeId peer) {
+        SimulatedHostProcess other = cluster.host(peer).process();
+        return isOld || (other != null && other.transport().isOld)
+                ? FrameCodec.HOST_VERSION - 1
+                : FrameCodec.VERSION_MAX;
+    }
+
+    @Override
+    public void flush() {
+        if (!unflushed.isEmpty() && unflushedSinceMicros < cluster.nowMicros()) {
+            cluster.checks().report("FramesAreFlushed", placementNode.id() + " has kept a frame after its pass");
+        }
+        unflushed.forEach(Runnable::run);
+        unflushed.clear();
+    }
+
+    void onArrival(Frame frame) {
+        List<Frame> batch = unread.computeIfAbsent(frame.sender().node(), sender -> new ArrayList<>());
+        if (batch.isEmpty()) {
+            cluster.scheduler().after(cluster.config().iterationMicros(), () -> read(batch));
+        }
+        batch.add(frame);
+    }
+
+    private void read(List<Frame> batch) {
+        if (process.isRunning()) {
+            receiver.receive(batch.size() > 1 ? throughBundle(batch) : batch);
+        } else if (!process.hasEnded()) {
+            batch.forEach(receiver::receive); // This only queues the frames.
+        }
+        batch.clear();
+    }
+
+    @Override
+    public boolean isReachable(NodeId peer) {
+        return cluster.connects(placementNode.id(), peer);
+    }
+
+    @Override
+    public Set<NodeId> backloggedPeers() {
+        return cluster.placementGroup().network().backloggedSenders(placementNode);
+    }
+
+    @Override
+    public void close() {}
+
+    private static List<Frame> throughBundle(List<Frame> frames) {
+        ByteBuffer bytes = ByteBuffer.allocate(
+                frames.stream().mapToInt(FrameCodec::encodedLength).sum());
+        FrameCodec.encodeBundle(frames, bytes);
+        return FrameCodec.decodeBundle(bytes.flip());
+    }
+}

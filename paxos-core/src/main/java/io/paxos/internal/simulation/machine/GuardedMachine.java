@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.simulation.machine;
+
+import io.paxos.KeyedStateMachine;
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.TransactionalStateMachine;
+import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.base.EventOverflow;
+import io.paxos.internal.simulation.client.AdaptedDiskMachine;
+import io.paxos.model.Entry;
+import io.paxos.model.GroupMessage;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.simulation.StateMachineCheck;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls a state machine directly, without a cluster. Reports exceptions and null results as
+ * {@link MachineCallException}.
+ */
+public final class GuardedMachine {
+
+    private static final SessionId SESSION = new SessionId(1, 1);
+    private static final Instant FIRST_COMMIT_TIME = Instant.parse("2030-01-01T00:00:00Z");
+
+    private final StateMachine machine;
+    private final Supplier<byte[]> stateBytes;
+    private final Runnable beforeApply;
+    private int lastCommandNumber;
+    private List<byte[]> lastEvents = List.of();
+    private List<GroupMessage> lastMessages = List.of();
+
+    public GuardedMachine(StateMachine machine, Supplier<byte[]> stateBytes, Runnable beforeApply) {
+        this.beforeApply = beforeApply;
+        this.machine = machine;
+        this.stateBytes = stateBytes;
+    }
+
+    /** Returns the exception with which {@code validate} refuses the command, or null if it accepts it. */
+    @Nullable
+    Throwable refusalOf(byte[] command) {
+        try {
+            machine.validate(command.clone());
+            return null;
+        } catch (Exception | Error refusal) { // a real node also treats everything thrown as a refusal
+            return refusal;
+        }
+    }
+
+    /** Returns whether the machine overrides {@code validate}. */
+    boolean hasValidation() {
+        try {
+            return AdaptedDiskMachine.unwrap(machine)
+                            .getClass()
+                            .getMethod("validate", byte[].class)
+                            .getDeclaringClass()
+                    != StateMachine.class;
+        } catch (NoSuchMethodException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    public byte[] apply(ScriptedCommand command) {
+        beforeApply.run();
+        lastCommandNumber = command.number();
+        Entry entry = new Entry(
+                        new Position(lastCommandNumber, 0),
+                        1_000L * lastCommandNumber,
+                        SESSION,
+                        command.bytes().clone())
+                .withCommitTime(FIRST_COMMIT_TIME.plusSeconds(lastCommandNumber));
+        lastEvents = entry.events();
+        byte[] result = MachineCallException.guard("apply", () -> "for " + command, () -> machine.apply(entry));
+        lastMessages = entry.messages();
+        return result;
+    }
+
+    /** Returns whether {@link #apply} has failed only to refuse a command whose text cannot be encoded. */
+    boolean hasUndoneForItsText(MachineCallException failure) {
+        Throwable cause = failure.getCause();
+        EmittedEvents.LimitException limit = cause == null ? null : EmittedEvents.LimitException.causing(cause);
+        return limit != null
+                && limit.isOfText()
+                && limit.endIn(AdaptedDiskMachine.unwrap(machine)) != EventOverflow.INCOMPLETE;
+    }
+
+    boolean isTransactional() {
+        return AdaptedDiskMachine.unwrap(machine) instanceof TransactionalStateMachine transactional
+                && transactional.isTransactional();
+    }
+
+    /** Returns the verdict of {@code check} as text. The machine must be transactional. */
+    String check(List<ScriptedCommand> commands) {
+        List<byte[]> copies =
+                commands.stream().map(each -> each.bytes().clone()).toList();
+        Optional<String> refusal = MachineCallException.guard(
+                "check",
+                () -> "for " + commands,
+                () -> machine instanceof AdaptedDiskMachine adapter
+                        ? adapter.check(copies)
+                        : ((TransactionalStateMachine) machine).check(copies));
+        return refusal.map(reason -> "refuses with '" + reason + "'").orElse("accepts");
+    }
+
+    /** The machine must have keys. */
+    void retain(HashSlotRange range) {
+        guard("retain", () -> {
+            if (machine instanceof AdaptedDiskMachine adapter) {
+                adapter.retain(range);
+            } else {
+                ((KeyedStateMachine) machine).retain(range);
+            }
+            return range;
+        });
+    }
+
+    /** Returns the events of the last command, each after its length, and then its messages. */
+    byte[] lastEvents() {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        lastEvents.forEach(event -> write(event, all));
+        for (GroupMessage message : lastMessages) {
+            write(message.command(), all);
+            all.writeBytes((" to group " + message.group().orElse(0) + " or key ").getBytes(StandardCharsets.US_ASCII));
+            message.key().ifPresent(key -> write(key, all));
+            all.writeBytes(" if refused ".getBytes(StandardCharsets.US_ASCII));
+            message.commandIfRefused().ifPresent(refund -> write(refund, all));
+        }
+        return all.toByteArray();
+    }
+
+    private static void write(byte[] bytes, ByteArrayOutputStream out) {
+        out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
+        out.writeBytes(bytes);
+    }
+
+    byte[] query(ScriptedCommand read) {
+        return MachineCallException.guard(
+                "query", () -> "for " + read, () -> machine.query(read.bytes().clone()));
+    }
+
+    /** Returns the answer, or a fixed text if the query fails. {@link QueryCheck} reports such failures. */
+    byte[] queryOrPlaceholder(ScriptedCommand read) {
+        try {
+            return query(read).clone();
+        } catch (MachineCallException failure) {
+            return "<no answer>".getBytes(StandardCharsets.US_ASCII);
+        }
+    }
+
+    /**
+     * Returns the bytes from the function given to {@link StateMachineCheck#withDigest}, followed by
+     * {@link StateMachine#digest()} if the machine has one.
+     */
+    byte[] digest() {
+        OptionalLong machineDigest = guard("digest", machine::digest); // first, because it opens an adapter's store
+        byte[] state = guard("the function of withDigest", stateBytes::get);
+        ByteBuffer both = ByteBuffer.allocate(state.length + (machineDigest.isPresent() ? Long.BYTES : 0))
+                .put(state);
+        machineDigest.ifPresent(both::putLong);
+        return both.array();
+    }
+
+    /** Returns false for a machine on disk, whose snapshots are only numbers. {@link CheckpointCheck} covers it. */
+    boolean takesSnapshots() {
+        if (machine instanceof AdaptedDiskMachine) {
+            return false;
+        }
+        try {
+            release(capture());
+            return true;
+        } catch (MachineCallException failure) {
+            if (failure.isUnsupported()) {
+                return false;
+            }
+            throw failure;
+        }
+    }
+
+    Snapshot capture() {
+        return guard("snapshot", machine::snapshot);
+    }
+
+    /** Writes a capture and releases it. */
+    byte[] write(Snapshot snapshot) {
+        try {
+            return guard("writeTo", () -> bytesOf(snapshot));
+        } finally {
+            release(snapshot);
+        }
+    }
+
+    private void release(Snapshot snapshot) {
+        guard("releaseCapture", () -> {
+            snapshot.releaseCapture();
+            return snapshot;
+        });
+    }
+
+    /** Captures a snapshot and writes it at once. */
+    byte[] snapshotBytes() {
+        return write(capture());
+    }
+
+    /** Restores a snapshot and returns the number of bytes that the machine left unread. */
+    int restore(byte[] snapshot, String circumstances) {
+        return MachineCallException.guard("restore", () -> circumstances, () -> {
+            ByteArrayInputStream bytes = new ByteArrayInputStream(snapshot);
+            machine.restore(new DataInputStream(bytes));
+            return bytes.available();
+        });
+    }
+
+    /** Calls {@code prepareRestore}, and returns its action. Returns null if the machine does not support it. */
+    @Nullable
+    Runnable prepareRestore(ByteArrayInputStream bytes, String circumstances) {
+        Optional<Runnable> replace = MachineCallException.guard(
+                "prepareRestore", () -> circumstances, () -> machine.prepareRestore(new DataInputStream(bytes)));
+        return replace.<Runnable>map(action -> () -> guard("the action of prepareRestore", () -> {
+                    action.run();
+                    return action;
+                }))
+                .orElse(null);
+    }
+
+    static byte[] bytesOf(Snapshot snapshot) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        snapshot.writeTo(new DataOutputStream(bytes));
+        return bytes.toByteArray();
+    }
+
+    private <T> T guard(String method, Callable<T> call) {
+        return MachineCallException.guard(method, () -> "after " + lastCommandNumber + " commands", call);
+    }
+}

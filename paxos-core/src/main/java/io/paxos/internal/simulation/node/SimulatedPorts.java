@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.simulation.node;
+
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.PeerPorts;
+import io.paxos.internal.node.driver.state.Divergence;
+import io.paxos.internal.protocol.Notice;
+import io.paxos.internal.simulation.world.SimulatedCluster;
+import io.paxos.internal.simulation.world.SimulatedTransport;
+import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
+import io.paxos.message.Message;
+import io.paxos.model.NodeId;
+import io.paxos.simulation.FaultClass;
+import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.transport.Peer;
+import io.paxos.transport.Transport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the driver of one process to the simulated network, and records its events. */
+final class SimulatedPorts implements DriverPorts {
+
+    private final SimulatedProcess process;
+    private final SimulatedNode node;
+    private final SimulatedCluster cluster;
+    private final SimulatedTransport transport;
+    private final @Nullable Transport link;
+    private final PeerPorts peers;
+
+    SimulatedPorts(
+            SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster, ProcessParts parts, long boot) {
+        this.process = process;
+        this.node = node;
+        this.cluster = cluster;
+        this.transport = process.transport();
+        this.link = parts.link();
+        this.peers = node.isReplica()
+                ? PeerPorts.NONE
+                : cluster.network().addresses().newPorts(node, boot, transport, cluster.network());
+    }
+
+    @Override
+    public void send(NodeId to, Frame frame) {
+        boolean isLost = frame.message() instanceof Message.MemberState
+                && !cluster.config().has(FaultClass.PREFERRED_LEADERS)
+                && !cluster.config().has(FaultClass.MEMBERSHIP);
+        if (!process.isDead() && !isLost) {
+            cluster.logObserver().onSent(node, frame.message());
+
+            if (link == null) {
+                process.prepareSend(to, frame).run();
+            } else {
+                link.send(to, frame);
+            }
+        }
+    }
+
+    @Override
+    public int frameVersion(NodeId peer) {
+        return node.runsOldRelease() || cluster.node(peer).runsOldRelease()
+                ? FrameCodec.MEMBERSHIP_VERSION - 1
+                : FrameCodec.VERSION_MAX;
+    }
+
+    @Override
+    public boolean isReachable(NodeId peer) {
+        return cluster.network().reaches(transport, peer);
+    }
+
+    @Override
+    public Set<NodeId> backloggedPeers() {
+        if (link != null) {
+            return link.backloggedPeers();
+        }
+        return node.runsOldRelease() ? Set.of() : cluster.network().backloggedSenders(node);
+    }
+
+    @Override
+    public Map<NodeId, Duration> congestedPeers() {
+        if (link != null) {
+            return link.congestedPeers();
+        }
+        return node.runsOldRelease() ? Map.of() : cluster.network().congestedPeers(transport);
+    }
+
+    @Override
+    public PeerPorts peers() {
+        return peers;
+    }
+
+    @Override
+    public void setPeers(List<Peer> members) {
+        cluster.network().connections().setPeers(transport, members);
+    }
+
+    @Override
+    public void onNotice(Notice notice) {
+        if (notice instanceof Notice.LeaderChanged changed) {
+            cluster.recorder()
+                    .record(new TraceEvent.LeaderChanged(
+                            cluster.nowMicros(), node.id(), changed.leader(), changed.leadsHere()));
+        } else if (notice instanceof Notice.CommandsRefused refused) {
+            process.onCommandsRefused(refused);
+        }
+    }
+
+    @Override
+    public void onDiverged(Divergence divergence) {
+        if (!cluster.conditions().hasWrongResults()) {
+            process.fail(divergence.toString(), false); // no other fault excuses replicas that differ
+        }
+    }
+
+    @Override
+    public void mustStop(String reason) {
+        process.fail(reason, node.hasCauseToStop());
+    }
+}

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Single-decree Paxos: the rules of {@code protocol} for one value, without a log, a leader or a clock. Each role is an
+ * immutable record, and a step returns the next record with its effects.
+ * <pre>
+ *   propose, read, a message                      Step(next, effects)
+ *        │                                                    ▲
+ *        ▼                                                    │    Effects
+ *   WriteOnceRegister ──▶ Member ┬── Proposer   which value?  │    ├── writes           forced in this order
+ *     (the only                  ├── Acceptor   promise, vote │    ├── sendNow          depends on no unforced write
+ *      mutable object)           └── Learner    chosen yet?   │    └── sendAfterWrites  reveals a promise or a vote
+ *                                     └───────────────────────┘
+ * </pre>
+ *
+ * <p>Read in this order: {@link io.paxos.internal.simulation.synod.SynodMessage},
+ * {@link io.paxos.internal.simulation.synod.Acceptor}, {@link io.paxos.internal.simulation.synod.Proposer},
+ * {@link io.paxos.internal.simulation.synod.Learner}, {@link io.paxos.internal.simulation.synod.Member}. The model
+ * checker in {@code simulation.explore} explores all interleavings of small configurations.
+ * {@link io.paxos.internal.simulation.synod.FastMember} adds Fast Paxos to these roles.
+ *
+ * <p>What must never happen here: using a clock, thread, file, socket, logger, global randomness or hash order. This
+ * package is an introduction to the protocol, so it must also stay easy to read.
+ */
+@NullMarked
+package io.paxos.internal.simulation.synod;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.simulation.world;
+
+import java.util.SplittableRandom;
+
+/** The current behavior of the network and of all disks. Faults change it, and {@link #clear} resets it. */
+public final class EnvironmentConditions {
+
+    int lossPerMille;
+    int duplicatePerMille;
+    int replayPerMille;
+    int damagedPiecesPerMille;
+    boolean reorders;
+
+    /** Whether nodes sometimes crash while they install a snapshot into a store. */
+    private boolean crashesInInstalls;
+
+    /** Whether a state machine computes a wrong result on purpose, so that members may differ. */
+    private boolean hasWrongResults;
+
+    /** The bandwidth of each link; 0 means unlimited. */
+    long bytesPerMilli;
+
+    long linkQueueBytesMax;
+    /** The time that a frame now spends in a queue that all links share. */
+    private long sharedQueueMicros;
+
+    /** The delay that the transports report for congested links; 0 means no congestion. */
+    long congestionMillis;
+
+    private long delayMicrosMin = 100;
+    private long delayMicrosMax = 1_000;
+
+    /** Frames per thousand that get an extra delay of up to {@link #stragglerMicros}. */
+    private int stragglersPerMille;
+
+    private long stragglerMicros;
+
+    private long forceMicrosMin = 50;
+    private long forceMicrosMax = 1_000;
+    private long applyMicrosMax = 200;
+
+    public void setLoss(int perMille) {
+        lossPerMille = perMille;
+    }
+
+    public void setDuplication(int perMille) {
+        duplicatePerMille = perMille;
+    }
+
+    public void setReplay(int perMille) {
+        replayPerMille = perMille;
+    }
+
+    public void setDamagedPieces(int perMille) {
+        damagedPiecesPerMille = perMille;
+    }
+
+    public void setReordering(boolean isOn) {
+        reorders = isOn;
+    }
+
+    public void setBandwidth(long bytesPerMilli, long queueBytesMax) {
+        this.bytesPerMilli = bytesPerMilli;
+        linkQueueBytesMax = queueBytesMax;
+    }
+
+    public void setSharedQueue(long micros) {
+        sharedQueueMicros = micros;
+    }
+
+    public void setCongestion(long millis) {
+        congestionMillis = millis;
+    }
+
+    public void setDelay(long microsMin, long microsMax) {
+        delayMicrosMin = microsMin;
+        delayMicrosMax = microsMax;
+    }
+
+    public void setStragglers(int perMille, long microsMax) {
+        stragglersPerMille = perMille;
+        stragglerMicros = microsMax;
+    }
+
+    public void setForceMax(long micros) {
+        forceMicrosMax = micros;
+    }
+
+    public void setApplyMax(long micros) {
+        applyMicrosMax = micros;
+    }
+
+    public void setCrashesInInstalls(boolean isOn) {
+        crashesInInstalls = isOn;
+    }
+
+    public boolean crashesInInstalls() {
+        return crashesInInstalls;
+    }
+
+    public void allowWrongResults() {
+        hasWrongResults = true;
+    }
+
+    public boolean hasWrongResults() {
+        return hasWrongResults;
+    }
+
+    public long forceMicrosMax() {
+        return forceMicrosMax;
+    }
+
+    /** Draws the duration of a force. */
+    public long forceMicros(SplittableRandom random) {
+        return random.nextLong(forceMicrosMin, forceMicrosMax + 1);
+    }
+
+    /** Draws the time that a state machine takes for a batch. */
+    public long applyMicros(SplittableRandom random) {
+        return random.nextLong(1, applyMicrosMax + 1);
+    }
+
+    /** Draws the delay of a frame. */
+    long delayMicros(SplittableRandom random) {
+        long delay = random.nextLong(delayMicrosMin, delayMicrosMax + 1);
+        if (stragglersPerMille > 0 && random.nextInt(1000) < stragglersPerMille) {
+            delay += random.nextLong(stragglerMicros);
+        }
+        return delay + sharedQueueMicros;
+    }
+
+    /** Makes the network and the disks healthy. */
+    public void clear() {
+        lossPerMille = 0;
+        duplicatePerMille = 0;
+        replayPerMille = 0;
+        damagedPiecesPerMille = 0;
+        reorders = false;
+        crashesInInstalls = false;
+        bytesPerMilli = 0;
+        sharedQueueMicros = 0;
+        congestionMillis = 0;
+        stragglersPerMille = 0;
+        delayMicrosMin = Math.min(delayMicrosMin, 1_000);
+        delayMicrosMax = Math.min(delayMicrosMax, 5_000);
+        forceMicrosMin = Math.min(forceMicrosMin, 1_000);
+        forceMicrosMax = Math.min(forceMicrosMax, 5_000);
+        applyMicrosMax = Math.min(applyMicrosMax, 1_000);
+    }
+}

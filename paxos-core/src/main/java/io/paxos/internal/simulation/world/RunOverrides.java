@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.simulation.world;
+
+import io.paxos.model.QuorumSystem;
+import io.paxos.simulation.SimulationOptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fixed values for settings that {@link RunConfig} otherwise picks at random.
+ *
+ * @param quorums the quorums of the first membership, or null for random ones
+ * @param exactTiming whether the timings of the {@link SimulationOptions} apply as given, without a random factor
+ * @param nodeDefaults if true, nodes use the production default limits, and the run has no learners and no leases
+ * @param hosts whether the run has hosts with several groups, instead of one log
+ * @param splits whether those groups split
+ * @param exchange whether they also exchange messages and transactions
+ * @param commitTime whether the nodes have a time of day, and give it to their entries
+ */
+public record RunOverrides(
+        @Nullable QuorumSystem quorums,
+        boolean exactTiming,
+        boolean nodeDefaults,
+        boolean hosts,
+        boolean splits,
+        boolean exchange,
+        boolean commitTime) {
+
+    public static final RunOverrides NONE = new RunOverrides(null, false, false, false);
+
+    public RunOverrides(@Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults, boolean hosts) {
+        this(quorums, exactTiming, nodeDefaults, hosts, false, false, false);
+    }
+
+    public RunOverrides with(@Nullable QuorumSystem otherQuorums, boolean isExact) {
+        return new RunOverrides(otherQuorums, isExact, nodeDefaults, hosts, splits, exchange, commitTime);
+    }
+
+    public RunOverrides withCommitTime() {
+        return new RunOverrides(quorums, exactTiming, nodeDefaults, hosts, splits, exchange, true);
+    }
+}

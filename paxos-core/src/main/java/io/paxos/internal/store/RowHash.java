@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.store;
+
+/**
+ * Hashes the values of one row. A store's digest is the sum of these hashes, so each write can update it.
+ *
+ * <p>Stores keep their digests on disk, and members compare them. So the function must never change.
+ */
+public final class RowHash {
+    private long state = 0x9e3779b97f4a7c15L;
+
+    /** Adds a number with the finalizer of SplitMix64. */
+    public RowHash add(long number) {
+        long mixed = (state ^ number) + 0x9e3779b97f4a7c15L;
+        mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
+        mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
+        state = mixed ^ (mixed >>> 31);
+        return this;
+    }
+
+    /** Adds the length, and then the bytes as big-endian numbers of up to eight bytes. */
+    public RowHash add(byte[] bytes) {
+        add(bytes.length);
+        for (int start = 0; start < bytes.length; start += Long.BYTES) {
+            long word = 0;
+            for (int i = start; i < Math.min(bytes.length, start + Long.BYTES); i++) {
+                word = (word << 8) | (bytes[i] & 0xff);
+            }
+            add(word);
+        }
+        return this;
+    }
+
+    public long value() {
+        return state;
+    }
+}

@@ -1,9 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/**
- * Rows, transactions and copies in RocksDB, for {@code RocksStateMachine} and the key-value server. Each of them
- * defines its own rows. No other package may use {@code org.rocksdb}.
- */
-@NullMarked
-package io.paxos.rocksdb.engine;
-
-import org.jspecify.annotations.NullMarked;

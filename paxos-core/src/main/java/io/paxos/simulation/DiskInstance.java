@@ -1,5 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package io.paxos.simulation;
-
-/** One state machine on disk, for a check that opens, commits and closes the store itself. */
-record DiskInstance(GuardedMachine machine, GuardedStore store) {}

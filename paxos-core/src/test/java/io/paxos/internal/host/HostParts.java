@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host;
+
+import io.paxos.internal.base.jvm.Pass;
+import io.paxos.internal.host.agent.AgentSettings;
+import io.paxos.internal.host.agent.HostAgent;
+import io.paxos.internal.host.agent.HostIdentity;
+import io.paxos.internal.host.agent.HostPorts;
+import io.paxos.internal.host.agent.HostStorage;
+import io.paxos.internal.host.agent.ReplicaDirectories;
+import io.paxos.internal.host.link.HostBeats;
+import io.paxos.internal.host.link.HostLinks;
+import io.paxos.internal.host.link.HostTicks;
+import io.paxos.internal.host.link.TickGate;
+import io.paxos.internal.node.time.NodeTime;
+import io.paxos.internal.node.work.NodeEnvironment;
+import io.paxos.internal.node.work.NodeLoad;
+import io.paxos.internal.node.work.NodeTicks;
+import io.paxos.internal.node.work.SharedLimits;
+import io.paxos.internal.protocol.Timing;
+import io.paxos.journal.JournalOptions;
+import io.paxos.model.NodeId;
+import io.paxos.storage.Storage;
+import io.paxos.transport.InProcessNetwork;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/** The parts of a {@link HostCore}, for tests of the threads and queues around them. */
+public final class HostParts {
+    private static final Timing TIMING = new Timing(10, 60, 90, 20);
+
+    public final HostLinks links =
+            new HostLinks(new InProcessNetwork().transport(new NodeId(1)), Pass::ofCurrentThread, System::nanoTime);
+    final HostLimits limits = new HostLimits(300, new WritePermits(1, () -> 0));
+    public final HostTicks ticks = new HostTicks(
+            TIMING, HostSettings.Crowding.DEFAULT, links, limits, new HostBeats(TIMING, links.placementTransport(), 1));
+
+    /** A load that a test sets. */
+    public static final class Load implements NodeLoad {
+        public long valueBytes;
+        public long commandBytes;
+        public BooleanSupplier hasInputs = () -> false;
+
+        @Override
+        public long valueBytes() {
+            return valueBytes;
+        }
+
+        @Override
+        public long commandBytes() {
+            return commandBytes;
+        }
+
+        @Override
+        public boolean hasInputs() {
+            return hasInputs.getAsBoolean();
+        }
+    }
+
+    public NodeEnvironment newReplica(Load load) {
+        TickGate gate = new TickGate(ticks, ticks.newPresence(1, List::of));
+        SharedLimits share = limits.newShare(gate);
+        share.join(load);
+        return new NodeEnvironment("n1/g1", false, "", 1, gate, share, NodeTime.off());
+    }
+
+    public static void sleepFor(NodeTicks ofReplica, long millis, Load load) {
+        ((TickGate) ofReplica).close(millis, true, load);
+    }
+
+    public static HostAgent newAgent(
+            HostIdentity identity, Storage root, HostStorage storage, HostPorts ports, RandomGenerator random)
+            throws IOException {
+        var directories = new ReplicaDirectories(storage, newJournals(storage), identity.cluster(), identity.node());
+        return new HostAgent(new AgentSettings(null, 100, 1, 100), identity, root, directories, ports, random);
+    }
+
+    public static HostJournals newJournals(HostStorage storage) throws IOException {
+        return new HostJournals(storage, JournalOptions.DEFAULT, HostLogSettlement.openWithoutWriter(storage));
+    }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host.agent;
+
+import io.paxos.internal.node.driver.member.MemberReleases;
+import io.paxos.internal.node.driver.member.MembersView;
+import io.paxos.internal.protocol.MemberProgress;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import java.util.List;
+import java.util.Map;
+
+/** Creates the view of a leader, which is the first voter. The members that answer have caught up. */
+final class LeaderViews {
+    private LeaderViews() {}
+
+    static LeaderView of(Membership membership, List<NodeId> answering, List<NodeId> wipedVoters) {
+        var members = new MembersView(
+                MembershipHistory.founded(membership),
+                Map.of(),
+                answering.stream().map(node -> new MemberProgress(node, 9, 0)).toList(),
+                Map.of(),
+                wipedVoters,
+                MemberReleases.NONE,
+                List.of());
+        return new LeaderView(HolderStatuses.of(membership.voters().get(0), false), members, answering::contains, 100);
+    }
+}

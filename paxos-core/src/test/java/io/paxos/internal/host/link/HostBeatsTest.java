@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host.link;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.internal.protocol.HostView;
+import io.paxos.internal.protocol.Timing;
+import io.paxos.message.Claim;
+import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
+import io.paxos.model.Ballot;
+import io.paxos.model.Incarnation;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Introduction;
+import io.paxos.transport.Transport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Host D leads a sleeping group. The replica on host A has missed the change that made D a voter. */
+class HostBeatsTest {
+
+    private static final NodeId A = new NodeId(1);
+    private static final NodeId B = new NodeId(2);
+    private static final NodeId D = new NodeId(4);
+    private static final int GROUP = 7;
+    private static final Incarnation OF_A = new Incarnation(11);
+    private static final Claim ACTIVE = new Claim(Claim.State.ACTIVE, OF_A, Ballot.NONE, 0);
+    private static final Claim NOTICE = new Claim(Claim.State.SUSPENDED, OF_A, Ballot.NONE, 0);
+
+    private final HostBeats a = new HostBeats(Timing.DEFAULT, new Connected(), 1);
+    private final HostBeats d = new HostBeats(Timing.DEFAULT, new Connected(), 2);
+    private Map<NodeId, Duration> congested = Map.of();
+    private long nowMillis;
+
+    /** The test carries the beats itself. */
+    private final class Connected implements Transport {
+        @Override
+        public Map<NodeId, Duration> congestedPeers() {
+            return congested;
+        }
+
+        @Override
+        public void start(Introduction self, Receiver receiver) {}
+
+        @Override
+        public void send(NodeId to, Frame frame) {}
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public boolean isReachable(NodeId node) {
+            return true;
+        }
+
+        @Override
+        public int frameVersion(NodeId peer) {
+            return FrameCodec.VERSION_MAX;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    HostBeatsTest() {
+        claimOnD(Claim.State.IDLE);
+    }
+
+    private void claimOnD(Claim.State state) {
+        d.publish(GROUP, new Claim(state, new Incarnation(44), Ballot.NONE, 0), List.of(A), () -> {});
+    }
+
+    private void startOnA(NodeId knownVoter) {
+        a.publish(GROUP, ACTIVE, List.of(knownVoter), () -> {});
+        a.setRunning(GROUP, OF_A);
+    }
+
+    /** Exchanges beats for a second, and returns A's claim as D sees it. */
+    private Claim settledClaimOfA() {
+        for (long end = nowMillis + 1_000; nowMillis < end; nowMillis += 10) {
+            a.poll(nowMillis, HostView.Load.LIGHT).stream()
+                    .filter(each -> each.to().equals(D))
+                    .forEach(each -> d.receive(A, 1, each.beat()));
+            d.poll(nowMillis, HostView.Load.LIGHT).forEach(each -> a.receive(D, 1, each.beat()));
+        }
+        return d.view(GROUP, List.of(A), List.of()).claims().getOrDefault(A, Claim.NONE);
+    }
+
+    @Test
+    void voterThatMissedAChangeReachesTheSleepingLeader() {
+        assertEquals(Claim.NONE, settledClaimOfA());
+        startOnA(B);
+        assertEquals(NOTICE, settledClaimOfA());
+
+        a.publish(GROUP, ACTIVE, List.of(D), () -> {});
+        claimOnD(Claim.State.ACTIVE);
+        assertEquals(ACTIVE, settledClaimOfA());
+    }
+
+    @Test
+    void learnerThatMissedItsPromotionReachesTheSleepingLeader() {
+        a.setRunning(GROUP, OF_A);
+        assertEquals(NOTICE, settledClaimOfA());
+    }
+
+    @Test
+    void noticeEndsWithTheIdleClaimAndWithTheReplica() {
+        startOnA(B);
+        assertEquals(NOTICE, settledClaimOfA());
+        claimOnD(Claim.State.ACTIVE);
+        assertEquals(Claim.NONE, settledClaimOfA());
+        claimOnD(Claim.State.IDLE);
+        assertEquals(NOTICE, settledClaimOfA());
+        a.setRunning(GROUP, null);
+        assertEquals(Claim.NONE, settledClaimOfA());
+    }
+
+    @Test
+    void claimsOutlastASilenceForTheDelayOfACongestedLink() {
+        startOnA(D);
+        settledClaimOfA();
+        congested = Map.of(A, Duration.ofSeconds(2));
+        d.poll(nowMillis + 1_800, HostView.Load.LIGHT);
+        assertEquals(Map.of(A, ACTIVE), d.view(GROUP, List.of(A), List.of()).claims());
+        d.poll(nowMillis + 2_000, HostView.Load.LIGHT);
+        assertEquals(Map.of(), d.view(GROUP, List.of(A), List.of()).claims());
+    }
+
+    @Test
+    void knownVoterGetsTheClaimAndNoNotice() {
+        startOnA(D);
+        assertEquals(ACTIVE, settledClaimOfA());
+    }
+}

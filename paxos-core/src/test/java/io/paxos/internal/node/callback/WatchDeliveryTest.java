@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.callback;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WatchDeliveryTest {
+
+    @Test
+    void anAnswerThatEqualsThePreviousOneIsDropped() {
+        List<String> delivered = new ArrayList<>();
+        var delivery = new WatchDelivery<String>(answer -> answer.getBytes(UTF_8), delivered::add, () -> {});
+
+        for (String answer : List.of("a", "a", "b", "b", "a")) {
+            assertTrue(delivery.offer(answer));
+            delivery.deliver();
+        }
+
+        assertEquals(List.of("a", "b", "a"), delivered);
+    }
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.message.Frame;
+import io.paxos.message.Message;
+import io.paxos.message.MessageTable;
+import io.paxos.model.Ballot;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipCommands;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.model.QuorumSystem;
+import io.paxos.model.SlotRange;
+import io.paxos.model.Value;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FrameFilterTest {
+
+    private static final MemberId A = member(1);
+    private static final MemberId OUTDATED = member(4);
+    private static final MemberId WIPED = new MemberId(A.node(), new Incarnation(77));
+    private static final Ballot BALLOT = new Ballot(7, A);
+    private static final SlotRange SLOT = new SlotRange(1, 1);
+    private static final Founding FOUNDING = new Founding(
+            new FoundingId(1, 2),
+            new Membership(1, List.of(A, member(2)), List.of(OUTDATED.node()), new QuorumSystem.Majority(), 64));
+
+    private final FrameFilter filter = new FrameFilter(new NodeId(2), peer -> !peer.equals(OUTDATED.node()));
+
+    private static MemberId member(int number) {
+        return new MemberId(new NodeId(number), new Incarnation(number));
+    }
+
+    private boolean admits(MemberId from, Message message) {
+        return admits(from, message, false);
+    }
+
+    private boolean admits(MemberId from, Message message, boolean journalBehind) {
+        return filter.admits(new Frame(FOUNDING.id(), 0, from, 1, message), FOUNDING, journalBehind, false);
+    }
+
+    @Test
+    void versionWithoutMembershipChangesCannotLeadFromFeatureLevelOne() {
+        List<Message> attempts = List.of(new Message.Canvass(5, 0), new Message.Prepare(BALLOT, 5, 1));
+        attempts.forEach(each -> assertTrue(admits(OUTDATED, each)));
+        raiseFeatureLevel();
+        attempts.forEach(each -> assertFalse(admits(OUTDATED, each)));
+        assertTrue(admits(OUTDATED, new Message.CatchUpRequest(5, SLOT, 0)));
+        assertEquals(2, filter.dropped().get(DropReason.NO_VOTE));
+    }
+
+    @Test
+    void bootsOfDirectoriesOutsideTheMembershipAreForgotten() {
+        admits(A, new Message.Learned(3));
+        admits(WIPED, new Message.Learned(3));
+        raiseFeatureLevel();
+        assertEquals(1, filter.bootOf(A));
+        assertEquals(0, filter.bootOf(WIPED));
+    }
+
+    private void raiseFeatureLevel() {
+        filter.onHistory(MembershipHistory.founded(FOUNDING.membership()).after(1, MembershipCommands.featureLevel(1)));
+    }
+
+    @Test
+    void chosenValuesAreDroppedWhileTheJournalLags() {
+        Message values = new Message.ChosenValues(List.of(new Proposal(1, BALLOT, Value.of(new byte[] {1}))), 1);
+        assertTrue(admits(A, values));
+        assertFalse(admits(A, values, true));
+        assertEquals(1, filter.dropped().get(DropReason.JOURNAL_BEHIND));
+    }
+
+    @Test
+    void newestCatchUpPageIsDeferredWhileTheJournalLags() {
+        Message newest = new Message.CatchUpPage(6, 1, List.of(), 0, 1);
+        assertFalse(admits(A, new Message.CatchUpPage(5, 1, List.of(), 0, 1), true));
+        assertEquals(0, filter.dropped().get(DropReason.JOURNAL_BEHIND));
+        assertFalse(admits(A, newest, true));
+        assertEquals(1, filter.dropped().get(DropReason.JOURNAL_BEHIND));
+        assertEquals(newest, filter.takeDeferredPage().message());
+        assertNull(filter.takeDeferredPage());
+    }
+
+    @Test
+    void everyMessageIsClassifiedByItsAllowedSenders() {
+        raiseFeatureLevel();
+        MessageTable.assertClassified(this::allowedSenders, """
+                any node: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal
+                any node: FollowRequest FollowAnswer Admission
+                cluster: StateHashes AppliedDigest CatchUpRequest SnapshotRequest Forward ReadPointRequest
+                cluster: Learned CatchUpPage SnapshotPiece CanvassReply Promise Accepted Rejected HeartbeatAck
+                cluster: ChosenNotice LeadershipOffer ChosenValues ReadRound ReadRoundAnswer ReadPointAnswer
+                cluster: LeaseSurrender ForwardRefused ClientRefused Remembered
+                cluster: Receiving Addresses MemberState ProgressRequest DurableProgress ChangeRequest ChangeAnswer
+                cluster: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState
+                upgraded: Canvass Prepare Accept Heartbeat
+                """);
+    }
+
+    private String allowedSenders(Message message) {
+        assertTrue(admits(A, message), message::toString);
+        if (filter.admits(new Frame(FoundingId.NONE, 0, member(9), 1, message), FOUNDING, false, false)) {
+            return "any node";
+        }
+        assertTrue(admits(WIPED, message), message::toString);
+        return admits(OUTDATED, message) ? "cluster" : "upgraded";
+    }
+
+    @Test
+    void everyMessageIsClassifiedByItsNeedForTheDisk() {
+        MessageTable.assertClassified(this::diskThatDrops, """
+                slow or full: Accept CatchUpPage ChosenValues
+                full: Prepare
+                none: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal FollowRequest
+                none: FollowAnswer Canvass CanvassReply Promise Accepted Rejected Heartbeat HeartbeatAck ChosenNotice
+                none: LeadershipOffer CatchUpRequest SnapshotRequest SnapshotPiece Learned ReadRound ReadRoundAnswer
+                none: ReadPointRequest ReadPointAnswer LeaseSurrender Forward ForwardRefused ClientRefused
+                none: AppliedDigest StateHashes Remembered
+                none: Receiving Addresses MemberState Admission ProgressRequest DurableProgress ChangeRequest \
+                ChangeAnswer
+                none: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState
+                """);
+    }
+
+    private String diskThatDrops(Message message) {
+        boolean slow = !admits(A, message, true);
+        boolean full = !filter.admits(new Frame(FOUNDING.id(), 0, A, 1, message), FOUNDING, false, true);
+        return (slow ? "slow or " : "") + (full ? "full" : "none");
+    }
+
+    @Test
+    void onlyALoneFounderWithoutChangesYieldsToAnotherFounding() {
+        Founding alone = new Founding(
+                new FoundingId(3, 4),
+                new Membership(1, List.of(member(2)), List.of(), new QuorumSystem.Majority(), 64));
+        Message canvass = new Message.Canvass(5, 0);
+        Frame foreign = new Frame(new FoundingId(5, 6), 0, A, 1, canvass);
+        assertTrue(filter.revealsSecondFounding(foreign, alone));
+        assertFalse(filter.revealsSecondFounding(foreign, FOUNDING));
+        assertFalse(filter.revealsSecondFounding(new Frame(alone.id(), 0, A, 1, canvass), alone));
+        assertFalse(
+                filter.revealsSecondFounding(new Frame(foreign.founding(), 0, A, 1, new Message.Learned(3)), alone));
+        raiseFeatureLevel();
+        assertFalse(filter.revealsSecondFounding(foreign, alone));
+    }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.paxos.internal.node.apply.InstallResult;
+import io.paxos.internal.node.apply.NodeProcesses;
+import io.paxos.internal.node.apply.RestorePoint;
+import io.paxos.model.Proposal;
+import io.paxos.model.SlotRange;
+import io.paxos.model.SnapshotId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Hazard R1: a snapshot is installed while a journal read for the state machine is in progress. */
+class InstallWhileReadingTest {
+
+    private final ApplyFeed feed = new ApplyFeed(0, 40, 1_000, 1_000, 10);
+
+    /** The obsolete page is discarded, so a feed that waited for it would stall indefinitely. */
+    @Test
+    void feedDoesNotWaitForAnObsoletePage() {
+        assertNotNull(feed.nextRead(1, 0));
+        feed.suspend();
+        assertNull(feed.nextRead(2, 0));
+
+        feed.onSnapshotInstalled(30);
+        JournalRead next = feed.nextRead(2, 0);
+        assertNotNull(next);
+        assertEquals(new SlotRange(31, 40), next.slots());
+    }
+
+    @Test
+    void feedPausesWhileASnapshotIsInstalled() {
+        feed.suspend();
+        assertNull(feed.nextRead(1, 0));
+        feed.resume();
+        assertNotNull(feed.nextRead(1, 0));
+    }
+
+    @Test
+    void aPageThatComesAfterTheInstallIsDropped() {
+        TurnedCluster cluster = new TurnedCluster(3);
+        cluster.settle().submit("x", 5_000);
+        cluster.run(1_000);
+        TurnedNode again = cluster.restart(1, 2);
+        again.driver.beginIteration(cluster.nowMillis, false);
+        again.driver.endIteration();
+        JournalRead read = again.held().logReads.get(0);
+        List<Proposal> page = again.log.readChosen(read.slots(), read.bytesMax());
+
+        again.driver.beginIteration(cluster.nowMillis + 10, false);
+        RestorePoint restored = new RestorePoint(50, 7, 100);
+        again.driver
+                .snapshots()
+                .onInstallFinished(new InstallResult(
+                        new SnapshotId(50, 100, 1),
+                        false,
+                        restored,
+                        1,
+                        List.of(),
+                        Long.MAX_VALUE,
+                        false,
+                        NodeProcesses.UNKNOWN));
+        again.driver.onChosenRead(read, page);
+        again.driver.endIteration();
+
+        assertEquals(1, page.get(0).slot());
+        assertEquals(50, again.driver.status().applied());
+        assertEquals(0, again.unappliedSlots());
+    }
+}

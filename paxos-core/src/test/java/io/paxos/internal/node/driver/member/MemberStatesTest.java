@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.PeerPorts;
+import io.paxos.internal.node.driver.TurnedCluster;
+import io.paxos.internal.node.driver.TurnedNode;
+import io.paxos.internal.node.driver.state.Divergence;
+import io.paxos.internal.protocol.Notice;
+import io.paxos.internal.protocol.Timing;
+import io.paxos.message.Frame;
+import io.paxos.message.Message;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberAddress;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class MemberStatesTest {
+
+    private static final NodeId SELF = new NodeId(1);
+    private static final MemberId N2 = new MemberId(new NodeId(2), new Incarnation(2));
+    private static final List<NodeId> OTHERS = List.of(N2.node());
+
+    private final List<NodeId> asked = new ArrayList<>();
+    private long connectedBoot = 1;
+
+    private final class Ports implements DriverPorts, PeerPorts {
+        @Override
+        public PeerPorts peers() {
+            return this;
+        }
+
+        @Override
+        public Optional<MemberAddress> connectionTo(NodeId peer) {
+            return Optional.of(new MemberAddress(N2, connectedBoot, ""));
+        }
+
+        @Override
+        public void send(NodeId to, Frame frame) {}
+
+        @Override
+        public void onNotice(Notice notice) {}
+
+        @Override
+        public void onDiverged(Divergence divergence) {}
+
+        @Override
+        public void mustStop(String reason) {}
+    }
+
+    /** After a rollback of the library, the member sends no report that could replace the old one. */
+    @Test
+    void aReleaseIsKnownOnlyForTheProcessThatReportedIt() {
+        MemberStates states = new MemberStates(
+                SELF,
+                3,
+                wantsReply -> new Message.MemberState(3, 0, true, wantsReply),
+                new Ports(),
+                (to, message) -> asked.add(to),
+                releases -> {},
+                Timing.DEFAULT);
+        states.setFullMembers(OTHERS);
+        states.onReport(new MemberStates.Report(N2, 1, new Message.MemberState(2, 0, true, false), 0), OTHERS);
+        states.poll(OTHERS, node -> false, 0);
+        assertEquals(new MemberReleases(Map.of(SELF, 3, N2.node(), 2), List.of(), 2, false), states.releases());
+        assertEquals(List.of(), asked);
+
+        connectedBoot = 2;
+        states.poll(OTHERS, node -> false, 1_000);
+
+        assertEquals(new MemberReleases(Map.of(SELF, 3), OTHERS, 2, false), states.releases());
+        assertEquals(OTHERS, asked);
+    }
+
+    @Test
+    void theFirstFrameOfANewProcessDiscardsTheReleaseOfTheOldOne() {
+        TurnedCluster cluster = new TurnedCluster(3);
+        TurnedNode leader = cluster.settle();
+        NodeId restarted = cluster.followers().get(0).self.node();
+        cluster.run(1_000);
+        assertEquals(3, releasesAt(leader).size());
+
+        cluster.lost = sent -> sent.frame().message() instanceof Message.MemberState;
+        cluster.restart(restarted.number(), 2);
+        cluster.run(1_000);
+        assertEquals(2, releasesAt(leader).size());
+        assertFalse(releasesAt(leader).containsKey(restarted));
+    }
+
+    private static Map<NodeId, Integer> releasesAt(TurnedNode node) {
+        return node.driver.status().cluster().members().releases().byNode();
+    }
+}

@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.internal.node.driver.TurnedCluster;
+import io.paxos.internal.node.driver.TurnedNode;
+import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.message.Frame;
+import io.paxos.message.Message.DurableProgress;
+import io.paxos.model.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A lagging learner gets its vote although the clients keep every state machine busy. */
+class SaturatedPromotionTest {
+    private static final long TIMEOUT_MILLIS = TurnedCluster.TIMING.electionTimeoutMaxMillis();
+    private static final long PERIOD_MILLIS = CatchUpBrake.PERIOD_TIMEOUTS * TIMEOUT_MILLIS;
+    private static final long ENGAGING_MILLIS = PERIOD_MILLIS + 2 * TIMEOUT_MILLIS;
+    private static final long APPLY_MILLIS = 40;
+    private static final long PATIENCE_MILLIS = 600_000;
+    private static final NodeId N4 = new NodeId(4);
+
+    private final TurnedCluster cluster = new TurnedCluster(
+            3, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000), 16);
+    private final TurnedNode leader = cluster.settle();
+    private final TurnedNode learner = cluster.join(4);
+    private final List<List<CommandOutcome>> inFlight = new ArrayList<>();
+    private int inFlightMax = 8;
+
+    @BeforeEach
+    void letTheLearnerFallBehind() {
+        List<ChangeOutcome> outcomes = new ArrayList<>();
+        leader.driver.changeMembership(MembershipEdits.basedOn(1).addLearner(N4, "d:1"), 5_000, outcomes::add);
+        cluster.runUntil("the learner is added", () -> !outcomes.isEmpty());
+        cluster.run(TIMEOUT_MILLIS);
+        cluster.nodes.forEach(node -> node.applyMillis = APPLY_MILLIS);
+        learner.applyStuck = true;
+        var unusedShare = runLoad(PERIOD_MILLIS);
+        learner.applyStuck = false;
+    }
+
+    /** Returns the share of the time in which the leader's state machine was busy. */
+    private double runLoad(long millis) {
+        int earlierEntries = leader.entries.size();
+        for (long end = cluster.nowMillis + millis; cluster.nowMillis < end; ) {
+            inFlight.removeIf(outcomes -> !outcomes.isEmpty());
+            if (inFlight.size() < inFlightMax) {
+                inFlight.add(leader.submit("x", PATIENCE_MILLIS));
+            }
+            cluster.tick();
+        }
+        return (double) (leader.entries.size() - earlierEntries) * APPLY_MILLIS / millis;
+    }
+
+    private void assertFullSpeed(long millis) {
+        assertEquals(1, runLoad(millis), 0.05);
+    }
+
+    private void requestPromotion(TurnedNode through, long timeoutMillis) {
+        through.driver.changeMembership(MembershipEdits.basedOn(2).promote(N4), timeoutMillis, outcome -> {});
+    }
+
+    private void engageBrake(long requestTimeoutMillis) {
+        requestPromotion(leader, requestTimeoutMillis);
+        var unusedShare = runLoad(ENGAGING_MILLIS);
+    }
+
+    /** The learner reports a snapshot transfer for one period, and then applies nothing while it restores. */
+    private void imitateTransfer() {
+        for (long end = cluster.nowMillis + PERIOD_MILLIS; cluster.nowMillis < end; ) {
+            learner.applyStuck = end - cluster.nowMillis < PERIOD_MILLIS / 2; // It first applies its old log.
+            var unusedShare = runLoad(TurnedCluster.TICK_MILLIS);
+            List<Frame> frames = leader.inbox.stream().map(this::withTransfer).toList();
+            leader.inbox.clear();
+            leader.inbox.addAll(frames);
+        }
+        var unusedRestore = runLoad(PERIOD_MILLIS);
+        learner.applyStuck = false;
+    }
+
+    private Frame withTransfer(Frame frame) {
+        if (frame.sender().equals(learner.self) && frame.message() instanceof DurableProgress real) {
+            var fetching = new DurableProgress(real.knownChosen(), real.featureLevel(), real.promised(), 0, 1 << 30);
+            return new Frame(frame.founding(), frame.group(), frame.sender(), frame.boot(), fetching);
+        }
+        return frame;
+    }
+
+    private boolean isPromoted() {
+        return leader.driver.status().cluster().membership().isVoter(learner.self);
+    }
+
+    private void runUntilPromoted() {
+        runUntilPromoted(20);
+    }
+
+    private void runUntilPromoted(int periodsMax) {
+        for (long end = cluster.nowMillis + periodsMax * PERIOD_MILLIS; !isPromoted(); ) {
+            assertTrue(cluster.nowMillis < end, "the learner has no vote");
+            var unusedShare = runLoad(TurnedCluster.TICK_MILLIS);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 40, true", "8, 40, false", "8, 50, true", "60, 40, true"})
+    void learnerThatDoesNotGainGetsItsVote(int commandsInFlight, long learnerApplyMillis, boolean throughLeader) {
+        inFlightMax = commandsInFlight;
+        learner.applyMillis = learnerApplyMillis;
+        requestPromotion(throughLeader ? leader : cluster.followers().get(0), PATIENCE_MILLIS);
+
+        runUntilPromoted();
+
+        int lag = leader.entries.size() - learner.entries.size();
+        long lagMax = commandsInFlight + 2 * TIMEOUT_MILLIS / APPLY_MILLIS;
+        assertTrue(lag <= lagMax, "the new voter is " + lag + " commands behind");
+    }
+
+    /** Other groups saturate the learner's host, but not the leader's. */
+    @ParameterizedTest
+    @CsvSource({"1, 70", "1, 100", "4, 80", "8, 80", "8, 100", "8, 140"})
+    void learnerThatNeedsLessThanHalfTheLoadGetsItsVote(int commandsInFlight, long learnerApplyMillis) {
+        inFlightMax = commandsInFlight;
+        learner.applyMillis = learnerApplyMillis;
+        requestPromotion(leader, PATIENCE_MILLIS);
+
+        runUntilPromoted(40);
+
+        var unusedShare = runLoad(TIMEOUT_MILLIS);
+        inFlightMax = 8;
+        assertFullSpeed(PERIOD_MILLIS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60, 60", "90, 60", "30, 100"})
+    void slowerLearnerGetsItsVoteAlthoughClientsQueueSecondsOfWork(int commandsInFlight, long learnerApplyMillis) {
+        inFlightMax = commandsInFlight;
+        learner.applyStuck = true;
+        var unusedShare = runLoad(3 * PERIOD_MILLIS);
+        learner.applyStuck = false;
+        learner.applyMillis = learnerApplyMillis;
+        requestPromotion(leader, PATIENCE_MILLIS);
+
+        runUntilPromoted(40);
+    }
+
+    @Test
+    void leaderResumesFullSpeedAfterThePromotion() {
+        requestPromotion(leader, PATIENCE_MILLIS);
+        runUntilPromoted();
+        var unusedShare = runLoad(TIMEOUT_MILLIS);
+
+        assertFullSpeed(PERIOD_MILLIS);
+    }
+
+    @Test
+    void learnerThatGainsDoesNotSlowTheLeader() {
+        learner.applyStuck = true;
+        var unusedShare = runLoad(2 * PERIOD_MILLIS);
+        learner.applyStuck = false;
+        learner.applyMillis = APPLY_MILLIS / 2;
+        requestPromotion(leader, PATIENCE_MILLIS);
+
+        assertFullSpeed(2 * PERIOD_MILLIS);
+        runUntilPromoted();
+    }
+
+    @Test
+    void learnerThatGainsAfterItsSnapshotTransferDoesNotSlowTheLeader() {
+        requestPromotion(leader, PATIENCE_MILLIS);
+        imitateTransfer();
+        learner.applyMillis = APPLY_MILLIS / 2;
+
+        assertFullSpeed(2 * PERIOD_MILLIS);
+        runUntilPromoted();
+    }
+
+    @Test
+    void learnerThatDoesNotGainAfterItsSnapshotTransferGetsItsVote() {
+        requestPromotion(leader, PATIENCE_MILLIS);
+        imitateTransfer();
+        var unusedShare = runLoad(ENGAGING_MILLIS);
+
+        assertEquals(0.5, runLoad(PERIOD_MILLIS), 0.15);
+        runUntilPromoted();
+    }
+
+    @Test
+    void learnerThatNeedsASecondSnapshotSlowsTheLeader() {
+        requestPromotion(leader, PATIENCE_MILLIS);
+        imitateTransfer();
+        var unusedShare = runLoad(TIMEOUT_MILLIS);
+        imitateTransfer();
+
+        assertEquals(0.5, runLoad(PERIOD_MILLIS), 0.15);
+    }
+
+    @Test
+    void learnerThatHangsDoesNotSlowTheLeader() {
+        learner.applyStuck = true;
+        requestPromotion(leader, PATIENCE_MILLIS);
+
+        assertFullSpeed(4 * PERIOD_MILLIS);
+    }
+
+    @Test
+    void changeThatGivesTheLearnerNoVoteDoesNotSlowTheLeader() {
+        cluster.join(5).applyStuck = true;
+        leader.driver.changeMembership(
+                MembershipEdits.basedOn(2).add(new NodeId(5), "e:1"), PATIENCE_MILLIS, outcome -> {});
+
+        assertFullSpeed(4 * PERIOD_MILLIS);
+    }
+
+    @Test
+    void leaderResumesFullSpeedIfTheLearnerHangsLater() {
+        engageBrake(PATIENCE_MILLIS);
+        learner.applyStuck = true;
+
+        assertEquals(0.5, runLoad(CatchUpBrake.HANGING_PERIODS * PERIOD_MILLIS), 0.15);
+        assertFullSpeed(PERIOD_MILLIS);
+    }
+
+    @Test
+    void leaderResumesFullSpeedWhenTheRequestEnds() {
+        engageBrake(ENGAGING_MILLIS);
+        learner.applyStuck = true;
+
+        assertEquals(0.5, runLoad(FutureVoters.REQUEST_TIMEOUTS * TIMEOUT_MILLIS), 0.15);
+        assertFullSpeed(PERIOD_MILLIS);
+    }
+
+    @Test
+    void leaderDoesNotRestAfterAStallInWhichTheLearnerCaughtUp() {
+        engageBrake(PATIENCE_MILLIS);
+        cluster.nodes.forEach(node -> node.applyStuck = node != learner);
+        var unusedStall = runLoad(2 * PERIOD_MILLIS);
+        cluster.nodes.forEach(node -> node.applyStuck = false);
+        var unusedStart = runLoad(2 * TIMEOUT_MILLIS);
+
+        assertTrue(isPromoted());
+        assertFullSpeed(PERIOD_MILLIS);
+    }
+
+    @Test
+    void restAfterAStallLastsOnePeriodAtMost() {
+        engageBrake(PATIENCE_MILLIS);
+        cluster.nodes.forEach(node -> node.applyStuck = true);
+        var unusedStall = runLoad(2 * PERIOD_MILLIS);
+        cluster.nodes.forEach(node -> node.applyStuck = node == learner);
+        var unusedRest = runLoad(PERIOD_MILLIS + TIMEOUT_MILLIS);
+
+        assertEquals(0.5, runLoad(PERIOD_MILLIS), 0.15);
+    }
+
+    @Test
+    void learnerThatBecomesFarTooSlowReleasesTheBrakeAfterThreeHalvings() {
+        inFlightMax = 4;
+        engageBrake(PATIENCE_MILLIS);
+        learner.applyMillis = 20 * APPLY_MILLIS;
+
+        double lowestShare = 1;
+        for (int period = 0; period < 4; period++) {
+            lowestShare = Math.min(lowestShare, runLoad(PERIOD_MILLIS));
+        }
+
+        assertEquals(0.125, lowestShare, 0.06);
+        assertEquals(1, runLoad(30 * PERIOD_MILLIS), 0.1);
+    }
+
+    @Test
+    void learnerThatIsFarTooSlowCostsTheLeaderLittle() {
+        learner.applyMillis = 5 * APPLY_MILLIS;
+        requestPromotion(leader, PATIENCE_MILLIS);
+
+        assertEquals(1, runLoad(30 * PERIOD_MILLIS), 0.1);
+        assertFalse(isPromoted());
+    }
+}

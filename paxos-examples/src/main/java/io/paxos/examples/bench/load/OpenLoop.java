@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.bench.load;
+
+import io.paxos.examples.bench.LoadPlan;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends operations at a fixed rate, regardless of their answers, and never retries. Latency counts from the time at
+ * which an operation should have been sent. Otherwise a stall that also delays the sender would be missing from the
+ * latencies (coordinated omission).
+ */
+public final class OpenLoop implements Loop {
+
+    private static final int IN_FLIGHT_MAX = 16_384;
+
+    private static final int IN_FLIGHT_BYTES_MAX = LoadPlan.IN_FLIGHT_BYTES_MAX;
+
+    private final Target target;
+    private final LoadCounters counters;
+    private final Operation operation;
+    private final Commands commands;
+    private final long ratePerSecond;
+    private final int inFlightMax;
+    private final Semaphore permits;
+    private final Thread sender = new Thread(this::sendUntilStopped, "bench-sender");
+    private volatile boolean stopped;
+
+    OpenLoop(Target target, LoadSpec spec, LoadCounters counters) {
+        this.target = target;
+        this.counters = counters;
+        this.operation = spec.operation();
+        this.ratePerSecond = spec.ratePerSecond();
+        this.commands = new Commands(spec.sizeBytes());
+        this.inFlightMax = inFlightMax(spec.sizeBytes());
+        this.permits = new Semaphore(inFlightMax);
+        sender.setDaemon(true);
+    }
+
+    /** Returns the limit of operations in flight for a command size. */
+    public static int inFlightMax(int sizeBytes) {
+        return Math.min(IN_FLIGHT_MAX, IN_FLIGHT_BYTES_MAX / sizeBytes);
+    }
+
+    @Override
+    public void start() {
+        sender.start();
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+        LockSupport.unpark(sender);
+    }
+
+    @Override
+    public int unanswered() {
+        return inFlightMax - permits.availablePermits() + (sender.isAlive() ? 1 : 0);
+    }
+
+    private void sendUntilStopped() {
+        byte[] command = commands.newCommand();
+        long begin = System.nanoTime();
+        try {
+            for (long i = 0; !stopped; i++) {
+                long sendTime = begin + sendOffsetNanos(i, ratePerSecond);
+                for (long waitNanos = sendTime - System.nanoTime();
+                        waitNanos > 0 && !stopped;
+                        waitNanos = sendTime - System.nanoTime()) {
+                    LockSupport.parkNanos(waitNanos);
+                }
+                permits.acquire();
+                sendOne(command, sendTime);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns the scheduled time of an operation, relative to the first. */
+    static long sendOffsetNanos(long number, long ratePerSecond) {
+        long nanosPerSecond = TimeUnit.SECONDS.toNanos(1);
+        return number / ratePerSecond * nanosPerSecond + number % ratePerSecond * nanosPerSecond / ratePerSecond;
+    }
+
+    private void sendOne(byte[] command, long sendTime) {
+        Target.Completion completion = failure -> onCompletion(sendTime, failure);
+        if (operation == Operation.READ) {
+            target.read(completion);
+        } else {
+            commands.writeSerialNumber(command);
+            target.write(command, completion);
+        }
+    }
+
+    private void onCompletion(long sendTime, @Nullable Object failure) {
+        if (failure == null) {
+            counters.onAnswer(sendTime, System.nanoTime());
+        } else {
+            counters.failed(failure);
+        }
+        permits.release();
+    }
+}

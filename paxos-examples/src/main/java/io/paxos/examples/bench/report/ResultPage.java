@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.bench.report;
+
+import io.paxos.examples.bench.FailOver;
+import io.paxos.examples.bench.Measurement;
+import io.paxos.examples.bench.RawLimits;
+import io.paxos.examples.bench.SoakMinute;
+import io.paxos.examples.bench.load.LoadSpec;
+import io.paxos.internal.base.Markup;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Renders the results of a load, failover or soak benchmark as a self-contained HTML page without scripts. */
+public final class ResultPage {
+
+    private final List<String> facts;
+    private final RawLimits rawLimits;
+    private Consumer<Markup> content = out -> {};
+
+    /** @param facts sentences that describe the benchmark's setup, such as the machine and the number of nodes */
+    public ResultPage(List<String> facts, RawLimits rawLimits) {
+        this.facts = List.copyOf(facts);
+        this.rawLimits = rawLimits;
+    }
+
+    /** Sets the content to the results of loads. */
+    public void setLoadResults(List<Measurement> all, int nodes) {
+        List<List<Measurement>> groups = Medians.groups(all);
+        content = out -> {
+            writeTable(out, groups);
+            writeList(out, ResultTable.describeLatencyRatios(groups, nodes));
+            writeList(out, ResultTable.describeLogGrowth(groups));
+            writeList(out, ResultTable.describeVariants(groups));
+            writeList(out, ResultTable.warnings(all));
+            out.open("div", "class", "plots");
+            new LoadPlots(groups).draw(out);
+            out.close();
+        };
+    }
+
+    /** Sets the content to the results of leader kills. */
+    public void setKillResults(List<FailOver> all, List<String> summary) {
+        content = out -> {
+            writeList(out, summary);
+            Bars bars = new Bars("From kill -9 of the leader to the first answer, ms", List.of("ms"));
+            for (FailOver each : all) {
+                bars.add(
+                        "kill " + each.number() + ": " + each.killedLeader() + " → " + each.successor(),
+                        each.outageMillis(),
+                        each.outageMillis());
+            }
+            out.open("div", "class", "plots");
+            bars.draw(out);
+            out.close();
+        };
+    }
+
+    /** Sets the content to the results of a soak test. */
+    public void setSoakResults(List<SoakMinute> all, List<String> summary) {
+        content = out -> {
+            writeList(out, summary);
+            Chart heap = new Chart("Heap in use after a full collection, MiB", "minute", false, false);
+            Chart resident = new Chart("Resident memory, MiB", "minute", false, false);
+            int nodes = all.isEmpty() ? 0 : all.get(0).heapBytes().size();
+            for (int i = 0; i < nodes; i++) {
+                List<Chart.Point> heapPoints = new ArrayList<>();
+                List<Chart.Point> residentPoints = new ArrayList<>();
+                for (SoakMinute each : all) {
+                    heapPoints.add(point(each.minute(), each.heapBytes().get(i) / Figure.MIB));
+                    residentPoints.add(point(each.minute(), each.residentBytes().get(i) / Figure.MIB));
+                }
+                heap.add(new Chart.Line("n" + (i + 1), heapPoints, all.size() < 60));
+                resident.add(new Chart.Line("n" + (i + 1), residentPoints, all.size() < 60));
+            }
+            List<Chart.Point> rate = new ArrayList<>();
+            all.forEach(each -> rate.add(point(each.minute(), each.perSecond())));
+            Chart throughput = new Chart("Operations per second", "minute", false, false);
+            throughput.add(new Chart.Line("ops/s", rate, all.size() < 60));
+            out.open("div", "class", "plots");
+            throughput.draw(out);
+            heap.draw(out);
+            resident.draw(out);
+            out.close();
+        };
+    }
+
+    private static Chart.Point point(int minute, double value) {
+        return new Chart.Point(minute, value, "minute " + minute + ": " + Figure.formatNumber(value, 1, true));
+    }
+
+    public String html() {
+        Markup out = new Markup();
+        out.raw("<!DOCTYPE html>\n").open("html", "xmlns", "http://www.w3.org/1999/xhtml", "lang", "en");
+        out.open("head").leaf("meta", "charset", "utf-8");
+        out.leaf("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
+        out.element("title", "paxos-kv bench")
+                .open("style")
+                .raw(style())
+                .close()
+                .close()
+                .newLine();
+        out.open("body").element("h1", "paxos-kv bench").newLine();
+        writeList(out, facts);
+        content.accept(out);
+        out.element("h2", "Raw limits of the machine");
+        out.element("pre", withMicroSign(String.join("\n", ResultTable.describeLimits(rawLimits))));
+        out.element(
+                "p",
+                "paxos-kv bench --help explains the figures, and docs/benchmarks.md their limits.",
+                "class",
+                "hint");
+        return out.close().close().newLine().toString();
+    }
+
+    private static void writeList(Markup out, List<String> lines) {
+        if (lines.isEmpty()) {
+            return;
+        }
+        out.open("ul");
+        for (String line : lines) {
+            out.element("li", withMicroSign(line.strip()));
+        }
+        out.close().newLine();
+    }
+
+    /** Replaces the ASCII unit "us", which exists for terminals, with "µs". */
+    private static String withMicroSign(String text) {
+        return text.replaceAll("\\bus\\b", "µs");
+    }
+
+    private static void writeTable(Markup out, List<List<Measurement>> groups) {
+        List<Figure> figures = Figures.ALL.stream().filter(Figure::inTable).toList();
+        out.open("div", "class", "wide").open("table").open("thead").open("tr");
+        Map<String, Integer> leadingColumns = new LinkedHashMap<>();
+        leadingColumns.put("operation", 1);
+        leadingColumns.put("B", 1);
+        leadingColumns.put("load", 1);
+        leadingColumns.keySet().forEach(name -> out.element("th", name));
+        for (Figure figure : figures) {
+            String unit = ResultTable.unit(figure);
+            out.open("th").text(figure.title());
+            if (!unit.isEmpty()) {
+                out.leaf("br").element("small", withMicroSign(unit));
+            }
+            out.close();
+        }
+        out.close().close().open("tbody").newLine();
+        for (List<Measurement> group : groups) {
+            LoadSpec spec = group.get(0).spec();
+            out.open("tr").element("th", group.get(0).operationLabel());
+            out.element("td", "" + spec.sizeBytes()).element("td", spec.loadLabel());
+            for (Figure figure : figures) {
+                out.element("td", figure.formatForTable(Medians.of(group, figure.extractor())));
+            }
+            out.close().newLine();
+        }
+        out.close().close().close().newLine();
+    }
+
+    private static String style() {
+        try (InputStream in = ResultPage.class.getResourceAsStream("bench.css")) {
+            if (in == null) {
+                throw new IllegalStateException("bench.css is missing from the jar");
+            }
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException("bench.css cannot be read", e);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.consumer;
+
+import io.paxos.LogTrimmedException;
+import io.paxos.OtherLogException;
+import io.paxos.examples.cli.ClusterOption.Address;
+import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.kv.LogFamily;
+import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.examples.login.LoginOptions;
+import io.paxos.internal.host.placement.PlacementSettings;
+import io.paxos.transport.netty.client.PaxosClient;
+import io.paxos.transport.netty.client.PaxosClientBuilder;
+import io.paxos.transport.netty.client.RemoteReadException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** Connects the {@code log} commands to their servers, and words the failures for an operator. */
+final class LogServers {
+
+    /** The work of one command. */
+    interface ReaderTask {
+        /** Returns the exit code. */
+        int run(LogFamily logs) throws IOException, InterruptedException, OperatorException;
+    }
+
+    @Option(
+            names = "--servers",
+            required = true,
+            paramLabel = "HOST:PORT",
+            description = "The --client-port addresses of all nodes, separated by commas.")
+    private List<String> servers = new ArrayList<>();
+
+    @Option(
+            names = "--group",
+            paramLabel = "N",
+            description = "The group whose log to use, if the servers run with --groups.")
+    private @Nullable Integer group;
+
+    @Option(names = "--only-group", description = "Ignore the groups that were split from --group.")
+    private boolean isOnlyGroup;
+
+    @Mixin
+    LoginOptions login = new LoginOptions();
+
+    @Mixin
+    HelpOption help = new HelpOption();
+
+    boolean hasGroup() {
+        return group != null;
+    }
+
+    /** Runs the task with a new client, and returns its exit code. */
+    int run(CommandLine command, ReaderTask task) throws IOException, InterruptedException, OperatorException {
+        if (group != null) {
+            OptionRange.require(command, "--group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
+        }
+        try (PaxosClient client = connect()) {
+            return runUnwrapped(task, new LogFamily(client, group, !isOnlyGroup));
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(command, invalid.getMessage(), invalid);
+        } catch (LogTrimmedException | OtherLogException | RemoteReadException failed) {
+            throw new OperatorException(withOptionNames(failed));
+        }
+    }
+
+    private PaxosClient connect() {
+        LoginOptions.requireNoLogin("--servers", String.join(",", servers));
+        PaxosClientBuilder builder = login.read().applyTo(PaxosClient.builder());
+        for (Address address : Address.parseList("--servers", String.join(",", servers))) {
+            builder.address(address.host(), address.port());
+        }
+        return builder.connect();
+    }
+
+    private static int runUnwrapped(ReaderTask task, LogFamily logs)
+            throws IOException, InterruptedException, OperatorException {
+        try {
+            return task.run(logs);
+        } catch (CompletionException wrapper) {
+            throw wrapper.getCause() instanceof RuntimeException cause ? cause : wrapper;
+        }
+    }
+
+    /** The library's messages name Java methods, which an operator cannot call. */
+    private static String withOptionNames(Exception failure) {
+        return String.valueOf(failure.getMessage())
+                .replace("call logReads(true)", "start it with --log-reads")
+                .replace("start a new reader with reader()", "start again, and copy into a new file")
+                .replace("call forKey or group", "choose one with --group")
+                .replace("this node needs a login", "this node needs a login; set --user and --password-file")
+                .replace("logRetainedBytesMax", "--log-retained-bytes-max")
+                .replace("logRetainedBytes", "--log-retained-bytes");
+    }
+}

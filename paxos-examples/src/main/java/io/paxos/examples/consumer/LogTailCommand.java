@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.consumer;
+
+import io.paxos.LogPage;
+import io.paxos.LogReader;
+import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.kv.LogFamily;
+import io.paxos.examples.kv.ParallelTasks;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code log tail}: prints the entries of the log. It sets no hold. */
+@Command(
+        name = "tail",
+        sortOptions = false,
+        description = {
+            "Prints one line for each entry of the log: its position, its commit time if it has one, and its command.",
+            "Commands appear as the store applies them: INCR is ADD, and a TICK expires keys."
+        },
+        footer = {"", "Exit code: 0 done; 1 failed; 2 invalid flags; 3 the output is closed or full."})
+final class LogTailCommand implements Callable<Integer> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogTailCommand.class);
+
+    private static final int OUTPUT_FAILED = 3;
+    private static final Duration FOLLOW_WAIT = Duration.ofSeconds(5);
+
+    /** If the last slots hold no entries, the last read takes this long. */
+    private static final Duration END_WAIT = Duration.ofMillis(100);
+
+    @Mixin
+    private LogRange range = new LogRange();
+
+    @Option(names = "--count", paramLabel = "N", description = "Exit after N entries (default: no limit).")
+    private long count = Long.MAX_VALUE;
+
+    @Mixin
+    private LogServers servers = new LogServers();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    private final Set<Integer> reported = new HashSet<>();
+
+    @Override
+    public Integer call() throws Exception {
+        OptionRange.require(spec.commandLine(), "--count", count, 1, Long.MAX_VALUE);
+        return servers.run(spec.commandLine(), this::print);
+    }
+
+    private int print(LogFamily logs) throws InterruptedException {
+        try (ParallelTasks tasks = new ParallelTasks("log-tail")) {
+            reportChildren(logs);
+            if (range.follows() && logs.includesChildren()) {
+                tasks.start(() -> {
+                    while (true) {
+                        TimeUnit.MILLISECONDS.sleep(LogFamily.POLL_MILLIS);
+                        reportChildren(logs);
+                    }
+                });
+            }
+            return printEntries(logs.reader());
+        }
+    }
+
+    /** The positions of two groups overlap, so their entries cannot share one output. */
+    private void reportChildren(LogFamily logs) {
+        PrintWriter err = spec.commandLine().getErr();
+        try {
+            for (int child : logs.children()) {
+                if (reported.add(child)) {
+                    err.println("group " + child + " was split from this log, and has the later entries of its keys;"
+                            + " print them with 'log tail --group " + child + "'");
+                }
+            }
+        } catch (CompletionException failure) {
+            LOG.debug("cannot list the groups", failure); // The log itself may be readable.
+        }
+    }
+
+    private int printEntries(LogReader reader) throws InterruptedException {
+        PrintWriter out = spec.commandLine().getOut();
+        Position from = range.start(reader);
+        Position end = range.end(reader);
+        long remaining = count;
+        do { // The first read is unconditional, so that a position beyond the end is an error.
+            LogPage page = read(reader, from);
+            for (Entry entry : page.entries()) {
+                if (remaining > 0 && entry.position().compareTo(end) < 0) {
+                    out.print(EntryText.of(entry) + System.lineSeparator()); // println would flush each line
+                    remaining--;
+                }
+            }
+            // Both calls flush. System.out hides its failures from the writer that wraps it.
+            if (out.checkError() || System.out.checkError()) {
+                return OUTPUT_FAILED;
+            }
+            from = page.next();
+        } while (remaining > 0 && from.compareTo(end) < 0);
+        return CommandLine.ExitCode.OK;
+    }
+
+    private LogPage read(LogReader reader, Position from) throws InterruptedException {
+        return range.call(() -> reader.readAndWait(from, range.follows() ? FOLLOW_WAIT : END_WAIT));
+    }
+}

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.demo;
+
+import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.ThisProgram;
+import io.paxos.examples.kv.OptionVariables;
+import io.paxos.examples.kv.resp.RespProbe;
+import io.paxos.model.ClusterId;
+import io.paxos.transport.netty.TlsFiles;
+import io.paxos.transport.netty.internal.report.InfoParser;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** One node of the demo: a child process with a data directory and a log file. */
+final class DemoNode {
+
+    static final ClusterId CLUSTER_NAME = new ClusterId("demo");
+
+    private static final long STOP_TIMEOUT_SECONDS = 5;
+    private static final int SIGKILL_EXIT_CODE = 128 + 9;
+
+    private final String id;
+    private final int clientPort;
+    private final Path log;
+    private final List<String> command;
+    private volatile @Nullable Process process;
+    private boolean removed;
+
+    private DemoNode(String id, int clientPort, Path log, List<String> command) {
+        this.id = id;
+        this.clientPort = clientPort;
+        this.log = log;
+        this.command = List.copyOf(command);
+    }
+
+    /** Prepares a node with its data in {@code home/id}. Without TLS files, it uses plain TCP. */
+    static DemoNode of(
+            String id, ClusterOption cluster, List<String> options, Path home, int clientPort, @Nullable TlsFiles tls)
+            throws IOException {
+        List<String> command = ThisProgram.command(List.of());
+        command.addAll(List.of("server", "--id", id, "--cluster", cluster.toString()));
+        command.addAll(List.of(
+                "--cluster-name",
+                CLUSTER_NAME.name(),
+                "--data",
+                home.resolve(id).toString()));
+        command.addAll(List.of("--port", Integer.toString(clientPort)));
+        command.addAll(options);
+        if (tls != null) {
+            command.addAll(List.of("--tls-certificate", tls.certificate().toString()));
+            command.addAll(List.of("--tls-key", tls.privateKey().toString()));
+            command.addAll(List.of("--tls-ca", tls.trustedCas().toString()));
+        }
+        return new DemoNode(id, clientPort, home.resolve(id + ".log"), command);
+    }
+
+    /**
+     * Starts the process.
+     *
+     * @param onExit called on another thread when the process exits
+     */
+    void start(Consumer<DemoNode> onExit) throws IOException {
+        List<String> childCommand = new ArrayList<>(command);
+        // The node watches the demo's process, so that the node stops even if the demo is killed.
+        childCommand.addAll(
+                List.of("--parent", Long.toString(ProcessHandle.current().pid())));
+        ProcessBuilder builder = new ProcessBuilder(childCommand);
+        builder.environment().keySet().removeIf(name -> name.startsWith(OptionVariables.PREFIX));
+        Process child = builder.redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                .redirectInput(ProcessBuilder.Redirect.from(new File(nullDevice())))
+                .start();
+        process = child;
+        var unused = child.onExit().thenRun(() -> onExit.accept(this));
+    }
+
+    private static String nullDevice() {
+        return File.separatorChar == '\\' ? "NUL" : "/dev/null";
+    }
+
+    /** Asks all running nodes to stop, and kills those that exceed the time limit. */
+    static void stopAll(List<DemoNode> nodes) {
+        List<Process> running = new ArrayList<>();
+        for (DemoNode node : nodes) {
+            Process process = node.process;
+            if (process != null && process.isAlive()) {
+                process.destroy();
+                running.add(process);
+            }
+        }
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_TIMEOUT_SECONDS);
+        for (Process process : running) {
+            try {
+                if (!process.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    process.destroyForcibly();
+                }
+            } catch (InterruptedException e) {
+                process.destroyForcibly();
+            }
+        }
+    }
+
+    String id() {
+        return id;
+    }
+
+    int clientPort() {
+        return clientPort;
+    }
+
+    Path log() {
+        return log;
+    }
+
+    long pid() {
+        return requireProcess().pid();
+    }
+
+    private Process requireProcess() {
+        Process current = process;
+        if (current == null) {
+            throw new IllegalStateException(id + " is not started");
+        }
+        return current;
+    }
+
+    /** Queries the node. Returns true if the node either serves reads or was removed from the cluster. */
+    boolean probe() {
+        String info = RespProbe.ask(clientPort, "INFO");
+        removed = InfoParser.field(info, "role").equals("removed");
+        boolean awaitsGroups = InfoParser.field(info, "redis_mode").equals("cluster")
+                && !(InfoParser.field(info, "ready").equals("yes")
+                        && InfoParser.field(info, "groups_without_leader").equals("0"));
+        return removed
+                || (!info.isEmpty()
+                        && !awaitsGroups
+                        && RespProbe.ask(clientPort, "DBSIZE").startsWith(":"));
+    }
+
+    /** Queries a host for its share of the groups. */
+    String describeGroups() {
+        String info = RespProbe.ask(clientPort, "INFO");
+        return "holds " + InfoParser.field(info, "groups_hosted") + " of " + InfoParser.field(info, "groups")
+                + " groups, leads " + InfoParser.field(info, "groups_led");
+    }
+
+    /** Returns whether the last {@link #probe} found the node removed. */
+    boolean isRemoved() {
+        return removed;
+    }
+
+    boolean wasKilled() {
+        return requireProcess().exitValue() == SIGKILL_EXIT_CODE;
+    }
+
+    String describeExit() {
+        int code = requireProcess().exitValue();
+        String how = wasKilled() ? "was killed" : "exited with code " + code + ", see " + log;
+        return id + " (pid " + pid() + ") " + how + ".";
+    }
+
+    /** Quotes the last line of the node's log. */
+    String describeStartFailure() {
+        String lastLine = "";
+        try {
+            for (String line : Files.readAllLines(log, StandardCharsets.UTF_8)) {
+                lastLine = line.isBlank() ? lastLine : line;
+            }
+        } catch (IOException e) {
+            lastLine = "its log " + log + " cannot be read: " + e;
+        }
+        return id + " did not start: " + lastLine;
+    }
+
+    /** Returns a shell command that restarts the node. */
+    String shellCommand() {
+        return command.stream().map(DemoNode::quoteForShell).collect(Collectors.joining(" "));
+    }
+
+    private static String quoteForShell(String word) {
+        return word.matches("[A-Za-z0-9_./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+}

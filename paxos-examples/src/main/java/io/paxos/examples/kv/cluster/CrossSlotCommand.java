@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv.cluster;
+
+import io.paxos.examples.kv.redis.InvalidArgumentException;
+import io.paxos.examples.kv.redis.Refusals.Limit;
+import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.examples.kv.store.CorruptCommandException;
+import io.paxos.examples.kv.store.KeySlots;
+import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.examples.kv.store.KvCommand.Operation;
+import io.paxos.examples.kv.store.KvStore;
+import io.paxos.examples.kv.store.Preconditions;
+import io.paxos.transaction.TransactionOutcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Divides a command with keys of several hash slots into the commands of one transaction, and merges their results.
+ *
+ * <p>A command with several hash slots has one <em>piece</em> for each key, and any other is its own piece. The pieces
+ * of a hash slot form one {@code TRANSACTION}, in their order. That bounds the work for large replies. The
+ * {@link Preconditions} stay outside of it, so that their failure refuses all groups.
+ */
+final class CrossSlotCommand {
+
+    /** The limit of 1 MiB is that of {@link TransactionOutcome.CommittedResultsGone}. */
+    private static final String REPLY_LIMITS =
+            "above " + KvStore.REPLY_BYTES_MAX + " bytes, or above 1 MiB from one group";
+
+    private static final byte[] OK = RespReply.status("OK");
+
+    private final KvCommand command;
+    private final List<KvCommand> parts = new ArrayList<>();
+    private final List<KvCommand> conditions = new ArrayList<>();
+    private final Map<Integer, List<byte[]>> piecesBySlot = new LinkedHashMap<>();
+    private final List<KvCommand> commands = new ArrayList<>();
+
+    /** @throws InvalidArgumentException if a hash slot has too many pieces */
+    CrossSlotCommand(KvCommand command) throws InvalidArgumentException {
+        this.command = command;
+        if (command.operation() == Operation.MSETNX) {
+            Map<Integer, List<byte[]>> pairs = new LinkedHashMap<>();
+            piecesOf(command).forEach(pair -> listOf(pair, pairs).addAll(pair.arguments()));
+            pairs.values().forEach(arguments -> conditions.add(new KvCommand(Operation.MSETNX, arguments)));
+        } else {
+            partsOf(command).forEach(part -> (part.operation() == Operation.UNCHANGED ? conditions : parts).add(part));
+        }
+        parts.stream().flatMap(part -> piecesOf(part).stream()).forEach(piece -> listOf(piece, piecesBySlot)
+                .add(piece.encode()));
+        piecesBySlot.remove(KeySlots.NONE);
+        commands.addAll(conditions);
+        for (List<byte[]> pieces : piecesBySlot.values()) {
+            if (pieces.size() > KvCommand.PARTS_MAX) {
+                throw new InvalidArgumentException(
+                        "ERR transaction is too large: above " + KvCommand.PARTS_MAX + " keys of one hash slot");
+            }
+            commands.add(new KvCommand(Operation.TRANSACTION, pieces));
+        }
+    }
+
+    private static List<byte[]> listOf(KvCommand piece, Map<Integer, List<byte[]>> bySlot) {
+        return bySlot.computeIfAbsent(KeySlots.of(piece.keys()), slot -> new ArrayList<>());
+    }
+
+    private static List<KvCommand> partsOf(KvCommand command) {
+        try {
+            return command.operation().isTransaction() ? command.parts() : List.of(command);
+        } catch (CorruptCommandException e) {
+            throw new IllegalStateException("this server has queued a corrupt command", e);
+        }
+    }
+
+    private static List<KvCommand> piecesOf(KvCommand part) {
+        List<byte[]> keys = part.keys();
+        if (KeySlots.of(keys) != KeySlots.SEVERAL) {
+            return List.of(part);
+        }
+        Operation operation = part.operation() == Operation.MGET ? Operation.GET : part.operation();
+        int width = part.arguments().size() / keys.size();
+        List<KvCommand> pieces = new ArrayList<>(keys.size());
+        for (int first = 0; first < part.arguments().size(); first += width) {
+            pieces.add(new KvCommand(operation, part.arguments().subList(first, first + width)));
+        }
+        return pieces;
+    }
+
+    /** Returns the commands of the transaction. Each has keys of exactly one hash slot. */
+    List<KvCommand> commands() {
+        return commands;
+    }
+
+    /** Returns the reply for the client. The client may repeat a read, whatever its outcome. */
+    byte[] replyTo(TransactionOutcome outcome) {
+        boolean isRead = command.operation().isRead();
+        if (outcome instanceof TransactionOutcome.Refused refused) {
+            return replyTo(refused);
+        }
+        // These two replies need no results, which the large ones of other transactions may have displaced.
+        if (outcome.isCommitted() && command.operation() == Operation.MSET) {
+            return OK;
+        }
+        if (outcome.isCommitted() && command.operation() == Operation.MSETNX) {
+            return RespReply.integer(1);
+        }
+        if (outcome instanceof TransactionOutcome.Committed committed
+                && committed.results().stream()
+                                .mapToLong(result -> result.length)
+                                .sum()
+                        <= KvStore.REPLY_BYTES_MAX) {
+            return merge(committed.results());
+        }
+        String doubt = outcome instanceof TransactionOutcome.Unknown unknown
+                ? unknown.detail()
+                : outcome instanceof TransactionOutcome.Broken broken
+                        ? "only some groups have executed it: " + broken.detail()
+                        : null;
+        if (doubt != null) {
+            return RespReply.error(
+                    (isRead ? "TRYAGAIN the read failed: " : "UNKNOWN outcome unknown, may have been applied: ")
+                            + doubt);
+        }
+        return RespReply.error(
+                isRead
+                        ? "ERR reply is too large: " + REPLY_LIMITS + ", ask for fewer keys"
+                        : "APPLIED the command took effect, but its reply is " + REPLY_LIMITS + "; do not repeat it");
+    }
+
+    private static byte[] replyTo(TransactionOutcome.Refused refused) {
+        String detail = refused.detail();
+        return switch (refused.reason()) {
+            case CHECK ->
+                switch (detail) {
+                    case Preconditions.KEY_EXISTS -> RespReply.integer(0);
+                    case Preconditions.KEY_CHANGED -> RespReply.nullArray();
+                    default ->
+                        RespReply.error("EXECABORT Transaction discarded, because " + detail
+                                + ". Give all keys of such a transaction one hash tag");
+                };
+            case INVALID, TOO_LARGE -> RespReply.error("ERR not applied: " + detail);
+            case CONFLICT, UNAVAILABLE -> RespReply.error("TRYAGAIN not applied: " + detail);
+            case OVERLOADED -> Limit.IN_FLIGHT.refusal("not applied: " + detail);
+            case CLOSED -> RespReply.error("CLOSING this node is closing, not applied: " + detail);
+        };
+    }
+
+    private byte[] merge(List<byte[]> results) {
+        Iterator<byte[]> arrays = results.listIterator(conditions.size());
+        Map<Integer, Iterator<byte[]>> repliesBySlot = new HashMap<>();
+        for (int slot : piecesBySlot.keySet()) {
+            repliesBySlot.put(slot, RespReply.elementsOf(arrays.next()).iterator());
+        }
+        List<byte[]> replies = new ArrayList<>(parts.size());
+        for (KvCommand part : parts) {
+            List<byte[]> ofPieces = new ArrayList<>();
+            for (KvCommand piece : piecesOf(part)) {
+                Iterator<byte[]> ofSlot = repliesBySlot.get(KeySlots.of(piece.keys()));
+                ofPieces.add(ofSlot == null ? piece.argument(0) : ofSlot.next()); // only a REPLY has no keys
+            }
+            replies.add(ofPieces.size() == 1 ? ofPieces.get(0) : merge(part.operation(), ofPieces));
+        }
+        return command.operation().isTransaction() ? RespReply.array(replies) : replies.get(0);
+    }
+
+    private static byte[] merge(Operation operation, List<byte[]> ofPieces) {
+        return switch (operation) {
+            case MSET -> OK;
+            case MGET, WATCH -> RespReply.array(ofPieces);
+            case DEL, EXISTS ->
+                RespReply.integer(
+                        ofPieces.stream().mapToLong(RespReply::numberOf).sum());
+            default -> throw new IllegalStateException(operation + " cannot be divided");
+        };
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv.cluster;
+
+import io.paxos.ReadLevel;
+import io.paxos.examples.kv.node.LogErrors;
+import io.paxos.examples.kv.node.OnceCommand;
+import io.paxos.examples.kv.redis.InvalidArgumentException;
+import io.paxos.examples.kv.redis.KvLog;
+import io.paxos.examples.kv.store.KeySlots;
+import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.model.NodeId;
+import io.paxos.transaction.Transaction;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes commands with any keys for {@code --cross-slot}, wherever their groups run. Keys of several hash slots need
+ * a transaction, also for a read at a weaker level. Use it only once the host knows its groups. Thread-safe.
+ */
+sealed class RelayedKvLog implements KvLog permits RelayedListings {
+
+    final ClusterRoutes routes;
+
+    RelayedKvLog(ClusterRoutes routes) {
+        this.routes = routes;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> submit(KvCommand command) {
+        List<byte[]> keys = command.keys();
+        if (KeySlots.of(keys) == KeySlots.SEVERAL) {
+            return transact(command);
+        }
+        byte[] encoded = command.encode();
+        byte[] refusal = routes.replicas().storeRefusal(keys.get(0), encoded);
+        return refusal == null
+                ? routes.replicas().host.forKey(keys.get(0)).submit(encoded)
+                : CompletableFuture.completedFuture(refusal);
+    }
+
+    /** The gate sees the reply only after its arrival. If it defers the read, the connection repeats that. */
+    @Override
+    public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
+        List<byte[]> keys = command.keys();
+        CompletableFuture<byte[]> reply = KeySlots.of(keys) == KeySlots.SEVERAL
+                ? transact(command)
+                : routes.replicas()
+                        .host
+                        .forKey(keys.get(0))
+                        .query(level, command.encode())
+                        .handle((read, failure) -> failure == null ? read.value() : LogErrors.replyToRead(failure));
+        return reply.thenApply(bytes -> gate.read(() -> bytes));
+    }
+
+    private CompletableFuture<byte[]> transact(KvCommand command) {
+        CrossSlotCommand divided;
+        try {
+            divided = new CrossSlotCommand(command);
+        } catch (InvalidArgumentException e) {
+            return CompletableFuture.completedFuture(e.reply());
+        }
+        KvReplicas replicas = routes.replicas();
+        Transaction transaction = replicas.host.transaction();
+        for (KvCommand each : divided.commands()) {
+            byte[] key = each.keys().get(0);
+            byte[] encoded = each.encode();
+            byte[] refusal = replicas.storeRefusal(key, encoded);
+            if (refusal != null) {
+                return CompletableFuture.completedFuture(refusal);
+            }
+            transaction.add(key, encoded);
+        }
+        return transaction.commit().thenApply(divided::replyTo);
+    }
+
+    @Override
+    public Optional<Instant> timeOfDay() {
+        return routes.replicas().host.placementNode().timeOfDay();
+    }
+
+    @Override
+    public CompletableFuture<byte[]> submitOnce(OnceCommand command) {
+        throw new IllegalStateException("ONCE needs a replica on this host");
+    }
+
+    @Override
+    public CompletableFuture<byte[]> transferLeadership(@Nullable NodeId target) {
+        throw new IllegalStateException("a request without keys cannot be relayed");
+    }
+}

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv.node;
+
+import io.paxos.EndpointStatus;
+import io.paxos.NodeListener;
+import io.paxos.NodeStatus;
+import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
+import io.paxos.examples.kv.ClientSecurity;
+import io.paxos.examples.kv.KvAdmin;
+import io.paxos.examples.kv.KvBackend;
+import io.paxos.examples.kv.KvServer;
+import io.paxos.examples.kv.cluster.ClusterRoutes;
+import io.paxos.examples.kv.redis.KvLog;
+import io.paxos.examples.kv.redis.Saves;
+import io.paxos.examples.kv.store.KvCommand.Operation;
+import io.paxos.examples.kv.store.KvStateMachine;
+import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
+import io.paxos.transport.netty.internal.operator.MemberService;
+import io.paxos.transport.netty.internal.report.InfoWriter;
+import io.paxos.transport.netty.internal.report.NodeFields;
+import io.paxos.transport.netty.internal.report.ServerHealth;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the one node of a server without groups. */
+public final class NodeBackend implements KvBackend {
+
+    private final KvServer.Settings settings;
+    private final KvStateMachine stateMachine;
+    private final NettyTransport transport;
+    private final NodeLog log;
+    private volatile @Nullable PaxosNode node;
+    private @Nullable OnceSessions onceSessions;
+
+    public NodeBackend(KvServer.Settings settings, KvStateMachine stateMachine, NettyTransport transport) {
+        this.settings = settings;
+        this.stateMachine = stateMachine;
+        this.transport = transport;
+        this.log = new NodeLog(stateMachine, settings.storeBound());
+    }
+
+    @Override
+    public KvLog log() {
+        return log;
+    }
+
+    @Override
+    public @Nullable ClusterRoutes routes() {
+        return null;
+    }
+
+    @Override
+    public Saves saves() {
+        return new Saves(() -> node, settings.dataDirectory());
+    }
+
+    @Override
+    public Started start(ClientSecurity security, Consumer<String> onFailure) {
+        PaxosNode started = startNode(onFailure);
+        node = started;
+        OnceSessions sessions = new OnceSessions(
+                started.clients(),
+                () -> started.read(ReadLevel.LINEARIZABLE, stateMachine::storeBytes),
+                command -> storeRefusal(0, command),
+                security.newQuota(started.clients()::sessionCensus),
+                settings.onceTimeout(),
+                settings.timeout());
+        onceSessions = sessions;
+        log.serveMembers(new RedisMembers(
+                new MemberService(started, settings.cluster().addressTexts()), settings.memberAccess()));
+        log.startServing(started, sessions, transport, settings.cluster());
+        started.metrics(); // starts the measurements for the figures in INFO
+        return new StartedNode(started);
+    }
+
+    private PaxosNode startNode(Consumer<String> onFailure) {
+        return settings.applyTo(settings.time().applyTo(PaxosNode.builder()))
+                .cluster(settings.clusterName())
+                .node(settings.id())
+                .voters(settings.cluster().voters())
+                .learners(List.copyOf(settings.cluster().learners()))
+                .preferredLeaders(settings.preferredLeaders())
+                .directory(settings.dataDirectory())
+                .formatIfEmpty(settings.deployment().mayFormat())
+                .rejoin(settings.rejoin())
+                .join(settings.join())
+                .transport(new FencedTransport(transport, stateMachine.keyspace()))
+                .stateMachine(stateMachine)
+                .listener(new FailureListener(onFailure))
+                .start();
+    }
+
+    @Override
+    public long storeBytes() {
+        return stateMachine.storeBytes();
+    }
+
+    @Override
+    public byte @Nullable [] storeRefusal(int group, byte[] command) {
+        return settings.storeBound().refusal(command, stateMachine.storeBytes());
+    }
+
+    @Override
+    public int sessionCount() {
+        PaxosNode running = node;
+        return running == null ? 0 : running.clients().sessionCount();
+    }
+
+    @Override
+    public ServerHealth health() {
+        return ServerHealth.of(node);
+    }
+
+    @Override
+    public void writeInfo(InfoWriter page, ServerHealth health) {
+        page.field("extended_commands", log.mayDelay(Operation.TICK) ? "unused" : "used");
+        page.section("Persistence");
+        page.field("loading", log.isLoading() ? 1 : 0);
+        PaxosNode running = node;
+        NodeStatus status = running == null ? null : running.status();
+        NodeFields.writePaxos(page, status, health);
+        if (running != null && status != null) {
+            NodeFields.writeRestartHazards(page, running.restartHazards());
+            NodeFields.writeCounts(page, running);
+            NodeFields.writeMembers(page, status);
+            log.readCounts().writeTo(page);
+            NodeFields.writeSnapshots(page, status);
+            page.field("snapshot_every_bytes", settings.snapshots().everyBytes());
+            page.field("store_bytes", stateMachine.storeBytes());
+            page.field("store_slot", stateMachine.lastCommandSlot());
+            page.field("store_bytes_max", settings.storeBound().bytesMax());
+            NodeFields.writeDisk(page, running, status);
+        }
+        NodeFields.writePeers(page, settings.id(), status, settings.cluster().addressTexts(), transport);
+    }
+
+    @Override
+    public boolean needsOperator() {
+        PaxosNode running = node;
+        return running != null && running.needsOperator();
+    }
+
+    @Override
+    public void close() {
+        log.close();
+        PaxosNode running = node;
+        if (running != null) {
+            running.close();
+        } else {
+            transport.close();
+        }
+        if (onceSessions != null) {
+            onceSessions.close();
+            onceSessions = null;
+        }
+    }
+
+    private record StartedNode(PaxosNode node) implements Started {
+
+        @Override
+        public NettyClientEndpointBuilder connect(NettyClientEndpointBuilder endpoint) {
+            return endpoint.gateway(node.clients());
+        }
+
+        @Override
+        public void register(EndpointStatus port) {
+            node.clients().register(port);
+        }
+
+        @Override
+        public void attachTo(KvAdmin admin) {
+            admin.attach(node);
+        }
+    }
+
+    private record FailureListener(Consumer<String> onFailure) implements NodeListener {
+
+        @Override
+        public void failed(String reason, @Nullable Throwable cause) {
+            onFailure.accept(reason);
+        }
+    }
+}

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.ClientGateway;
+import io.paxos.ReadLevel;
+import io.paxos.ReadReceiver;
+import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Command;
+import io.paxos.model.Decline;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionCensus;
+import io.paxos.session.SessionOpening;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.session.SessionTable;
+import io.paxos.session.SessionUser;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Drives one session with the events that a node would send. */
+class OnceSessionTest {
+
+    private final List<Command> sent = new ArrayList<>();
+    private final SessionTable table = new SessionTable();
+
+    private final ClientGateway gateway = new ClientGateway() {
+        @Override
+        public ClusterId cluster() {
+            return new ClusterId("test");
+        }
+
+        @Override
+        public NodeId node() {
+            return new NodeId(1);
+        }
+
+        @Override
+        public int commandBytesMax() {
+            return 1_000;
+        }
+
+        @Override
+        public void attach(SessionId session, long boot, SessionReceiver receiver) {}
+
+        @Override
+        public void detach(SessionId session, SessionReceiver receiver) {}
+
+        @Override
+        public boolean submit(List<Command> commands) {
+            return sent.addAll(commands);
+        }
+
+        @Override
+        public SessionCensus sessionCensus() {
+            return table.census();
+        }
+
+        @Override
+        public int readsMax() {
+            return 1;
+        }
+
+        @Override
+        public void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver) {
+            throw new IllegalStateException("unexpected read");
+        }
+
+        @Override
+        public Optional<NodeId> leader() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Runnable watchLeader(Consumer<Optional<NodeId>> watcher) {
+            return () -> {};
+        }
+
+        @Override
+        public long agreedTimeMillis() {
+            return 1;
+        }
+    };
+
+    private final OnceSession session = new OnceSession(
+            OnceName.of("orders", "c"),
+            1_000,
+            gateway,
+            Runnable::run,
+            () -> CompletableFuture.completedFuture(null),
+            any -> null,
+            (any, command) -> null);
+
+    private CompletableFuture<byte[]> call(long sequence) {
+        KvCommand command = KvCommand.of(KvCommand.Operation.DEL, "k".getBytes(StandardCharsets.US_ASCII));
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        session.onCall(new OnceSession.Call(new OnceCommand("default", "c", sequence, command), Long.MAX_VALUE, reply));
+        return reply;
+    }
+
+    /** Opens a session with the id of the name. Another user stands for a hash collision. */
+    private SessionResult openAs(String user) {
+        byte[] opening = SessionUser.named(user)
+                .openingInLog(SessionOpening.at(0, 1, 2, 1_000))
+                .encode();
+        table.judge(new Command(Command.Kind.SESSION_OPEN, session.name().session(), 1, 1, 1, opening), 0);
+        return table.applied(Position.FIRST, new byte[0]);
+    }
+
+    @Test
+    void numberBeforeADeclinedOneIsNotReportedAsAppliedWithoutItsReply() {
+        var declined = new SessionResult(3, SessionResult.Status.DECLINED, Position.FIRST, Decline.LOCKED.encode());
+        session.attached(5, List.of(declined));
+
+        assertTrue(text(call(1)).startsWith("-UNKNOWN sequence 1 of client 'c' was applied or declined"));
+        assertTrue(text(call(2)).startsWith("-DECLINED sequence 2 of client 'c' is not applied, and is used up"));
+        assertTrue(text(call(3)).startsWith("-APPLIED sequence 3"));
+        assertEquals(List.of(), sent);
+    }
+
+    @Test
+    void commandAfterTheExpiryCannotEnterTheNextSessionWithTheSameId() {
+        session.attached(2, List.of(openAs("orders")));
+        table.timeIs(1_001);
+
+        CompletableFuture<byte[]> reply = call(1);
+
+        assertEquals(1, sent.size());
+        assertEquals(SessionTable.Verdict.NOT_OPEN, table.judge(sent.get(0), 1_001));
+        session.results(List.of(new SessionResult(1, SessionResult.Status.EXPIRED, Position.FIRST, new byte[0])));
+        assertTrue(text(reply).startsWith("-EXPIRED"), text(reply));
+        openAs("billing");
+        assertEquals(SessionTable.Verdict.DUPLICATE, table.judge(sent.get(0), 1_001));
+    }
+
+    private static String text(CompletableFuture<byte[]> reply) {
+        return new String(reply.join(), StandardCharsets.US_ASCII);
+    }
+
+    /** The command took effect, and then the session expired. The node sees only a snapshot of the final state. */
+    @Test
+    void whatBecameOfACommandIsNotClaimedWhereASnapshotHidesIt() {
+        openAs("orders");
+        session.attached(3, List.of());
+        CompletableFuture<byte[]> reply = call(2);
+        assertEquals(3, sent.get(0).sequence());
+        session.attached(1, List.of());
+        assertTrue(text(reply).startsWith("-UNKNOWN sequence 2 of client 'c' may have been applied"), text(reply));
+        assertTrue(text(call(3)).startsWith("-EXPIRED client 'c' is not known"), "it was never sent");
+    }
+
+    @Test
+    void skippedNumberIsAGapWhileTheSessionOpens() {
+        session.attached(1, List.of());
+        assertFalse(call(1).isDone());
+        assertEquals("-GAP sequence 3 of client 'c', not applied: 2 is next\r\n", text(call(3)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reportAboutTheSessionOfAnotherUserSendsNoCommand(boolean isSnapshot) {
+        session.attached(1, List.of());
+        CompletableFuture<byte[]> reply = call(1);
+        List<SessionResult> results = List.of(openAs("billing"));
+
+        if (isSnapshot) {
+            session.attached(2, results);
+        } else {
+            session.results(results);
+        }
+
+        assertEquals(
+                List.of(Command.Kind.SESSION_OPEN),
+                sent.stream().map(Command::kind).toList());
+        assertTrue(text(reply).startsWith("-ERR the name 'c' cannot be used"), text(reply));
+    }
+}

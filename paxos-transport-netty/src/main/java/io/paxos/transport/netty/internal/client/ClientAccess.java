@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.client;
+
+import io.paxos.session.SessionUser;
+import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives from the connections what the cluster denies a client, so that such calls fail at once. The client keeps
+ * waiting while any node could still allow a call. Runs on the event loop.
+ */
+final class ClientAccess {
+
+    private final ClientSettings settings;
+    private final List<NodeConnection> links;
+
+    ClientAccess(ClientSettings settings, List<NodeConnection> links) {
+        this.settings = settings;
+        this.links = links;
+    }
+
+    Denials denials() {
+        if (isLoginRefused()) {
+            return new Denials("every node refuses the login: " + LogClient.describe(links), null, null);
+        }
+        String ofCommands = denialOfCommands();
+        return ofCommands == null ? Denials.NONE : new Denials(null, null, ofCommands);
+    }
+
+    /** Returns whether every configured node refuses the login, and no other node is connected. */
+    private boolean isLoginRefused() {
+        for (int i = 0; i < links.size(); i++) {
+            NodeConnection link = links.get(i);
+            if (i < settings.addresses().size() ? !link.isLoginRefused() : link.isOpen()) {
+                return false;
+            }
+        }
+        return !links.isEmpty();
+    }
+
+    /** Returns why no connected node accepts commands of this user, or null. */
+    private @Nullable String denialOfCommands() {
+        boolean isDenied = false;
+        for (int i = 0; i < links.size(); i++) {
+            NodeConnection link = links.get(i);
+            if (link.isOpen() ? link.right().includes(ClientRight.WRITE) : link.isInFirstAttempt()) {
+                return null;
+            }
+            isDenied |= link.isOpen();
+        }
+        if (!isDenied) {
+            return null;
+        }
+        ClientMessage.Login login = settings.login();
+        String user = login == null ? SessionUser.DEFAULT_NAME : login.user();
+        return ClientMessage.LoggedIn.denial(user, ClientRight.READ, "a command", ClientRight.WRITE);
+    }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.client;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** Limits the commands, command bytes and reads that the application has in flight to one log. Thread-safe. */
+public final class InFlightLimiter {
+    private final Semaphore commands;
+    private final Semaphore commandBytes;
+    private final Permits reads;
+
+    private static final class Permits extends Semaphore {
+        private static final long serialVersionUID = 1L;
+
+        Permits(int permits) {
+            super(permits);
+        }
+
+        void takeOne() {
+            reducePermits(1);
+        }
+    }
+
+    public InFlightLimiter(ClientSettings settings) {
+        this.commands = new Semaphore(settings.commandsMax());
+        this.commandBytes = new Semaphore(settings.commandBytesMax());
+        this.reads = new Permits(settings.readsMax());
+    }
+
+    /** Reserves capacity for a command. Returns false if there is none. */
+    public boolean reserveCommand(int bytes) {
+        if (!commands.tryAcquire()) {
+            return false;
+        }
+        if (!commandBytes.tryAcquire(bytes)) {
+            commands.release();
+            return false;
+        }
+        return true;
+    }
+
+    /** Waits for capacity for a command, and reserves it. Returns false after the timeout. */
+    public boolean reserveCommand(int bytes, long nanos) throws InterruptedException {
+        long deadline = System.nanoTime() + nanos;
+        if (!commands.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
+            return false;
+        }
+        boolean hasBytes = false;
+        try {
+            hasBytes = commandBytes.tryAcquire(bytes, Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+            return hasBytes;
+        } finally {
+            if (!hasBytes) {
+                commands.release();
+            }
+        }
+    }
+
+    /** Releases the capacity of a command. */
+    public void releaseCommand(int bytes) {
+        commandBytes.release(bytes);
+        commands.release();
+    }
+
+    /** Reserves capacity for a read. Returns false if there is none. */
+    public boolean reserveRead() {
+        return reads.tryAcquire();
+    }
+
+    /** Waits for capacity for a read, and reserves it. Returns false after the timeout. */
+    public boolean reserveRead(long nanos) throws InterruptedException {
+        return reads.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Reserves capacity for a read, even beyond the limit. */
+    public void forceRead() {
+        reads.takeOne();
+    }
+
+    /** Moves the reservation of a read to this limiter, even beyond its limit. */
+    void takeOverRead(InFlightLimiter from) {
+        from.releaseRead();
+        reads.takeOne();
+    }
+
+    /** Releases the capacity of a read. */
+    public void releaseRead() {
+        reads.release();
+    }
+}

@@ -1,0 +1,369 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.client;
+
+import io.paxos.Outcome;
+import io.paxos.ReadLevel;
+import io.paxos.internal.node.client.ClientSession;
+import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.client.PendingCommand;
+import io.paxos.model.CommitTimes;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.client.PaxosClient;
+import io.paxos.transport.netty.internal.client.route.CallTarget;
+import io.paxos.transport.netty.internal.client.route.FollowedKey;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadRequest;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.internal.wire.FramePacker;
+import io.paxos.transport.netty.internal.wire.ReportedRange;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's session, reads, watches and reader for one log. The owner supplies the links to the log's nodes, and
+ * reports their events. Runs on the event loop.
+ */
+public final class LogClient implements RemoteReads.Port {
+    private final ClientSettings settings;
+    private final List<? extends NodeLink> links;
+    private final InFlightLimiter limiter;
+    private final FutureCompleter completer;
+    private final Supplier<String> describeLinks;
+    private final NodeSelector selector;
+    private final SessionRouter router;
+    private final ClientSession session;
+    private final RemoteReads reads;
+    private final RemoteWatches watches;
+    private final RemoteLog log;
+    private final List<List<ReadRequest>> unsentReads = new ArrayList<>();
+    private final List<ReadyWaiter> readyWaiters = new ArrayList<>();
+    private @Nullable String denial;
+    private ReportedRange reported = ReportedRange.ALL;
+    private volatile Optional<NodeId> leader = Optional.empty();
+
+    /** @param describeLinks describes the state of the links, for error messages */
+    public LogClient(
+            ClientSettings settings,
+            List<? extends NodeLink> links,
+            InFlightLimiter limiter,
+            FutureCompleter completer,
+            Supplier<String> describeLinks) {
+        this.settings = settings;
+        this.links = links;
+        this.limiter = limiter;
+        this.completer = completer;
+        this.describeLinks = describeLinks;
+        this.selector = new NodeSelector(settings.answerMillis(), ClientSettings::randomBelow);
+        this.router = new SessionRouter(settings, links, selector, describeLinks);
+        this.session = router.session();
+        this.reads = new RemoteReads(
+                this,
+                settings.newRetryBudget(2 * settings.readsMax()),
+                settings.answerMillis(),
+                settings.retryMillisMin());
+        this.watches = new RemoteWatches(links, selector, completer, settings.answerMillis());
+        this.log = new RemoteLog(
+                new LogLinks(links, settings.answerMillis(), () -> denial),
+                new LogCompleter(limiter, completer, describeLinks));
+    }
+
+    /** Describes each link with its state or last failure. */
+    public static String describe(List<? extends NodeLink> links) {
+        return links.stream()
+                .filter(link -> !link.isClosed())
+                .map(NodeLink::describe)
+                .collect(Collectors.joining(", "));
+    }
+
+    /** See {@link ClientSession#letExpireWhenIdle}. */
+    public void letSessionExpireWhenIdle() {
+        session.letExpireWhenIdle();
+    }
+
+    /** Records that the list of links has grown by one. */
+    public void addNode() {
+        unsentReads.add(new ArrayList<>());
+        selector.addNode();
+        reads.addNode();
+        log.addNode();
+    }
+
+    /** Returns the connected node that reports itself as leader. Any thread may call this. */
+    public Optional<NodeId> leader() {
+        return leader;
+    }
+
+    public boolean isLeaderKnown() {
+        return selector.isLeaderKnown();
+    }
+
+    /** Returns false if a fence has shown that the log has given up the hash slot. */
+    public boolean mayOwn(int hashSlot) {
+        return reported.owned().contains(hashSlot);
+    }
+
+    public boolean isBusy() {
+        return session.isBusy() || reads.isBusy();
+    }
+
+    // ---- calls ------------------------------------------------------------------------------------------------------
+
+    /** Accepts a call whose capacity may have been reserved before its log was known. */
+    public void offer(RoutedCall call) {
+        if (call.limiter() != limiter && call.isRead()) {
+            limiter.takeOverRead(call.limiter());
+        }
+        offer(call.request());
+    }
+
+    public void offer(Call request) {
+        if (request instanceof Call.Submission command) {
+            session.submit(command);
+        } else if (request instanceof Call.Lookup lookup) {
+            session.query(lookup.query());
+        } else if (request instanceof PendingRead read) {
+            reads.offer(read);
+        } else if (request instanceof LogCall call) {
+            log.offer(call);
+        } else if (request instanceof ReadyWaiter waiter) {
+            readyWaiters.add(waiter);
+        } else {
+            watches.update(((Call.WatchUpdate) request).watch());
+        }
+    }
+
+    public void submit(PendingCommand command) {
+        session.submit(command);
+    }
+
+    /** Refuses the commands that wait to be sent. */
+    public void refuseQueued(CommandOutcome.Refused refusal) {
+        session.refuseQueued(refusal);
+    }
+
+    /** Removes and returns the reads and watches whose keys a split has given to another group. */
+    public List<RoutedCall> takeOutside(HashSlotRange owned) {
+        List<RoutedCall> taken = new ArrayList<>();
+        reads.takeOutside(owned, settings.nowMillis()).forEach(read -> taken.add(routed(read.key(), read)));
+        watches.takeOutside(owned).forEach(watch -> taken.add(routed(watch.key(), new Call.WatchUpdate(watch))));
+        return taken;
+    }
+
+    private RoutedCall routed(@Nullable FollowedKey key, Call call) {
+        return new RoutedCall(
+                new CallTarget.HashSlot(Objects.requireNonNull(key).hashSlot()), limiter, call);
+    }
+
+    public void tick(long nowMillis) {
+        session.tick(nowMillis);
+        reads.tick(nowMillis);
+    }
+
+    /**
+     * Fails the calls that are denied, and passes the due messages to the links. Denied commands in flight stay,
+     * because they may have taken effect.
+     */
+    public void flush(Denials denials, long nowMillis) {
+        denial = denials.ofAll();
+        if (denial != null && (reads.isBusy() || !watches.isEmpty())) {
+            reads.abandon(PendingRead.denial(denial));
+            watches.failAll(ClientFailures.readDenied(denial));
+        }
+        String ofCommands = denial != null ? denial : denials.ofCommands();
+        if (ofCommands != null) {
+            session.refuseQueued(new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, ofCommands));
+        }
+        router.flush(nowMillis);
+        reads.flush(nowMillis);
+        watches.flush(nowMillis);
+        log.flush(nowMillis);
+        for (int link = 0; link < links.size(); link++) {
+            packReads(link);
+        }
+    }
+
+    private void packReads(int link) {
+        List<ReadRequest> requests = unsentReads.get(link);
+        if (requests.isEmpty()) {
+            return;
+        }
+        unsentReads.set(link, new ArrayList<>());
+        FramePacker.packReads(requests, links.get(link).limits().frameBytesMax(), links.get(link)::send);
+    }
+
+    /** Ends the waits of {@link PaxosClient#awaitReady} whose result is known. */
+    public void completeReadyWaiters(Denials denials, BooleanSupplier isReady, long nowMillis) {
+        if (readyWaiters.isEmpty()) {
+            return;
+        }
+        for (ReadyWaiter waiter : readyWaiters) {
+            if (denials.ofLogin() != null) {
+                waiter.onLoginRefused(denials.ofLogin());
+            } else if (isReady.getAsBoolean()) {
+                waiter.onReady();
+            } else if (nowMillis >= waiter.deadlineMillis()) {
+                waiter.onTimeout(describeLinks.get());
+            }
+        }
+        readyWaiters.removeIf(waiter -> waiter.failure().isDone());
+    }
+
+    // ---- the end ----------------------------------------------------------------------------------------------------
+
+    /** Starts a new session in another log. Commands in flight end as unknown, and are never sent there. */
+    public void onLogReplaced(String change) {
+        session.onClusterReplaced(change + " before the result arrived; the command may have taken effect");
+        reported = ReportedRange.ALL;
+        watches.onClusterReplaced();
+    }
+
+    /** Fails all calls, because the log no longer exists. The links must be closed. */
+    public void onLogDeleted(String text, long nowMillis) {
+        session.onClusterReplaced(text + "; the command may have taken effect before");
+        flush(new Denials(null, text, null), nowMillis);
+        readyWaiters.forEach(waiter -> waiter.fail(Outcome.Reason.INVALID, text));
+        abandon();
+    }
+
+    /** Refuses further commands, and closes the session after the submitted ones. */
+    public void close() {
+        session.close();
+    }
+
+    public boolean isClosed() {
+        return session.isClosed();
+    }
+
+    /** Ends all calls at once. */
+    public void abandon() {
+        session.abandon();
+        reads.abandon(PendingRead.refusal(ReadStatus.CLOSED, Call.CLOSED_TEXT));
+        watches.abandon();
+        log.abandon();
+        readyWaiters.forEach(ReadyWaiter::onClosed);
+    }
+
+    // ---- events of the links ----------------------------------------------------------------------------------------
+
+    /** Call it again when an incoming replica has become a voter. */
+    public void onOpened(int index) {
+        NodeLink link = links.get(index);
+        log.onOpened(index);
+        if (link.isIncoming()) {
+            return;
+        }
+        selector.onOpened(index, link.node(), link.reportedLeader().node());
+        reads.opened(
+                index,
+                link.limits().readsMax(),
+                FramePacker.queryBytesMax(link.limits().frameBytesMax()));
+        updateLeader();
+    }
+
+    public void onClosed(int link) {
+        selector.onClosed(link);
+        reads.closed(link, settings.nowMillis());
+        unsentReads.get(link).clear();
+        router.onClosed(link);
+        watches.onClosed(link);
+        log.onClosed(link, settings.nowMillis());
+        updateLeader();
+    }
+
+    public void onMessage(int link, ClientMessage message) {
+        long now = settings.nowMillis();
+        if (message instanceof ClientMessage.Results results) {
+            reported = reported.after(results.results()); // an earlier home relies on it too
+        }
+        if (message instanceof ClientMessage.Answers answers) {
+            for (ReadAnswer answer : answers.answers()) {
+                if (RemoteWatches.isForWatch(answer)) {
+                    watches.onAnswer(answer, now);
+                } else {
+                    reads.answered(answer, now);
+                }
+            }
+        } else if (message instanceof ClientMessage.Page page) {
+            log.onAnswer(link, page, now);
+        } else if (message instanceof ClientMessage.Leader report) {
+            selector.onLeaderReported(link, report.leader().node());
+            updateLeader();
+            router.onLeaderChanged(link, report.leader().node(), now);
+        } else {
+            router.onMessage(link, message, now);
+        }
+    }
+
+    private void updateLeader() {
+        int index = selector.leader();
+        reads.leader(index);
+        leader = index == NodeSelector.NONE
+                ? Optional.empty()
+                : Optional.of(links.get(index).node());
+    }
+
+    // ---- requests of the reads --------------------------------------------------------------------------------------
+
+    @Override
+    public void send(int node, ReadRequest read) {
+        if (read.level().timeMicros() > 0 && !links.get(node).supportsCommitTime()) {
+            byte[] text = (links.get(node).node() + " runs a release without commit time; upgrade it")
+                    .getBytes(StandardCharsets.US_ASCII);
+            reads.answered(new ReadAnswer(read.id(), ReadStatus.NO_COMMIT_TIME, 0, -1, text), settings.nowMillis());
+            return;
+        }
+        // Nodes too old for watches also lack ReadLevel.notOlderThan. Send them a linearizable read, which is at least
+        // as fresh.
+        boolean unsupported =
+                read.level().ageMillisMax() > 0 && !links.get(node).supportsWatches();
+        unsentReads
+                .get(node)
+                .add(
+                        unsupported
+                                ? new ReadRequest(read.id(), ReadLevel.LINEARIZABLE, read.timeoutMillis(), read.query())
+                                : read);
+    }
+
+    @Override
+    public void send(int node, ClientMessage.Await request) {
+        links.get(node).send(request);
+    }
+
+    @Override
+    public void complete(PendingRead read, ReadAnswer answer) {
+        limiter.releaseRead();
+        Runnable completion =
+                read.withAnswer(answer.equals(PendingRead.UNANSWERED) ? timeoutAnswer(read.level()) : answer);
+        if (read.transaction() == null) {
+            completer.add(completion);
+        } else {
+            completion.run();
+        }
+    }
+
+    @Override
+    public long millisUntil(ReadLevel level) {
+        long presentMicros = level.timeMicros() == 0 ? 0 : settings.time().presentMicros();
+        return presentMicros == 0 ? 0 : Math.max(0, (level.timeMicros() - presentMicros) / 1_000);
+    }
+
+    private ReadAnswer timeoutAnswer(ReadLevel level) {
+        long aheadMillis = millisUntil(level);
+        if (aheadMillis > 0) {
+            return PendingRead.refusal(
+                    ReadStatus.TIMED_OUT,
+                    "the time " + CommitTimes.toInstant(level.timeMicros()) + " lies " + aheadMillis
+                            + " ms after the deadline; choose an earlier time, or a longer timeout");
+        }
+        return PendingRead.refusal(ReadStatus.NO_LEADER, "no node answered in time: " + describeLinks.get());
+    }
+}

@@ -1,0 +1,575 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.client;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.paxos.internal.node.client.NodeLimits;
+import io.paxos.internal.node.client.RetryBackoff;
+import io.paxos.message.MalformedFrameException;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.connect.Connector;
+import io.paxos.transport.netty.internal.connect.FailureText;
+import io.paxos.transport.netty.internal.connect.KeepAlive;
+import io.paxos.transport.netty.internal.wire.ClientCodec;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
+import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.internal.wire.ClientMessageKind;
+import io.paxos.transport.netty.internal.wire.HandshakeExecutor;
+import io.paxos.transport.netty.internal.wire.OutgoingFrames;
+import io.paxos.transport.netty.internal.wire.TlsFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A client's connection to one host and port. It sends a {@link ClientMessage.Hello}, waits for the
+ * {@link ClientMessage.Welcome}, pings an idle node, and reconnects after a failure. Runs on the client's event loop.
+ * <pre>
+ * WAITING ── pause over ──▶ CONNECTING ── hello sent ──▶ GREETING ── welcome received ──▶ OPEN
+ *
+ * any state ── failure, refusal or timeout ──▶ WAITING
+ * any state ── close() ──────────────────────▶ CLOSED
+ * </pre>
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
+public final class NodeConnection implements NodeLink {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeConnection.class);
+
+    private static final String PORT_HINT =
+            "check that this is the port for PaxosClient, and that the TLS settings match";
+
+    /** Receives the events of a connection. */
+    interface Owner {
+        /** Returns null if the client may use the node, or else the reason. The founding is none if it is unknown. */
+        @Nullable
+        String admit(int link, ClientMessage.Welcome welcome, FoundingId founding, boolean hasGroups);
+
+        /** Called when a node that was removed from the cluster names the leader instead of welcoming the client. */
+        void onRedirected(LeaderHint leader);
+
+        void onOpened(int link, ClientMessage.Welcome welcome);
+
+        void onClosed(int link);
+
+        void onMessage(int link, ClientMessage message);
+
+        void onGroupMessage(int link, int group, ClientMessage message);
+
+        /** Called after each batch of received messages. */
+        void onReadComplete();
+    }
+
+    private enum State {
+        WAITING,
+        CONNECTING,
+        GREETING,
+        OPEN,
+        CLOSED
+    }
+
+    private final int index;
+    private final Address address;
+    private final ClientSettings settings;
+    private final EventLoop loop;
+    private final Executor resolver;
+    private final HandshakeExecutor handshakes;
+    private final HostAddresses hostAddresses = new HostAddresses();
+    private final Owner owner;
+    private final RetryBackoff backoff;
+    private final OutgoingFrames frames = new OutgoingFrames();
+
+    private State state = State.WAITING;
+    private @Nullable Channel channel;
+    private NodeId node = NodeId.NONE;
+    private LeaderHint reportedLeader = LeaderHint.NONE;
+    private int version;
+    private boolean isHost;
+    private ClientRight right = ClientRight.ADMIN;
+    private boolean isLoginRefused;
+    private NodeLimits limits = NodeLimits.NONE;
+
+    /** Why the client moved its session away from this node, or null if it has not. */
+    private @Nullable String leaveReason;
+
+    private long nextAttemptMillis = Long.MIN_VALUE;
+    private long attemptStartMillis;
+    private long lastReceivedMillis;
+    private long lastPingMillis;
+    private long lastOpenMillis;
+    private long lastPingNonce;
+    private boolean outageLogged;
+
+    NodeConnection(
+            int index,
+            Address address,
+            ClientSettings settings,
+            EventLoop loop,
+            Executor resolver,
+            HandshakeExecutor handshakes,
+            Owner owner) {
+        this.index = index;
+        this.address = address;
+        this.settings = settings;
+        this.loop = loop;
+        this.resolver = resolver;
+        this.handshakes = handshakes;
+        this.owner = owner;
+        this.backoff = settings.newReconnectBackoff();
+        this.lastOpenMillis = settings.nowMillis();
+    }
+
+    public Address address() {
+        return address;
+    }
+
+    boolean isAt(LeaderHint hint) {
+        return address.port() == hint.port() && address.host().equals(hint.host());
+    }
+
+    @Override
+    public LeaderHint reportedLeader() {
+        return reportedLeader;
+    }
+
+    @Override
+    public boolean supportsWatches() {
+        return version >= ClientCodec.VERSION_WITH_WATCHES;
+    }
+
+    @Override
+    public boolean supportsLog() {
+        return version >= ClientCodec.VERSION_WITH_LOG && !isHost;
+    }
+
+    @Override
+    public boolean supportsTransactions() {
+        return version >= ClientCodec.VERSION_WITH_TRANSACTIONS;
+    }
+
+    @Override
+    public boolean supportsCommitTime() {
+        return version >= ClientCodec.VERSION_WITH_COMMIT_TIME;
+    }
+
+    /** Returns the right of the latest login. A node without users allows everything. */
+    ClientRight right() {
+        return right;
+    }
+
+    /** Returns whether the latest attempt to connect has ended with a refused login. */
+    boolean isLoginRefused() {
+        return isLoginRefused;
+    }
+
+    @Override
+    public boolean isInFirstAttempt() {
+        return !isOpen() && !isClosed() && !outageLogged;
+    }
+
+    @Override
+    public long lastOpenMillis() {
+        return lastOpenMillis;
+    }
+
+    @Override
+    public boolean isClosed() {
+        return state == State.CLOSED;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return state == State.OPEN;
+    }
+
+    @Override
+    public NodeId node() {
+        return node;
+    }
+
+    @Override
+    public NodeLimits limits() {
+        return limits;
+    }
+
+    /**
+     * If the host name has several IP addresses, the next tick
+     * reconnects, because another address may lead to another node.
+     */
+    @Override
+    public void onSessionLeft(String reason) {
+        leaveReason = reason;
+    }
+
+    @Override
+    public void onSessionArrived() {
+        leaveReason = null;
+    }
+
+    @Override
+    public String describe() {
+        String status;
+        if (state == State.OPEN) {
+            status = "connected to " + node + (leaveReason == null ? "" : ", but " + leaveReason);
+        } else {
+            status = Objects.requireNonNullElse(
+                    hostAddresses.describeFailures(),
+                    state == State.GREETING ? "no welcome yet; " + PORT_HINT : "still connecting");
+        }
+        return address + " (" + status + ")";
+    }
+
+    @Override
+    public void send(ClientMessage message) {
+        frames.add(message);
+    }
+
+    public void send(int group, ClientMessage message) {
+        frames.add(group, message);
+    }
+
+    /** Writes the queued messages to the socket. */
+    void flush() {
+        Channel current = channel;
+        if (state == State.OPEN && current != null) {
+            frames.flush(current);
+        }
+    }
+
+    /** Reconnects, sends pings and checks timeouts. */
+    void tick(long nowMillis) {
+        switch (state) {
+            case WAITING -> {
+                if (nowMillis >= nextAttemptMillis) {
+                    beginAttempt(nowMillis);
+                }
+            }
+            case CONNECTING, GREETING -> {
+                if (nowMillis - attemptStartMillis >= settings.connectTimeoutMillis()) {
+                    String within = " within " + settings.connectTimeoutMillis() + " ms";
+                    onLost(
+                            state == State.GREETING
+                                    ? "no welcome" + within + "; " + PORT_HINT
+                                    : "no connection" + within,
+                            nowMillis);
+                }
+            }
+            case OPEN -> checkOpenConnection(nowMillis);
+            case CLOSED -> {}
+        }
+    }
+
+    private void checkOpenConnection(long nowMillis) {
+        if (leaveReason != null && hostAddresses.hasSeveral()) {
+            onLost(leaveReason, nowMillis);
+        } else if (nowMillis - lastReceivedMillis >= settings.silenceMillis()) {
+            onLost("nothing received for " + (nowMillis - lastReceivedMillis) + " ms", nowMillis);
+        } else if (nowMillis - Math.max(lastReceivedMillis, lastPingMillis) >= settings.silenceMillis() / 4) {
+            lastPingMillis = nowMillis;
+            send(new ClientMessage.Ping(++lastPingNonce));
+        }
+    }
+
+    // ---- connecting -------------------------------------------------------------------------------------------------
+
+    private void beginAttempt(long nowMillis) {
+        state = State.CONNECTING;
+        attemptStartMillis = nowMillis;
+        long attemptId = nowMillis; // the start time identifies the attempt, so results of older ones are ignored
+        try {
+            // A slow name server must not delay the other connections.
+            resolver.execute(() -> resolveAndConnect(attemptId));
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("not connecting, because the client is closing");
+        }
+    }
+
+    private void resolveAndConnect(long attemptId) {
+        List<InetAddress> resolved = resolve();
+        TlsFactory tls = settings.tls();
+        if (tls != null) {
+            tls.refresh();
+        }
+        try {
+            loop.execute(() -> connect(resolved, attemptId));
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("the client was closed during a name lookup");
+        }
+    }
+
+    private List<InetAddress> resolve() {
+        try {
+            return List.of(settings.resolver().resolve(address.host()));
+        } catch (UnknownHostException unknown) {
+            return List.of();
+        }
+    }
+
+    private void connect(List<InetAddress> resolved, long attemptId) {
+        if (state != State.CONNECTING || attemptId != attemptStartMillis) {
+            return;
+        }
+        if (resolved.isEmpty()) {
+            onLost("unknown host", settings.nowMillis());
+            return;
+        }
+        TlsFactory tls = settings.tls();
+        Bootstrap bootstrap = new Bootstrap()
+                .channelFactory(settings.sockets().dialling())
+                .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, settings.connectTimeoutMillis())
+                .handler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel socket) {
+                        KeepAlive.CLIENTS.applyTo(socket);
+                        if (tls != null) {
+                            SSLEngine engine = tls.newEngine(address.host(), address.port());
+                            handshakes.addTls(socket, engine);
+                        }
+                        socket.pipeline().addLast(new Connection());
+                    }
+                });
+        channel = Connector.connect(
+                bootstrap,
+                loop,
+                new InetSocketAddress(hostAddresses.select(resolved), address.port()),
+                failure -> onConnectFailed(attemptId, FailureText.of(failure)));
+    }
+
+    private void onConnectFailed(long attemptId, String why) {
+        if (state == State.CONNECTING && attemptId == attemptStartMillis) {
+            onLost(why, settings.nowMillis());
+        }
+    }
+
+    private void onLost(String why, long nowMillis) {
+        boolean wasOpen = state == State.OPEN;
+        isLoginRefused = false;
+        state = State.WAITING;
+        leaveReason = null;
+        hostAddresses.onFailure(why);
+        nextAttemptMillis = nowMillis + (hostAddresses.hasUntried() ? 0 : backoff.nextMillis());
+        frames.clear();
+        Channel old = channel;
+        channel = null;
+        if (old != null) {
+            old.close();
+        }
+        if (!outageLogged) {
+            outageLogged = true;
+            LOG.info("{}: no connection to {}: {}; retrying", settings.name(), address, why);
+        }
+        if (wasOpen) {
+            lastOpenMillis = nowMillis;
+            owner.onClosed(index);
+        }
+    }
+
+    /** Closes an open connection, and reconnects after a pause. */
+    public void disconnect(String reason) {
+        if (isOpen()) {
+            onLost(reason, settings.nowMillis());
+        }
+    }
+
+    public void close() {
+        state = State.CLOSED;
+        Channel old = channel;
+        channel = null;
+        frames.clear();
+        if (old != null) {
+            old.close();
+        }
+    }
+
+    // ---- the connection ---------------------------------------------------------------------------------------------
+
+    private final class Connection extends ByteToMessageDecoder {
+        private int frameLength;
+        private int group;
+        private boolean hasGroups;
+        private FoundingId founding = FoundingId.NONE;
+        private ClientRight grantedRight = ClientRight.ADMIN;
+
+        private boolean isCurrent(ChannelHandlerContext ctx) {
+            return channel == ctx.channel();
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext ctx) throws Exception {
+            if (!isCurrent(ctx)) {
+                ctx.close();
+                return;
+            }
+            state = State.GREETING;
+            ClientMessage.Login login = settings.login();
+            if (login != null) {
+                frames.add(login);
+            }
+            frames.add(new ClientMessage.Hello(
+                    login == null ? ClientCodec.VERSION_MIN : ClientCodec.VERSION_WITH_LOGIN,
+                    ClientCodec.VERSION_MAX,
+                    settings.frameBytesMax(),
+                    settings.cluster(),
+                    settings.name()));
+            frames.flush(ctx.channel());
+            super.channelActive(ctx);
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+            if (!isCurrent(ctx)) {
+                in.skipBytes(in.readableBytes());
+                return;
+            }
+            if (frameLength == 0) {
+                if (in.readableBytes() < ClientCodec.HEADER_BYTES) {
+                    return;
+                }
+                frameLength = ClientCodec.lengthOfAnswer(
+                        in.internalNioBuffer(in.readerIndex(), ClientCodec.HEADER_BYTES), settings.frameBytesMax());
+            }
+            int length = frameLength;
+            if (in.readableBytes() < length) {
+                return;
+            }
+            ClientMessage message = ClientCodec.decode(in.internalNioBuffer(in.readerIndex(), length));
+            in.skipBytes(length);
+            frameLength = 0;
+            receive(message);
+        }
+
+        private void receive(ClientMessage message) {
+            if (message instanceof ClientMessage.Refusal refusal) {
+                LOG.debug("{}: refused by {}: {}", settings.name(), address, refusal);
+                onLost("refused, " + refusal.reason() + ": " + refusal.text(), settings.nowMillis());
+                isLoginRefused = refusal.reason() == ClientMessage.Reason.LOGIN;
+            } else if (message instanceof ClientMessage.Time time) {
+                settings.time().observe(time.micros());
+            } else if (message instanceof ClientMessage.Group next) {
+                group = next.number();
+                hasGroups = true;
+            } else if (state == State.OPEN && group != 0 && !isAboutConnection(message)) {
+                owner.onGroupMessage(index, group, message);
+            } else if (state == State.OPEN) {
+                if (message instanceof ClientMessage.Leader report) {
+                    reportedLeader = report.leader();
+                }
+                owner.onMessage(index, message);
+            } else if (message instanceof ClientMessage.Leader redirect) {
+                owner.onRedirected(redirect.leader());
+            } else if (message instanceof ClientMessage.Founded founded) {
+                founding = founded.founding();
+            } else if (message instanceof ClientMessage.LoggedIn loggedIn) {
+                grantedRight = loggedIn.right();
+            } else if (message instanceof ClientMessage.Welcome welcome) {
+                String objection = owner.admit(index, welcome, founding, hasGroups);
+                if (objection != null) {
+                    onLost(objection, settings.nowMillis());
+                    return;
+                }
+                state = State.OPEN;
+                version = welcome.version();
+                if (supportsCommitTime()) {
+                    frames.sendTimeOf(settings.time()::micros);
+                }
+                isHost = hasGroups;
+                right = grantedRight;
+                isLoginRefused = false;
+                reportedLeader = welcome.leader();
+                node = welcome.node();
+                limits = new NodeLimits(
+                        welcome.commandsMax(),
+                        welcome.bytesMax(),
+                        welcome.readsMax(),
+                        welcome.commandBytesMax(),
+                        welcome.frameBytesMax());
+                backoff.reset();
+                outageLogged = false;
+                LOG.debug("{}: {} is {}", settings.name(), address, welcome.node());
+                owner.onOpened(index, welcome);
+            } else {
+                throw new MalformedFrameException(
+                        "client message: " + ClientMessageKind.of(message) + " came before the welcome");
+            }
+        }
+
+        private boolean isAboutConnection(ClientMessage message) {
+            return message instanceof ClientMessage.Pong || message instanceof ClientMessage.Routes;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+            if (isCurrent(ctx)) {
+                lastReceivedMillis = settings.nowMillis();
+            }
+            super.channelRead(ctx, message);
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+            super.channelReadComplete(ctx);
+            owner.onReadComplete();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            if (isCurrent(ctx)) {
+                onLost(describeFailure(FailureText.unwrap(cause)), settings.nowMillis());
+            } else {
+                ctx.close();
+            }
+        }
+
+        private String describeFailure(Throwable failure) {
+            String text = FailureText.of(failure);
+            if (state == State.OPEN) {
+                return text;
+            }
+            if (failure instanceof SSLException) {
+                return "the TLS handshake failed: " + text;
+            }
+            return (failure instanceof MalformedFrameException ? "the server uses another protocol" : text) + "; "
+                    + PORT_HINT;
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) throws Exception {
+            super.channelInactive(ctx);
+            if (isCurrent(ctx)) {
+                onLost(
+                        state == State.OPEN
+                                ? "the node closed the connection"
+                                : "closed before the welcome; " + PORT_HINT
+                                        + (settings.login() == null ? "" : "; older releases have no logins"),
+                        settings.nowMillis());
+                owner.onReadComplete();
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return address + " " + state;
+    }
+}

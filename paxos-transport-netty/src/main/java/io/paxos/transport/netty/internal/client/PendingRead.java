@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.client;
+
+import io.paxos.Outcome;
+import io.paxos.PaxosException;
+import io.paxos.ReadAtTimeException;
+import io.paxos.ReadLevel;
+import io.paxos.ReadResult;
+import io.paxos.model.Position;
+import io.paxos.transport.netty.internal.client.route.FollowedKey;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.internal.wire.GroupDenial;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A read without a final answer. The I/O thread owns it. Once it has its answer, {@link #run} completes its future. */
+public final class PendingRead implements Call, Runnable {
+    private static final Optional<Duration> ZERO_AGE = Optional.of(Duration.ZERO);
+    private static final int DOUBLINGS_MAX = 6;
+
+    /** The placeholder that {@link #lastAnswer()} returns until a node has answered. */
+    static final ReadAnswer UNANSWERED = refusal(ReadStatus.NO_LEADER, "no node answered in time");
+
+    private final ReadLevel level;
+    private final byte[] query;
+    private final long deadlineMillis;
+    private final CompletableFuture<ReadResult<byte[]>> future;
+    /** Null unless the read follows its key through a split. */
+    private @Nullable FollowedKey key;
+
+    /** Null unless the read waits for the outcome of this transaction. */
+    private @Nullable Position transaction;
+
+    private boolean sent;
+    private int node = NodeSelector.NONE;
+    private long dueMillis;
+    private int doublings;
+    private int lastFailedNode = NodeSelector.NONE;
+    private ReadAnswer lastAnswer = UNANSWERED;
+    private long notBeforeMillis = Long.MIN_VALUE;
+
+    public PendingRead(
+            ReadLevel level, byte[] query, long deadlineMillis, CompletableFuture<ReadResult<byte[]>> future) {
+        this.level = level;
+        this.query = query;
+        this.deadlineMillis = deadlineMillis;
+        this.future = future;
+    }
+
+    /** Returns a read that prefers the leader, which knows an outcome first. Its future completes on the I/O thread. */
+    public static PendingRead ofOutcome(
+            Position id, long deadlineMillis, CompletableFuture<ReadResult<byte[]>> future) {
+        PendingRead read = new PendingRead(ReadLevel.LINEARIZABLE, new byte[0], deadlineMillis, future);
+        read.transaction = id;
+        return read;
+    }
+
+    @Nullable
+    Position transaction() {
+        return transaction;
+    }
+
+    ReadLevel level() {
+        return level;
+    }
+
+    byte[] query() {
+        return query;
+    }
+
+    @Override
+    public long deadlineMillis() {
+        return deadlineMillis;
+    }
+
+    @Nullable
+    FollowedKey key() {
+        return key;
+    }
+
+    /** Begins at the current owner of the key, and forgets the attempts at an earlier one. */
+    public void follow(FollowedKey followed) {
+        key = followed;
+        sent = false;
+        lastFailedNode = NodeSelector.NONE;
+        notBeforeMillis = Long.MIN_VALUE;
+    }
+
+    boolean wasSent() {
+        return sent;
+    }
+
+    /** Records an attempt, and the earliest time at which the node can answer it. */
+    void sent(int toNode, long earliestAnswerMillis) {
+        sent = true;
+        node = toNode;
+        dueMillis = earliestAnswerMillis;
+    }
+
+    /** Returns the node of the last attempt. */
+    int node() {
+        return node;
+    }
+
+    /** Returns when the last attempt times out. */
+    long timesOutAtMillis(int answerMillis) {
+        return dueMillis + ((long) answerMillis << doublings);
+    }
+
+    /** Doubles the wait of later attempts. Otherwise a busy node would answer only attempts that have timed out. */
+    void onTimeout() {
+        doublings = Math.min(DOUBLINGS_MAX, doublings + 1);
+    }
+
+    /** Records that the last attempt failed. The answer is null if the node sent none. */
+    void onAttemptFailed(@Nullable ReadAnswer answer, long retryAtMillis) {
+        lastFailedNode = node;
+        lastAnswer = answer == null ? lastAnswer : answer;
+        notBeforeMillis = retryAtMillis;
+    }
+
+    int lastFailedNode() {
+        return lastFailedNode;
+    }
+
+    /** Returns the last refusal, or {@link #UNANSWERED}. */
+    ReadAnswer lastAnswer() {
+        return lastAnswer;
+    }
+
+    long notBeforeMillis() {
+        return notBeforeMillis;
+    }
+
+    /** Sets the final answer, and returns this read. */
+    PendingRead withAnswer(ReadAnswer answer) {
+        lastAnswer = answer;
+        return this;
+    }
+
+    @Override
+    public void refuse(Outcome.Reason reason, String text, FutureCompleter completer) {
+        ReadStatus status = reason == Outcome.Reason.CLOSED ? ReadStatus.CLOSED : ReadStatus.NO_LEADER;
+        completer.add(withAnswer(reason == Outcome.Reason.INVALID ? denial(text) : refusal(status, text)));
+    }
+
+    @Override
+    public void run() {
+        ReadAnswer answer = lastAnswer;
+        if (answer.status() == ReadStatus.ANSWERED) {
+            future.complete(resultOf(answer));
+        } else {
+            future.completeExceptionally(failureOf(answer));
+        }
+    }
+
+    static ReadResult<byte[]> resultOf(ReadAnswer answer) {
+        return new ReadResult<>(answer.bytes(), answer.slot(), ageOf(answer));
+    }
+
+    /** Returns an answer that the client gives itself. */
+    static ReadAnswer refusal(ReadStatus status, String text) {
+        return new ReadAnswer(0, status, 0, -1, text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Returns the answer for a client whose login is refused. No node sends a negative slot. */
+    static ReadAnswer denial(String text) {
+        return new ReadAnswer(0, ReadStatus.FAILED, -1, -1, text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    static PaxosException failureOf(ReadAnswer answer) {
+        String text = new String(answer.bytes(), StandardCharsets.US_ASCII);
+        if (answer.status().isOfTime()) {
+            return new ReadAtTimeException(
+                    Objects.requireNonNull(answer.status().refusal()), text);
+        }
+        return answer.slot() < 0 || GroupDenial.matches(text)
+                ? ClientFailures.readDenied(text)
+                : ClientFailures.readFailed(answer.status().refusal(), text);
+    }
+
+    private static Optional<Duration> ageOf(ReadAnswer answer) {
+        if (answer.ageMillis() == 0) {
+            return ZERO_AGE;
+        }
+        return answer.ageMillis() < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(answer.ageMillis()));
+    }
+}

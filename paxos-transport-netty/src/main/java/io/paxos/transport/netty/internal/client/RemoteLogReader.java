@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.client;
+
+import io.paxos.HoldResult;
+import io.paxos.LogFollowers;
+import io.paxos.LogOrigin;
+import io.paxos.LogPage;
+import io.paxos.LogReader;
+import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
+import io.paxos.model.HoldName;
+import io.paxos.model.Position;
+import io.paxos.transport.netty.client.RemoteReadException;
+import io.paxos.transport.netty.internal.client.route.CallTarget;
+import io.paxos.transport.netty.internal.connect.SettingRange;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link LogReader} of a client. It checks each call, and passes it to {@link RemoteLog}. Thread-safe. */
+public final class RemoteLogReader implements LogReader {
+    private static final Duration WAIT_MAX = Duration.ofDays(1);
+
+    private final ClientLoop loop;
+    private final CallTarget target;
+    private final long timeoutMillis;
+    private final Runnable prepareToWait;
+    private final Supplier<RemoteReadException> tooManyReads;
+    private final ReaderBinding binding = new ReaderBinding();
+
+    /** Null before the first {@link #follow}. Guarded by this object's monitor. */
+    private @Nullable LogFollowers followers;
+
+    public RemoteLogReader(
+            ClientLoop loop,
+            CallTarget target,
+            long timeoutMillis,
+            Runnable prepareToWait,
+            Supplier<RemoteReadException> tooManyReads) {
+        this.loop = loop;
+        this.target = target;
+        this.timeoutMillis = timeoutMillis;
+        this.prepareToWait = prepareToWait;
+        this.tooManyReads = tooManyReads;
+    }
+
+    /** Returns whether a call has failed with an {@link io.paxos.OtherLogException}, or its key has another group. */
+    public boolean isOutdated() {
+        int first = binding.group;
+        int owner = loop.groupOf(target);
+        return binding.hasMetOtherLog || (first != 0 && owner != 0 && owner != first);
+    }
+
+    @Override
+    public CompletableFuture<FoundingId> logId() {
+        LogCall.Identify call =
+                new LogCall.Identify(binding, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
+        submit(call);
+        return call.future();
+    }
+
+    @Override
+    public CompletableFuture<Optional<LogOrigin>> origin() {
+        CompletableFuture<Optional<LogOrigin>> origin = new CompletableFuture<>(); // A derived one would wrap failures.
+        var unused = logId().whenComplete((id, thrown) -> {
+            if (thrown == null) {
+                origin.complete(loop.originOf(binding.group));
+            } else {
+                origin.completeExceptionally(thrown);
+            }
+        });
+        return origin;
+    }
+
+    @Override
+    public CompletableFuture<LogPage> read(Position from, Duration wait) {
+        LogCall.Read call = newRead(from, wait);
+        submit(call);
+        return call.future();
+    }
+
+    private LogCall.Read newRead(Position from, Duration wait) {
+        Objects.requireNonNull(from, "from");
+        long untilMillis = loop.nowMillis() + SettingRange.requireMillis("wait", wait, Duration.ZERO, WAIT_MAX);
+        return new LogCall.Read(binding, from, untilMillis, untilMillis + timeoutMillis, new CompletableFuture<>());
+    }
+
+    @Override
+    public synchronized Flow.Publisher<Entry> follow(Position from) {
+        if (followers == null) {
+            LogFollowers created = new LogFollowers(this::readForFollowers, loop::runCallback);
+            followers = created;
+            loop.runAtEnd(() -> created.end(LogCompleter.closedFailure()));
+        }
+        return followers.follow(from);
+    }
+
+    /** The subscribers have their own limit, so other reads cannot starve them. */
+    private CompletableFuture<LogPage> readForFollowers(Position from, Duration wait) {
+        if (loop.isSaturated()) {
+            return CompletableFuture.failedFuture(tooManyReads.get());
+        }
+        LogCall.Read call = newRead(from, wait);
+        InFlightLimiter limiter = loop.limiter(target);
+        limiter.forceRead();
+        loop.submit(target, limiter, call);
+        return call.future();
+    }
+
+    @Override
+    public LogPage readAndWait(Position from, Duration wait) throws InterruptedException {
+        prepareToWait.run();
+        CompletableFuture<LogPage> page = read(from, wait);
+        try {
+            return page.get();
+        } catch (InterruptedException interrupted) {
+            page.cancel(false);
+            throw interrupted;
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof RuntimeException cause) {
+                throw cause;
+            }
+            throw new IllegalStateException("the future of a page failed unexpectedly", failed);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Position> first() {
+        return locate(false);
+    }
+
+    @Override
+    public CompletableFuture<Position> end() {
+        return locate(true);
+    }
+
+    private CompletableFuture<Position> locate(boolean isEnd) {
+        LogCall.Bound call =
+                new LogCall.Bound(binding, isEnd, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
+        submit(call);
+        return call.future();
+    }
+
+    @Override
+    public CompletableFuture<HoldResult> hold(String name, Position from) {
+        return changeHold(name, Objects.requireNonNull(from, "from"));
+    }
+
+    @Override
+    public CompletableFuture<HoldResult> release(String name) {
+        return changeHold(name, null);
+    }
+
+    private CompletableFuture<HoldResult> changeHold(String name, @Nullable Position from) {
+        LogCall.HoldChange call = new LogCall.HoldChange(
+                binding, new HoldName(name), from, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
+        submit(call);
+        return call.future();
+    }
+
+    private void submit(LogCall call) {
+        InFlightLimiter limiter = loop.limiter(target);
+        if (loop.isSaturated() || !limiter.reserveRead()) {
+            call.future().completeExceptionally(tooManyReads.get());
+        } else {
+            loop.submit(target, limiter, call);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.client.route;
+
+import io.paxos.transport.netty.internal.client.NodeConnection;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Routes;
+import io.paxos.transport.netty.internal.wire.ClientMessage.RoutesWanted;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the connected hosts in turn for newer routes. Runs on the event loop. */
+final class RouteLoader {
+    private static final int POLL_MILLIS = 500;
+    private static final int PAUSE_MILLIS_MIN = 20;
+
+    private final HostConnections hosts;
+    private volatile @Nullable RouteTable table;
+    private long lastAskedMillis;
+    private boolean isUrgent;
+
+    /** Whether a host has answered since the last {@link #reset}. */
+    private boolean isAnswered;
+
+    /** The id of the latest request for a linearizable answer. */
+    private long lastConfirmation;
+
+    private long confirmationDueMillis = Long.MIN_VALUE;
+
+    /** The id of the latest such request whose answer the table contains. */
+    private long confirmed;
+
+    private boolean isConfirmationWanted;
+
+    RouteLoader(HostConnections hosts, long nowMillis) {
+        this.hosts = hosts;
+        this.lastAskedMillis = nowMillis - POLL_MILLIS;
+    }
+
+    /** Returns the routes, or null before the first ones. Any thread may call this. */
+    @Nullable
+    RouteTable table() {
+        return table;
+    }
+
+    /** Forgets the routes, because another cluster counts its revisions separately. */
+    void reset() {
+        table = null;
+        isAnswered = false;
+    }
+
+    /** Returns why there are no routes yet. */
+    String describeAbsence() {
+        return isAnswered
+                ? "the hosts know no groups yet; they are starting, or have not planned them"
+                : "no host has sent the routes of the groups in time";
+    }
+
+    void reloadSoon() {
+        isUrgent = true;
+    }
+
+    long lastConfirmation() {
+        return lastConfirmation;
+    }
+
+    /** Returns whether a later request than the given one has confirmed the routes. Otherwise sends one soon. */
+    boolean confirmAfter(long request) {
+        isConfirmationWanted |= confirmed <= request;
+        return confirmed > request;
+    }
+
+    /** Records that the table contains the answer to this request. */
+    void onConfirmed(long request) {
+        confirmed = Math.max(confirmed, request);
+    }
+
+    /**
+     * Sends the requests that are due.
+     *
+     * @param needsConfirmation whether a call addresses a group that the routes lack
+     */
+    void flush(boolean needsConfirmation, long nowMillis) {
+        RouteTable known = table;
+        int pauseMillis = isUrgent || known == null ? PAUSE_MILLIS_MIN : POLL_MILLIS;
+        boolean isPollDue = nowMillis - lastAskedMillis >= pauseMillis;
+        boolean isConfirmationDue =
+                (needsConfirmation || isConfirmationWanted) && known != null && nowMillis >= confirmationDueMillis;
+        NodeConnection host = isPollDue || isConfirmationDue ? hosts.nextOpen() : null;
+        if (host == null) {
+            return;
+        }
+        long revision = known == null ? 0 : known.revision();
+        if (isPollDue) {
+            isUrgent = false;
+            lastAskedMillis = nowMillis;
+            host.send(new RoutesWanted(revision, 0));
+        }
+        if (isConfirmationDue) {
+            isConfirmationWanted = false;
+            confirmationDueMillis = nowMillis + POLL_MILLIS;
+            host.send(new RoutesWanted(revision, ++lastConfirmation));
+        }
+    }
+
+    /** Returns the new table, or null if the routes are not newer. */
+    @Nullable
+    RouteTable onRoutes(Routes routes) {
+        if (routes.confirmation() == lastConfirmation) {
+            confirmationDueMillis = Long.MIN_VALUE;
+        }
+        isAnswered = true;
+        RouteTable known = table;
+        if (routes.hosts().isEmpty() || (known != null && routes.revision() <= known.revision())) {
+            return null;
+        }
+        table = new RouteTable(routes);
+        return table;
+    }
+}

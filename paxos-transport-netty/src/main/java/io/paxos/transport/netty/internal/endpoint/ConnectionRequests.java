@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.endpoint;
+
+import io.paxos.transport.netty.internal.wire.ClientMessage;
+
+/** The requests of one connection, to a node or to the groups of a host. Runs on the event loop. */
+interface ConnectionRequests {
+    /** Called once, before the first request. */
+    void onWelcome();
+
+    void serve(ClientMessage message);
+
+    /** Called after the received frames are served. */
+    void onDecoded();
+
+    /** Converts an entry of the {@link UpdateQueue} into answers. */
+    void pack(Object update, ResponsePacker answers);
+
+    /** Continues the deferred reads, watches and fetches, if the client can receive their answers. */
+    void resume();
+
+    /** Returns whether the client's protocol version is too old, for splits or for transactions. */
+    default boolean isOutdated() {
+        return false;
+    }
+
+    /** Returns whether the cluster may decline commands, which the client's protocol version cannot express. */
+    default boolean lacksTransactions() {
+        return false;
+    }
+
+    /** Called before the endpoint sends the client away. */
+    default void beforeClosing() {}
+
+    /** Drops all requests, after the connection has closed. */
+    void clear();
+
+    /** Returns whether the connection may accept more requests. */
+    boolean isWithinLimits();
+
+    /** Returns whether commands wait because the node is overloaded. */
+    boolean isRefused();
+
+    /** See {@link MemoryAccount.Connection#isBusy}. */
+    boolean isBusy();
+
+    /** See {@link MemoryAccount.Connection#heldBytes}. */
+    long heldBytes();
+
+    /** See {@link MemoryAccount.Connection#keptBytes}. */
+    long keptBytes();
+}

@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.endpoint;
+
+import io.netty.channel.Channel;
+import io.paxos.ClientGateway;
+import io.paxos.HostGateway;
+import io.paxos.LogReader;
+import io.paxos.model.NodeId;
+import io.paxos.session.SessionTable;
+import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.guard.MemoryAccount;
+import io.paxos.transport.netty.internal.guard.MemoryBudget;
+import io.paxos.transport.netty.internal.guard.RateLimitedLog;
+import io.paxos.transport.netty.internal.guard.UnidentifiedConnections;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
+import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Welcome;
+import io.paxos.transport.netty.internal.wire.FramePacker;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The state that all connections of an endpoint share. Thread-safe. */
+public final class EndpointContext {
+    private final ClientGateway gateway;
+    private final EndpointLimits limits;
+    private final Map<NodeId, Address> addresses;
+    private final RateLimitedLog warnings;
+    private final MemoryBudget memory;
+    private final boolean logReads;
+    private final ServedNode node;
+    private final @Nullable ServedHost host;
+    private final @Nullable EndpointGuard guard;
+    private final UnidentifiedConnections unidentified;
+    private final Set<EndpointConnection> admittedConnections = ConcurrentHashMap.newKeySet();
+    private final AtomicLong queuedResultBytes = new AtomicLong();
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    private volatile @Nullable CommandFilter filter;
+
+    /** Guarded by this. All logs of the endpoint share it. */
+    private @Nullable PageBudget pages;
+
+    /**
+     * Creates the state of an endpoint.
+     *
+     * @param gateway the node, or the host's {@link HostGateway#placement}
+     * @param host null in a cluster with one log
+     * @param addresses where clients reach each node; used if the replicated log has no such address for the node
+     * @param logReads whether clients may read the log
+     * @param guard null to serve every client
+     */
+    public EndpointContext(
+            ClientGateway gateway,
+            @Nullable HostGateway host,
+            EndpointLimits limits,
+            Map<NodeId, Address> addresses,
+            RateLimitedLog warnings,
+            boolean logReads,
+            @Nullable EndpointGuard guard) {
+        this.guard = guard;
+        this.gateway = gateway;
+        this.limits = limits;
+        this.addresses = addresses;
+        this.warnings = warnings;
+        this.memory = new MemoryBudget(limits.bufferBytesMax());
+        this.unidentified = new UnidentifiedConnections(limits.unidentifiedMax());
+        this.logReads = logReads;
+        this.node = new ServedNode(gateway, host == null ? newLog(gateway) : null, newQuota(gateway)::reserve);
+        this.host = host == null ? null : new ServedHost(host, this);
+    }
+
+    /** Returns the node's log, or null if the endpoint does not serve it. */
+    synchronized @Nullable ServedLog newLog(ClientGateway replica) {
+        LogReader reader = logReads ? replica.logReader().orElse(null) : null;
+        if (reader == null) {
+            return null;
+        }
+        if (pages == null) {
+            pages = new PageBudget(memory.bytesMax(), replica.commandBytesMax());
+        }
+        return new ServedLog(reader, pages);
+    }
+
+    SessionQuota newQuota(ClientGateway replica) {
+        int sessionsMax = guard == null ? SessionQuota.SESSIONS_DEFAULT : guard.userSessionsMax();
+        return new SessionQuota(
+                replica::sessionCensus, sessionsMax, SessionTable.CLIENT_SESSIONS_MAX, System::nanoTime);
+    }
+
+    ConnectionRequests newRequests(EndpointConnection connection, Channel channel, MemoryAccount account) {
+        return host == null
+                ? new EndpointRequests(
+                        this, new NodeChannel(connection, 0, node, null), channel, account, connection::keptBytes)
+                : new HostRequests(this, host, connection, channel, account);
+    }
+
+    /** Sets the application's filter. Call it before the port opens. */
+    public void filterCommands(BiFunction<Integer, byte[], Optional<String>> refusals) {
+        filter = new CommandFilter(refusals);
+    }
+
+    @Nullable
+    CommandFilter filter() {
+        return filter;
+    }
+
+    boolean hasGroups() {
+        return host != null;
+    }
+
+    /** Returns the node, or group 0 of the host. */
+    public ClientGateway gateway() {
+        return gateway;
+    }
+
+    public EndpointLimits limits() {
+        return limits;
+    }
+
+    public MemoryBudget memory() {
+        return memory;
+    }
+
+    /** Returns the size of the results in the {@link UpdateQueue}s of all connections. */
+    AtomicLong queuedResultBytes() {
+        return queuedResultBytes;
+    }
+
+    /** Returns the guard, or null if the endpoint serves every client. */
+    public @Nullable EndpointGuard guard() {
+        return guard;
+    }
+
+    /** Lets the guard check every client again. */
+    public void recheckLogins() {
+        if (guard != null) {
+            guard.invalidateVerdicts();
+            admittedConnections.forEach(EndpointConnection::recheckLogin);
+        }
+    }
+
+    RateLimitedLog warnings() {
+        return warnings;
+    }
+
+    UnidentifiedConnections unidentified() {
+        return unidentified;
+    }
+
+    public String name() {
+        return gateway.node() + " for clients";
+    }
+
+    /** Marks the endpoint as closed. Returns false if it was already closed. */
+    public boolean close() {
+        return closed.compareAndSet(false, true);
+    }
+
+    public boolean isClosed() {
+        return closed.get();
+    }
+
+    /** Registers a connection. Returns false if {@code connectionsMax} is reached. */
+    synchronized boolean admit(EndpointConnection connection) {
+        if (admittedConnections.size() >= limits.connectionsMax()) {
+            return false;
+        }
+        return admittedConnections.add(connection);
+    }
+
+    void onConnectionClosed(EndpointConnection connection) {
+        admittedConnections.remove(connection);
+    }
+
+    public int connections() {
+        return admittedConnections.size();
+    }
+
+    public void announceLeader(@Nullable NodeId leader) {
+        LeaderHint hint = leaderHint(leader);
+        for (EndpointConnection connection : admittedConnections) {
+            connection.enqueue(new ClientMessage.Leader(hint));
+        }
+    }
+
+    /** Closes the connections whose clients have stopped reading. See {@link EndpointLimits#STALL_CHECK_SECONDS}. */
+    public void closeStalledConnections() {
+        admittedConnections.forEach(EndpointConnection::closeIfStalled);
+    }
+
+    LeaderHint leaderHint(@Nullable NodeId leader) {
+        if (leader == null) {
+            return LeaderHint.NONE;
+        }
+        Address address = addressOf(leader, host == null ? gateway.clientAddress(leader) : host.clientAddress(leader));
+        return address == null ? new LeaderHint(leader, "", 0) : new LeaderHint(leader, address.host(), address.port());
+    }
+
+    /** Returns the address in the log if it is usable, or else the configured one, or null. */
+    @Nullable
+    Address addressOf(NodeId member, Optional<String> inLog) {
+        return inLog.map(Address::parseOrNull)
+                .filter(address -> !address.isWildcard())
+                .orElse(addresses.get(member));
+    }
+
+    int readsMax(ClientGateway replica) {
+        return Math.min(limits.readsMax(), replica.readsMax());
+    }
+
+    int commandBytesMax(ClientGateway replica) {
+        return Math.max(1, Math.min(replica.commandBytesMax(), FramePacker.commandBytesMax(limits.frameBytesMax())));
+    }
+
+    Welcome newWelcome(int version) {
+        return new Welcome(
+                version,
+                gateway.cluster().name(),
+                gateway.node(),
+                limits.frameBytesMax(),
+                limits.commandsMax(),
+                limits.commandBytesMax(),
+                readsMax(gateway),
+                commandBytesMax(gateway),
+                gateway.agreedTimeMillis(),
+                leaderHint(gateway.leader().orElse(null)));
+    }
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.endpoint;
+
+import io.paxos.transport.netty.internal.connect.SettingRange;
+import io.paxos.transport.netty.internal.wire.ClientCodec;
+
+/** The checked limits and timeouts of an endpoint. {@code NettyClientEndpointBuilder} documents them. */
+public record EndpointLimits(
+        int connectionsMax,
+        int sessionsMax,
+        int commandsMax,
+        int commandBytesMax,
+        int readsMax,
+        int frameBytesMax,
+        int answerBytesMax,
+        int helloTimeoutMillis,
+        int ioThreads,
+        long bufferBytesMax) {
+
+    public static final EndpointLimits DEFAULT =
+            new EndpointLimits(1_024, 16, 4_096, 16 << 20, 1_024, 4 << 20, 64 << 20, 3_000, 1, 0);
+
+    /** The endpoint closes a connection whose client has unread answers, and reads nothing for this long. */
+    static final int STALL_SECONDS_MAX = 60;
+
+    /** How often the endpoint checks for clients that have stopped reading. */
+    public static final int STALL_CHECK_SECONDS = 10;
+
+    /** The first pause before commands are offered again to an overloaded node. */
+    static final int RETRY_MILLIS_MIN = 1;
+
+    static final int RETRY_MILLIS_MAX = 16;
+
+    /** How long a read may wait at the node. This limits how long the reads of a disconnected client remain there. */
+    static final int READ_MILLIS_MAX = 10_000;
+
+    /** How often an overloaded node, which reads no pings, sends a pong to show that it is alive. */
+    public static final int BUSY_PONG_INTERVAL_MILLIS = 250;
+
+    public EndpointLimits {
+        SettingRange.require("connectionsMax", connectionsMax, 1, 1_000_000);
+        SettingRange.require("sessionsMax", sessionsMax, 1, 65_536);
+        SettingRange.require("commandsMax", commandsMax, 1, 1_000_000);
+        SettingRange.require("commandBytesMax", commandBytesMax, 1, 1 << 30);
+        SettingRange.require("readsMax", readsMax, 1, 1_000_000);
+        SettingRange.require("frameBytesMax", frameBytesMax, ClientCodec.HELLO_BYTES_MAX, 256 << 20);
+        SettingRange.require("answerBytesMax", answerBytesMax, frameBytesMax, 1 << 30);
+        SettingRange.require("helloTimeoutMillis", helloTimeoutMillis, 10, 3_600_000);
+        SettingRange.require("ioThreads", ioThreads, 1, 64);
+        if (bufferBytesMax != 0 && (bufferBytesMax < 1 << 20 || bufferBytesMax > 1L << 40)) {
+            throw new IllegalArgumentException("bufferBytesMax: " + bufferBytesMax
+                    + " is neither 0 nor within the allowed range " + (1 << 20) + ".." + (1L << 40));
+        }
+    }
+
+    /**
+     * Returns the maximum number of connections that have not sent their first message yet. It is high, because all
+     * clients reconnect at once after an outage.
+     */
+    int unidentifiedMax() {
+        return Math.max(256, Math.min(connectionsMax, 4_096));
+    }
+}

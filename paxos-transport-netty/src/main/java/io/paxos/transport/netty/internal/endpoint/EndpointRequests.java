@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.endpoint;
+
+import io.netty.channel.Channel;
+import io.paxos.ReadRefusal;
+import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.internal.connect.FailureText;
+import io.paxos.transport.netty.internal.guard.MemoryAccount;
+import io.paxos.transport.netty.internal.wire.ClientCodec;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
+import io.paxos.transport.netty.internal.wire.ClientMessageKind;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of one connection to one node. Passes them on, and converts the node's reports into answers.
+ * Commands that arrive together go to the node as one batch. Runs on the event loop.
+ */
+final class EndpointRequests implements ConnectionRequests {
+    private final EndpointContext endpoint;
+    private final EndpointConnection connection;
+    private final NodeChannel node;
+    private final Channel channel;
+    private final LongSupplier allKeptBytes;
+    private final MemoryAccount memory;
+    private final CommandIntake intake;
+    private final EndpointSessions sessions;
+    private final EndpointReads reads;
+    private final EndpointLog log;
+    private final EndpointOutcomes outcomes;
+    private @Nullable Future<?> retryTimer;
+
+    /** Null unless the protocol version has watches. */
+    private @Nullable EndpointWatches watches;
+
+    /** @param allKeptBytes returns the {@link #keptBytes} of the whole connection */
+    EndpointRequests(
+            EndpointContext endpoint,
+            NodeChannel node,
+            Channel channel,
+            MemoryAccount memory,
+            LongSupplier allKeptBytes) {
+        this.endpoint = endpoint;
+        this.connection = node.connection();
+        this.node = node;
+        this.channel = channel;
+        this.memory = memory;
+        this.allKeptBytes = allKeptBytes;
+        this.intake = new CommandIntake(node.gateway());
+        this.sessions = new EndpointSessions(endpoint, node, intake);
+        this.reads = new EndpointReads(node.gateway(), memory, node::enqueue);
+        this.log = new EndpointLog(node, channel, memory);
+        this.outcomes =
+                new EndpointOutcomes(node, channel, memory, endpoint.limits().readsMax());
+    }
+
+    @Override
+    public void onWelcome() {
+        if (connection.version() >= ClientCodec.VERSION_WITH_WATCHES) {
+            watches = new EndpointWatches(endpoint, node, channel, memory, allKeptBytes);
+        }
+    }
+
+    @Override
+    public void clear() {
+        if (retryTimer != null) {
+            retryTimer.cancel(false);
+        }
+        sessions.detachAll();
+        intake.clear();
+        reads.clear();
+        log.clear();
+        outcomes.clear();
+        if (watches != null) {
+            watches.clear();
+        }
+    }
+
+    // ---- requests ---------------------------------------------------------------------------------------------------
+
+    @Override
+    public void serve(ClientMessage message) {
+        if (message instanceof ClientMessage.Submit submit) {
+            refuseIfViolation(sessions.submit(submit.commands()));
+            if (intake.isFull()) {
+                submitBatch();
+            }
+        } else if (message instanceof ClientMessage.Reads request) {
+            submitReads(request.reads());
+        } else if (message instanceof ClientMessage.Attach attach) {
+            sessions.detach(attach.session());
+            submitBatch(); // commands of other sessions need not wait until this one is attached
+            refuseIfViolation(sessions.attach(attach.session(), attach.boot()));
+        } else if (message instanceof ClientMessage.Detach detach) {
+            sessions.detach(detach.session());
+        } else if (message instanceof ClientMessage.Subscribe subscribe && watches != null) {
+            watches.add(subscribe.id(), subscribe.query());
+        } else if (message instanceof ClientMessage.Unsubscribe unsubscribe && watches != null) {
+            watches.remove(unsubscribe.id());
+        } else if (message instanceof ClientMessage.Fetch fetch && hasLogMessages()) {
+            log.fetch(fetch);
+        } else if (message instanceof ClientMessage.Locate locate && hasLogMessages()) {
+            log.locate(locate);
+        } else if (message instanceof ClientMessage.Hold hold && hasLogMessages()) {
+            log.hold(hold);
+        } else if (message instanceof ClientMessage.Await await
+                && connection.version() >= ClientCodec.VERSION_WITH_TRANSACTIONS) {
+            outcomes.add(await);
+        } else {
+            connection.onViolation("a message that clients of version " + connection.version() + " do not send: "
+                    + ClientMessageKind.of(message));
+        }
+    }
+
+    /** A client repeats unanswered reads, so a stalled group would otherwise stop the shared connection. */
+    private void submitReads(List<ClientMessage.ReadRequest> requests) {
+        String denial = node.denialOf("a read", ClientRight.READ);
+        if (denial != null) {
+            requests.forEach(read -> node.enqueue(EndpointReads.denial(read.id(), denial)));
+            return;
+        }
+        int free = node.isShared() ? endpoint.limits().readsMax() - reads.unansweredCount() : Integer.MAX_VALUE;
+        if (requests.size() <= free) {
+            reads.submit(requests);
+            return;
+        }
+        reads.submit(requests.subList(0, free));
+        for (ClientMessage.ReadRequest read : requests.subList(free, requests.size())) {
+            node.enqueue(EndpointReads.refusal(read.id(), ReadRefusal.OVERLOADED, "too many reads wait for the group"));
+        }
+    }
+
+    private boolean hasLogMessages() {
+        return connection.version() >= ClientCodec.VERSION_WITH_LOG;
+    }
+
+    private void refuseIfViolation(@Nullable String violation) {
+        if (violation != null) {
+            connection.onViolation(violation);
+        }
+    }
+
+    @Override
+    public void onDecoded() {
+        submitBatch();
+        resumeWatches();
+        log.resume();
+    }
+
+    /**
+     * Offers the collected commands to the node. If the node is overloaded, offers them again after a pause. A shared
+     * connection cannot pause, so it refuses them, and the client pauses instead.
+     */
+    private void submitBatch() {
+        if (!intake.isReady() || !node.isServing()) {
+            return;
+        }
+        try {
+            if (intake.offer(sessions)) {
+                return;
+            }
+            if (node.isShared()) {
+                sessions.refuseAsOverloaded(intake.takeRefused());
+            } else {
+                retryTimer = channel.eventLoop().schedule(this::retry, intake.nextPauseMillis(), TimeUnit.MILLISECONDS);
+                connection.scheduleBusyPong();
+            }
+        } catch (IllegalArgumentException invalid) {
+            connection.onViolation("a command that the node cannot accept: " + FailureText.of(invalid));
+        }
+    }
+
+    private void retry() {
+        if (node.isServing()) {
+            intake.endPause();
+            submitBatch();
+            connection.updateAutoRead();
+        }
+    }
+
+    @Override
+    public void resume() {
+        if (node.isServing() && channel.isWritable()) {
+            reads.resume();
+            resumeWatches();
+        }
+        log.resume();
+    }
+
+    private void resumeWatches() {
+        if (node.isServing() && watches != null) {
+            watches.resume();
+        }
+    }
+
+    /** Releases the memory of an update whose group is no longer joined. */
+    static void discard(Object update, MemoryAccount memory) {
+        if (update instanceof EndpointReads.GroupResult group) {
+            group.releaseAnswers(memory);
+        } else if (update instanceof EndpointWatches.Evaluated evaluated) {
+            evaluated.group().releaseAnswers(memory);
+        } else if (update instanceof EndpointOutcomes.Finished finished) {
+            finished.release(memory);
+        }
+    }
+
+    @Override
+    public void pack(Object update, ResponsePacker answers) {
+        if (update instanceof EndpointReads.GroupResult group) {
+            reads.onGroupResult(group);
+            group.answers().forEach(answers::read);
+        } else if (update instanceof EndpointWatches.Evaluated evaluated && watches != null) {
+            watches.onEvaluated(evaluated, answers);
+        } else if (update instanceof EndpointOutcomes.Finished finished) {
+            outcomes.onFinished(finished, answers);
+        } else if (update instanceof ClientMessage.ReadAnswer answer) {
+            answers.read(answer);
+        } else if (update instanceof ClientMessage message) {
+            answers.message(message);
+        } else if (update instanceof EndpointSession.Update sessionUpdate) {
+            sessions.report(sessionUpdate, answers);
+        }
+    }
+
+    // ---- load -------------------------------------------------------------------------------------------------------
+
+    /**
+     * Returns whether the connection may accept more requests. It stops only above the limits, because a client that is
+     * exactly at them must still be able to resend commands and to ping.
+     */
+    @Override
+    public boolean isWithinLimits() {
+        return !intake.isRefused()
+                && sessions.load().commands() <= endpoint.limits().commandsMax()
+                && sessions.load().bytes() <= endpoint.limits().commandBytesMax()
+                && reads.unansweredCount() <= endpoint.limits().readsMax()
+                && channel.isWritable();
+    }
+
+    @Override
+    public boolean isRefused() {
+        return intake.isRefused();
+    }
+
+    @Override
+    public boolean isBusy() {
+        return intake.isRefused()
+                || reads.isBusy()
+                || log.isBusy()
+                || !outcomes.isEmpty()
+                || (watches != null && watches.isBusy());
+    }
+
+    @Override
+    public long heldBytes() {
+        return intake.heldBytes() + reads.heldBytes() + outcomes.heldBytes() + keptBytes();
+    }
+
+    @Override
+    public long keptBytes() {
+        return watches == null ? 0 : watches.heldBytes();
+    }
+
+    /** Returns whether there is a read, a watch, a fetch or an await. Only {@link #serve} can add one. */
+    boolean isReading() {
+        return reads.unansweredCount() > 0
+                || log.hasFetched()
+                || !outcomes.isEmpty()
+                || (watches != null && !watches.isEmpty());
+    }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.endpoint;
+
+import io.paxos.EndpointStatus;
+import io.paxos.model.NodeId;
+import io.paxos.transport.RestartHazard;
+import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.connect.EventLoops;
+import io.paxos.transport.netty.internal.tls.CertificateReloader;
+import io.paxos.transport.netty.internal.tls.TlsCredentials;
+import io.paxos.transport.netty.internal.wire.TlsFactory;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The TLS of an endpoint that was given PEM files. It reloads them on a thread of its own. Thread-safe. */
+public final class EndpointTls implements TlsFactory, EndpointStatus {
+    private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
+
+    private final String port;
+    private final String owner;
+    private final EndpointRules rules;
+    private final CertificateReloader reloader;
+    private final int reloadMillis;
+    private final ScheduledThreadPoolExecutor reloads;
+
+    /**
+     * Creates no thread yet.
+     *
+     * @param port names the port in messages, such as "client port"
+     * @param address the address that the endpoint advertises to clients
+     */
+    public EndpointTls(NodeId node, String port, Address address, TlsCredentials initial, int reloadMillis) {
+        this.port = port;
+        this.owner = node + ", " + port;
+        this.rules = new EndpointRules(address.isWildcard() ? null : address.host());
+        this.reloader = new CertificateReloader(owner, "TLS is on", initial, rules, InstantSource.system());
+        this.reloadMillis = reloadMillis;
+        this.reloads = new ScheduledThreadPoolExecutor(
+                1, EventLoops.daemonThreadFactory("paxos-" + node + "-clients-tls-reload"));
+    }
+
+    /** Logs the state of the files, and begins to reload them. */
+    @SuppressWarnings("FutureReturnValueIgnored") // reload logs its failures, and close cancels it
+    public void start() {
+        reloader.report();
+        TlsCredentials current = reloader.current();
+        if (rules.missesOwnHost(current.certificate())) {
+            LOG.warn(
+                    "{}: the certificate in {} does not name {}, so clients must connect by another name",
+                    owner,
+                    current.files().certificate(),
+                    rules.ownHost());
+        }
+        reloads.scheduleWithFixedDelay(reloader::reload, reloadMillis, reloadMillis, TimeUnit.MILLISECONDS);
+    }
+
+    public void close() {
+        reloads.shutdown();
+    }
+
+    @Override
+    public SSLEngine newEngine(String host, int port) {
+        return TlsFactory.withFixedProtocols(
+                TlsFactory.forServer(reloader.current().context(), false).newEngine(host, port));
+    }
+
+    @Override
+    public Optional<Instant> certificateExpiry() {
+        return Optional.of(reloader.current().expiry());
+    }
+
+    @Override
+    public Set<RestartHazard> restartHazards() {
+        return reloader.restartHazards();
+    }
+
+    @Override
+    public List<String> problems() {
+        return reloader.problems().stream()
+                .map(problem -> "TLS of the " + port + ": " + problem)
+                .toList();
+    }
+}

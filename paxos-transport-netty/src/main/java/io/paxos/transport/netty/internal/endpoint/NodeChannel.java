@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.endpoint;
+
+import io.paxos.ClientGateway;
+import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a connection that serves one node. A connection to a host has one for each joined group. It marks all
+ * answers with its group, so no answer can reach another one. Runs on the event loop.
+ */
+final class NodeChannel {
+    /** An update of a group above 0, in the {@link UpdateQueue}. */
+    record GroupUpdate(NodeChannel channel, Object update) {}
+
+    private final EndpointConnection connection;
+    private final int group;
+    private final ServedNode node;
+    private final @Nullable TransactionGate transactions;
+    private boolean isClosed;
+
+    /** @param group 0 in a cluster with one log */
+    NodeChannel(EndpointConnection connection, int group, ServedNode node, @Nullable TransactionGate transactions) {
+        this.transactions = transactions;
+        this.connection = connection;
+        this.group = group;
+        this.node = node;
+    }
+
+    EndpointConnection connection() {
+        return connection;
+    }
+
+    int group() {
+        return group;
+    }
+
+    /** Returns whether other groups use the same connection, which therefore must not wait for this node. */
+    boolean isShared() {
+        return group != 0;
+    }
+
+    ServedNode node() {
+        return node;
+    }
+
+    /** Returns null in a cluster with one log. */
+    @Nullable
+    TransactionGate transactions() {
+        return transactions;
+    }
+
+    ClientGateway gateway() {
+        return node.gateway();
+    }
+
+    EndpointLogin login() {
+        return connection.login();
+    }
+
+    /** Returns why the client may not make a request to this node, or null if it may. */
+    @Nullable
+    String denialOf(String request, ClientRight needed) {
+        return login().denialOf(group, request, needed);
+    }
+
+    boolean isServing() {
+        return !isClosed && connection.isServing();
+    }
+
+    void close() {
+        isClosed = true;
+    }
+
+    /** Queues an update for the client. Any thread may call this. */
+    void enqueue(Object update) {
+        connection.enqueue(isShared() ? new GroupUpdate(this, update) : update);
+    }
+
+    /** See {@link EndpointConnection#sendNow}. */
+    void sendNow(ClientMessage message, Runnable onSent) {
+        connection.sendNow(group, message, onSent);
+    }
+}

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.endpoint;
+
+import io.paxos.ReadRefusal;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionResult;
+import io.paxos.transport.netty.internal.wire.ClientCodec;
+import io.paxos.transport.netty.internal.wire.ClientFields;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.internal.wire.FramePacker;
+import io.paxos.transport.netty.internal.wire.OutgoingFrames;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Packs the answers for one client into as few frames as possible. If a command's result exceeds the client's frame
+ * limit, the client gets {@link SessionResult.Status#RESULT_GONE} instead. For an oversized answer to a read, it gets
+ * {@code TOO_LARGE}.
+ */
+final class ResponsePacker {
+    private static final byte[] NOTHING = {};
+
+    private final OutgoingFrames frames;
+    private final int frameBytesMax;
+    private final int bodyBytesMax;
+    private final boolean knowsSplits;
+    private final boolean knowsDeclines;
+    private int group;
+    private long agreedTimeMillis;
+    private List<ReadAnswer> reads = new ArrayList<>();
+    private long readBytes;
+    private boolean hasOmittedSplit;
+    private boolean hasOmittedDecline;
+
+    ResponsePacker(OutgoingFrames frames, int version, int frameBytesMax, long agreedTimeMillis) {
+        this.knowsSplits = version >= ClientCodec.VERSION_WITH_SPLITS;
+        this.knowsDeclines = version >= ClientCodec.VERSION_WITH_TRANSACTIONS;
+        this.frames = frames;
+        this.frameBytesMax = frameBytesMax;
+        this.bodyBytesMax = FramePacker.bodyBytesMax(frameBytesMax);
+        this.agreedTimeMillis = agreedTimeMillis;
+    }
+
+    /** Assigns the following answers to a group. */
+    void select(int nextGroup, long groupTimeMillis) {
+        if (nextGroup != group) {
+            finish();
+            group = nextGroup;
+        }
+        agreedTimeMillis = groupTimeMillis;
+    }
+
+    void message(ClientMessage message) {
+        if (!hasOmittedDecline) {
+            frames.add(group, message);
+        }
+    }
+
+    void results(SessionId session, List<SessionResult> results) {
+        List<SessionResult> fitting = new ArrayList<>(results.size());
+        boolean omitsDecline = false;
+        for (SessionResult result : results) {
+            if (!knowsDeclines && result.status() == SessionResult.Status.DECLINED) {
+                omitsDecline = true;
+                break;
+            }
+            if (knowsSplits || result.status() != SessionResult.Status.KEY_MOVED) {
+                fitting.add(replaceIfTooLarge(result));
+            } else {
+                hasOmittedSplit = true;
+            }
+        }
+        FramePacker.packResults(session, fitting, frameBytesMax, this::message);
+        hasOmittedDecline |= omitsDecline;
+    }
+
+    private SessionResult replaceIfTooLarge(SessionResult result) {
+        return ClientFields.RESULT_OVERHEAD_BYTES + (long) result.result().length <= bodyBytesMax
+                ? result
+                : withoutBytes(result);
+    }
+
+    /** Returns the report that the command took effect, and that its result is unavailable. */
+    static SessionResult withoutBytes(SessionResult result) {
+        return new SessionResult(result.sequence(), SessionResult.Status.RESULT_GONE, result.position(), NOTHING);
+    }
+
+    /** Adds the stored results of the session, followed by {@link ClientMessage.Attached}. */
+    void attached(SessionId session, long nextSequence, List<SessionResult> cached) {
+        results(session, cached);
+        message(new ClientMessage.Attached(session, nextSequence, agreedTimeMillis));
+    }
+
+    void read(ReadAnswer answer) {
+        if (!knowsSplits && answer.status().isOfSplit()) {
+            hasOmittedSplit = true;
+            return;
+        }
+        ReadAnswer fitting = replaceIfTooLarge(answer);
+        long length = ClientFields.ANSWER_OVERHEAD_BYTES + (long) fitting.bytes().length;
+        if (readBytes + length > bodyBytesMax) {
+            finish();
+        }
+        reads.add(fitting);
+        readBytes += length;
+    }
+
+    /** Returns whether a split has caused a refusal that the client's protocol version cannot express. */
+    boolean hasOmittedSplit() {
+        return hasOmittedSplit;
+    }
+
+    /**
+     * Returns whether a command of an older client was declined. The packer then drops all messages, and the connection
+     * must close. From a later {@code Attached}, the client would conclude that the command took effect.
+     */
+    boolean hasOmittedDecline() {
+        return hasOmittedDecline;
+    }
+
+    boolean fits(ReadAnswer answer) {
+        return ClientFields.ANSWER_OVERHEAD_BYTES + (long) answer.bytes().length <= bodyBytesMax;
+    }
+
+    private ReadAnswer replaceIfTooLarge(ReadAnswer answer) {
+        if (fits(answer)) {
+            return answer;
+        }
+        String text = "the answer has " + answer.bytes().length + " bytes, and a frame holds " + bodyBytesMax;
+        return new ReadAnswer(
+                answer.id(), ReadStatus.of(ReadRefusal.TOO_LARGE), 0, -1, text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Packs the collected answers to reads into a frame. */
+    void finish() {
+        if (!reads.isEmpty()) {
+            message(new ClientMessage.Answers(reads));
+            reads = new ArrayList<>();
+            readBytes = 0;
+        }
+    }
+}

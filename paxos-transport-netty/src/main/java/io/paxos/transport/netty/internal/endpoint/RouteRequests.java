@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.endpoint;
+
+import io.paxos.transport.netty.internal.wire.ClientCodec;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
+import io.paxos.transport.netty.internal.wire.ClientMessage.RoutesWanted;
+
+/**
+ * Answers the {@link RoutesWanted} of one connection. A request replaces an unanswered one of its kind, so small
+ * requests cannot cause many large answers at once. Runs on the event loop.
+ */
+final class RouteRequests {
+    /** The end of a linearizable read of the layout, in the {@link UpdateQueue}. */
+    record Confirmation(long id, boolean hasSucceeded) {}
+
+    private final ServedHost host;
+    private final EndpointConnection connection;
+    private long clientRevision;
+    private boolean isWanted;
+    private boolean isConfirming;
+    private long nextConfirmation;
+
+    RouteRequests(ServedHost host, EndpointConnection connection) {
+        this.host = host;
+        this.connection = connection;
+    }
+
+    /** Records a request for the next {@link #answer}. */
+    void add(RoutesWanted request) {
+        clientRevision = request.knownRevision();
+        if (request.confirmation() == 0) {
+            isWanted = true;
+        } else {
+            nextConfirmation = request.confirmation();
+        }
+    }
+
+    void answer() {
+        if (isWanted) {
+            isWanted = false;
+            send(0);
+        }
+        if (nextConfirmation != 0 && !isConfirming) {
+            long id = nextConfirmation;
+            nextConfirmation = 0;
+            isConfirming = true;
+            var unused = host.confirmRoutes()
+                    .whenComplete((done, failure) -> connection.enqueue(new Confirmation(id, failure == null)));
+        }
+    }
+
+    void onConfirmation(Confirmation confirmation) {
+        isConfirming = false;
+        send(confirmation.hasSucceeded ? confirmation.id : 0);
+        answer();
+    }
+
+    /** Sends the routes unasked, because the client may know no other host. */
+    void beforeClosing() {
+        send(0);
+    }
+
+    /** An outdated client gets no routes, and is refused at its next request. */
+    private void send(long confirmation) {
+        ClientMessage.Routes routes = host.routes(clientRevision, confirmation);
+        if (!isOutdated()) {
+            connection.send(routes);
+        }
+    }
+
+    /** See {@link ConnectionRequests#isOutdated}. */
+    boolean isOutdated() {
+        return (connection.version() < ClientCodec.VERSION_WITH_SPLITS && host.hasSplit()) || lacksTransactions();
+    }
+
+    /** See {@link ConnectionRequests#lacksTransactions}. */
+    boolean lacksTransactions() {
+        return connection.version() < ClientCodec.VERSION_WITH_TRANSACTIONS && host.hasTransactions();
+    }
+}

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.member;
+
+import io.paxos.transport.CopyRefusal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message about the connection itself. The connecting end sends a {@link Hello}, and receives a {@link Welcome} or a
+ * {@link Refusal}. After a welcome, that end sends protocol frames, {@link Probe}s and {@link Ping}s. It receives
+ * {@link Receipt}s and {@link Pong}s.
+ */
+public sealed interface ControlFrame {
+
+    /** The first message of the connecting end. */
+    record Hello(HandshakeInfo greeting) implements ControlFrame {}
+
+    /** The answer to a hello that was accepted. */
+    record Welcome(HandshakeInfo greeting) implements ControlFrame {}
+
+    /**
+     * The answer to a hello that was refused. The connection closes after it.
+     *
+     * @param reason the machine-readable cause
+     * @param text printable ASCII for the log of the other end
+     */
+    record Refusal(Reason reason, String text) implements ControlFrame {
+
+        /** Returns whether this is the normal answer to a node that waits to be added. */
+        boolean isExpectedBy(Announcement sender) {
+            return reason == Reason.UNKNOWN_NODE && sender.status() == Announcement.SenderStatus.JOINING;
+        }
+    }
+
+    /** Confirms that bytes arrived since the last receipt. A sender that receives no receipts reconnects. */
+    record Receipt() implements ControlFrame {}
+
+    /** Requests a receipt on an idle connection. */
+    record Probe() implements ControlFrame {
+        /** The lowest frame version that a peer must support to understand probes. */
+        static final int FRAME_VERSION_MIN = 2;
+    }
+
+    /** Requests an immediate {@link Pong}, to measure the round trip. */
+    record Ping() implements ControlFrame {
+        /** The lowest frame version that a peer must support to understand pings. */
+        static final int FRAME_VERSION_MIN = 5;
+    }
+
+    /** The answer to a {@link Ping}. */
+    record Pong() implements ControlFrame {}
+
+    /** Why a hello was refused. The codes are part of the format. */
+    enum Reason {
+        /** A reason that this version does not know. */
+        UNKNOWN(0),
+        /** The cluster ids differ. */
+        OTHER_CLUSTER(1),
+        /** The hello is for another node. The sender's peer list is wrong, or the address was reused. */
+        WRONG_NODE(2),
+        /** The sender is not among the peers, or claims the receiver's node id. */
+        UNKNOWN_NODE(3),
+        /**
+         * The receiver has seen this member with a higher boot number (count of starts). The sender therefore runs on
+         * an older copy of its data directory.
+         */
+        OLD_BOOT(4),
+        /** Another process has used this member's boot number. The directory was copied or restored. */
+        SAME_BOOT_TWICE(5),
+        /** A process with the same node id, but a separately formatted data directory, is still connected. */
+        OTHER_INCARNATION(6),
+        /** The two ends have no frame version in common. */
+        WIRE_VERSION(7),
+        /** The two ends serve different consensus groups. See {@link HandshakeInfo#group}. */
+        OTHER_GROUP(8),
+        /** The certificate is not valid for the claimed node. The text gives no details. */
+        NOT_AUTHENTICATED(9);
+
+        private final int code;
+
+        Reason(int code) {
+            this.code = code;
+        }
+
+        int code() {
+            return code;
+        }
+
+        /** Returns the evidence that the refused process runs on a copied data directory, or null for other reasons. */
+        CopyRefusal.@Nullable Why copyEvidence() {
+            if (this == OLD_BOOT) {
+                return CopyRefusal.Why.NEWER_BOOT;
+            }
+            return this == SAME_BOOT_TWICE ? CopyRefusal.Why.SAME_BOOT : null;
+        }
+
+        public static Reason ofCode(int code) {
+            for (Reason reason : values()) {
+                if (reason.code == code) {
+                    return reason;
+                }
+            }
+            return UNKNOWN;
+        }
+    }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.member;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.util.NetUtil;
+import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.TlsMode;
+import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.connect.ListeningPort;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens the port on which a transport accepts the connections of other members. */
+public final class MemberPort {
+    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+
+    private static final int SERVER_BACKLOG = 128;
+
+    private MemberPort() {}
+
+    /** Returns the listening channel, which accepts nothing until the caller turns on its reading. */
+    public static Channel bind(
+            Address address,
+            TransportContext local,
+            EventLoopGroup group,
+            ChannelGroup accepted,
+            PeerLinks links,
+            TlsFailures tlsFailures)
+            throws IOException {
+        ServerBootstrap bootstrap = new ServerBootstrap()
+                .group(group)
+                .channelFactory(local.sockets().listening())
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.SO_BACKLOG, SERVER_BACKLOG)
+                .option(ChannelOption.AUTO_READ, false) // accept nothing yet: the answer to a hello needs the port
+                .childOption(ChannelOption.ALLOCATOR, local.allocator())
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        accepted.add(channel);
+                        local.limits().keepAlive().applyTo(channel);
+                        channel.pipeline().addLast(new TlsDetector(local.tls(), tlsFailures));
+                        channel.pipeline().addLast(new InboundConnection(local, links));
+                    }
+                });
+        return ListeningPort.bind(bootstrap, address);
+    }
+
+    public static void warnIfUnprotected(InetSocketAddress address, boolean plainByDefault, TlsMode mode) {
+        if (address.getAddress().isLoopbackAddress()) {
+            return;
+        }
+        if (plainByDefault) {
+            LOG.warn(
+                    "bind: {} can be reached by others, and members are not authenticated; set tls, or tlsMode OFF on"
+                            + " a trusted network",
+                    NetUtil.toAddressString(address.getAddress()));
+        } else if (mode == TlsMode.OPTIONAL) {
+            LOG.warn(
+                    "bind: {} can be reached by others, and optional TLS also admits plain TCP; require TLS when all"
+                            + " members use it",
+                    NetUtil.toAddressString(address.getAddress()));
+        }
+    }
+}

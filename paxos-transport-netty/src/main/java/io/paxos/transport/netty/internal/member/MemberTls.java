@@ -1,0 +1,260 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.member;
+
+import io.netty.channel.Channel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Introduction;
+import io.paxos.transport.RestartHazard;
+import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.TlsFiles;
+import io.paxos.transport.netty.TlsMode;
+import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.connect.EventLoops;
+import io.paxos.transport.netty.internal.connect.FailureText;
+import io.paxos.transport.netty.internal.tls.CaTrust;
+import io.paxos.transport.netty.internal.tls.CertificateNames;
+import io.paxos.transport.netty.internal.tls.CertificateReloader;
+import io.paxos.transport.netty.internal.tls.TlsCredentials;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the TLS handlers of a running transport and authenticates peers. Thread-safe.
+ *
+ * <p>Handshakes run on the thread {@code paxos-<node>-tls}, so that they do not delay heartbeats. Another thread
+ * reloads the {@link TlsFiles}, so that a stalled file system does not stop handshakes.
+ */
+public final class MemberTls {
+    /** A dead peer never reads the TLS close notice, so closing waits only briefly for it. */
+    private static final long CLOSE_NOTIFY_MILLIS_MAX = 100;
+
+    /**
+     * Sizes the queue of handshake tasks. An open connection has at most one queued task. The factor is higher because
+     * the tasks of closed connections remain in the queue for a while.
+     */
+    private static final int QUEUED_TASKS_PER_CONNECTION = 4;
+
+    private final TlsSettings settings;
+    private final ClusterId cluster;
+    private final PeerDirectory directory;
+    private final TlsFailures failures;
+    private final CertificateReloader reloader;
+    private final ConnectedMembers connected;
+    private final Sockets sockets;
+    private final int probeTimeoutMillis;
+    private final ChannelGroup probes = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
+    private final ThreadPoolExecutor handshakes;
+    private final ScheduledThreadPoolExecutor reloads;
+
+    public MemberTls(
+            TlsSettings settings,
+            Introduction introduction,
+            PeerDirectory directory,
+            @Nullable Address ownAddress,
+            TransportLimits limits,
+            Sockets sockets,
+            TlsFailures failures) {
+        NodeId node = introduction.self().node();
+        this.settings = settings;
+        this.cluster = introduction.cluster();
+        this.directory = directory;
+        this.failures = failures;
+        this.reloader = new CertificateReloader(
+                node.toString(),
+                "TLS between members is " + settings.mode().name().toLowerCase(Locale.ROOT),
+                settings.credentials(),
+                new MemberRules(cluster, node, ownAddress),
+                settings.clock());
+        this.connected = new ConnectedMembers(node, this::probe);
+        this.sockets = sockets;
+        this.probeTimeoutMillis = limits.connectTimeoutMillis() + limits.helloTimeoutMillis();
+        int tasksMax =
+                QUEUED_TASKS_PER_CONNECTION * (limits.unidentifiedConnectionsMax() + PeerRegistry.UNKNOWN_NODES_MAX);
+        this.handshakes = new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(tasksMax),
+                EventLoops.daemonThreadFactory("paxos-" + node + "-tls"));
+        this.reloads =
+                new ScheduledThreadPoolExecutor(1, EventLoops.daemonThreadFactory("paxos-" + node + "-tls-reload"));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // reload logs its failures, and close cancels it
+    public void start() {
+        reloader.report();
+        int millis = settings.reloadMillis();
+        reloads.scheduleWithFixedDelay(this::reload, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void reload() {
+        reloader.reload();
+        connected.review(reloader.current());
+    }
+
+    public Set<RestartHazard> restartHazards() {
+        Set<RestartHazard> hazards = EnumSet.noneOf(RestartHazard.class);
+        hazards.addAll(reloader.restartHazards());
+        if (!connected.problems().isEmpty()) {
+            hazards.add(RestartHazard.TLS_REFUSED);
+        }
+        return hazards;
+    }
+
+    /** Returns the problems with this node's files, and with members that are still connected. */
+    public List<String> problems() {
+        return Stream.concat(
+                        reloader.problems().stream().map(problem -> "TLS: " + problem), connected.problems().stream())
+                .toList();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a probe holds nothing that the caller needs
+    public void close() {
+        probes.close();
+        handshakes.shutdownNow();
+        reloads.shutdown();
+    }
+
+    boolean isRequired() {
+        return settings.mode() == TlsMode.REQUIRED;
+    }
+
+    TlsFailures failures() {
+        return failures;
+    }
+
+    public Instant certificateExpiry() {
+        return reloader.current().expiry();
+    }
+
+    /** Creates an engine with its first message prepared. This generates keys, so it must not run on an I/O thread. */
+    SSLEngine newConnectingEngine() throws SSLException {
+        SSLEngine engine = newEngine(true);
+        engine.beginHandshake();
+        return engine;
+    }
+
+    SSLEngine newAcceptingEngine() {
+        return newEngine(false);
+    }
+
+    /**
+     * The JDK looks up resumable TLS sessions by the peer's host. This engine is not given a host, so a connecting node
+     * always performs a full handshake.
+     */
+    private SSLEngine newEngine(boolean connecting) {
+        SSLEngine engine = reloader.current().context().createSSLEngine();
+        engine.setUseClientMode(connecting);
+        engine.setNeedClientAuth(!connecting);
+        engine.setEnabledProtocols(new String[] {"TLSv1.3"});
+        return engine;
+    }
+
+    MemberTlsHandler newHandler(SSLEngine engine, Channel channel) {
+        Executor executorWhileOpen = task -> handshakes.execute(() -> {
+            if (channel.isOpen()) {
+                task.run();
+            }
+        });
+        MemberTlsHandler handler = new MemberTlsHandler(engine, executorWhileOpen);
+        handler.setHandshakeTimeoutMillis(0); // helloTimeoutMillis already limits the TLS handshake
+        handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS_MAX);
+        return handler;
+    }
+
+    /**
+     * Checks that the other end of a connection may act as the given node.
+     *
+     * @return null if it may, or else the reason for the log
+     */
+    @Nullable
+    String authenticate(Channel channel, NodeId claimed) {
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        if (handler == null) {
+            return isRequired() ? "it does not use TLS" : null;
+        }
+        try {
+            List<X509Certificate> chain = peerChainOf(handler);
+            if (!handler.engine().getUseClientMode()) {
+                // Check the certificate again, because the JDK skips its check when a peer resumes a TLS session. The
+                // certificate may have expired meanwhile, or the trusted CAs may have changed. The JDK caches verified
+                // signatures, so the repeated check is cheap.
+                reloader.current().trust().checkClientTrusted(chain.toArray(X509Certificate[]::new), CaTrust.AUTH_TYPE);
+            }
+            String wrongName = checkName(chain.get(0), claimed);
+            if (wrongName == null) {
+                connected.add(claimed, channel, chain, credentialsOf(handler));
+            }
+            return wrongName;
+        } catch (SSLPeerUnverifiedException | CertificateException invalid) {
+            return "its certificate is invalid: " + FailureText.of(invalid);
+        }
+    }
+
+    private static List<X509Certificate> peerChainOf(SslHandler handler) throws SSLPeerUnverifiedException {
+        return Arrays.stream(handler.engine().getSession().getPeerCertificates())
+                .map(X509Certificate.class::cast)
+                .toList();
+    }
+
+    /** Returns the credentials of a handshake, or null if a reload has replaced the certificate since. */
+    private @Nullable TlsCredentials credentialsOf(SslHandler handler) {
+        Certificate[] presented = handler.engine().getSession().getLocalCertificates();
+        TlsCredentials current = reloader.current();
+        return presented != null && List.of(presented).equals(current.chain()) ? current : null;
+    }
+
+    private @Nullable String checkName(X509Certificate certificate, NodeId claimed) throws CertificateException {
+        CertificateNames names = CertificateNames.of(certificate);
+        // Ignore the address that the peer announces for itself. Otherwise any host with a certificate could claim to
+        // be any node.
+        boolean namesNode = names.matches(cluster, claimed, directory.configuredAddress(claimed))
+                || names.matches(cluster, claimed, directory.addressInLog(claimed));
+        return namesNode ? null : "its certificate names " + names.describe(cluster);
+    }
+
+    private CompletableFuture<TlsProbe.Verdict> probe(NodeId peer, Channel outbound) {
+        TlsProbe probe = new TlsProbe(handler -> verdictOn(handler, peer));
+        try {
+            SSLEngine engine = newConnectingEngine();
+            probes.add(probe.start(outbound, sockets, channel -> newHandler(engine, channel), probeTimeoutMillis));
+            return probe.result();
+        } catch (SSLException | RuntimeException failed) { // an uncaught failure would end all later reloads
+            return CompletableFuture.failedFuture(failed);
+        }
+    }
+
+    private TlsProbe.Verdict verdictOn(SslHandler handler, NodeId peer) {
+        try {
+            List<X509Certificate> chain = peerChainOf(handler);
+            String wrongName = checkName(chain.get(0), peer);
+            return wrongName == null ? new TlsProbe.Accepted(chain) : new TlsProbe.Refused(wrongName);
+        } catch (SSLPeerUnverifiedException | CertificateException invalid) {
+            return new TlsProbe.Refused(TlsProbe.REFUSED_HERE + FailureText.of(invalid));
+        }
+    }
+}

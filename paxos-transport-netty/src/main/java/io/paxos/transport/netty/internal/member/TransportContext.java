@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.member;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Transport;
+import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.TlsMode;
+import io.paxos.transport.netty.internal.guard.RateLimitedLog;
+import io.paxos.transport.netty.internal.guard.UnidentifiedConnections;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that all connections of a running transport share.
+ *
+ * @param greeting this node's identity for handshakes; {@link #greetingFor} adds the recipient
+ * @param directory the known peers and their addresses
+ * @param registry decides which connections to admit
+ * @param unidentified inbound connections whose sender has not identified itself yet
+ * @param warnings logs warnings that other processes can trigger
+ * @param tls null in mode {@link TlsMode#OFF}
+ */
+public record TransportContext(
+        HandshakeInfo greeting,
+        Transport.Receiver receiver,
+        TransportLimits limits,
+        PeerDirectory directory,
+        PeerRegistry registry,
+        UnidentifiedConnections unidentified,
+        TransportMetrics metrics,
+        RateLimitedLog warnings,
+        ByteBufAllocator allocator,
+        Sockets sockets,
+        @Nullable MemberTls tls) {
+
+    String nodeName() {
+        return greeting.self().node().toString();
+    }
+
+    /** Returns the content of a {@link ControlFrame.Hello} or {@link ControlFrame.Welcome} for the peer. */
+    HandshakeInfo greetingFor(NodeId peer) {
+        return greeting.addressedTo(peer, directory.announcement());
+    }
+
+    /** Logs a rate-limited warning that begins with this node's name. */
+    void warn(RateLimitedLog.Kind kind, String text) {
+        warnings.warn(kind, nodeName() + ": " + text);
+    }
+
+    boolean requiresTls() {
+        return tls != null && tls.isRequired();
+    }
+
+    /** Returns null if the other end of the channel may act as the given node, or else the reason for the log. */
+    @Nullable
+    String authenticate(Channel channel, NodeId claimed) {
+        return tls == null ? null : tls.authenticate(channel, claimed);
+    }
+}

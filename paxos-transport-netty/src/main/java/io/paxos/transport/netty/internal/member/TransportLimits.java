@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.member;
+
+import io.paxos.transport.netty.NettyTransportBuilder;
+import io.paxos.transport.netty.internal.connect.KeepAlive;
+import io.paxos.transport.netty.internal.connect.SettingRange;
+
+/** The limits and timeouts of a transport. {@link NettyTransportBuilder} describes each. */
+public record TransportLimits(
+        int frameBytesMax,
+        long peerBudgetBytesMax,
+        int sendBufferBytes,
+        int sendBufferBytesMax,
+        int unidentifiedConnectionsMax,
+        int ioThreads,
+        int connectTimeoutMillis,
+        int helloTimeoutMillis,
+        int deadPeerMillis,
+        int reconnectMillisMin,
+        int reconnectMillisMax) {
+
+    public static final TransportLimits DEFAULT =
+            new TransportLimits(4 << 20, 16L << 20, 256 << 10, 16 << 20, 64, 1, 2_000, 3_000, 5_000, 50, 2_000);
+
+    /** No frame above this size is {@linkplain FramePriority#URGENT urgent}. */
+    static final int SMALL_FRAME_BYTES_MAX = 512;
+
+    /** The part of {@code peerBudgetBytesMax} that only urgent frames (heartbeats, acknowledgements) may use. */
+    static final int URGENT_RESERVE_BYTES = 64 << 10;
+
+    /** How far a host's urgent frames may exceed the budget, so that the heartbeats of all groups fit. */
+    static final int HOST_URGENT_EXTRA_BYTES = 1 << 20;
+
+    /**
+     * How long a node waits before it confirms received bytes to their sender. It must be well below the minimum of
+     * {@link #deadPeerMillis}, or the sender would consider a healthy node dead.
+     */
+    static final int RECEIPT_DELAY_MILLIS = 250;
+
+    public static final int DEAD_PEER_MILLIS_MIN = 4 * RECEIPT_DELAY_MILLIS;
+    public static final int TIMEOUT_MILLIS_MIN = 10;
+    public static final int HOUR_MILLIS = 3_600_000;
+
+    private static final int KEEPALIVE_PROBES_MIN = 3;
+
+    /** Linux allows no higher value. */
+    private static final int KEEPALIVE_PROBES_MAX = 127;
+
+    public TransportLimits {
+        SettingRange.require("frameBytesMax", frameBytesMax, 4_096, 256 << 20);
+        SettingRange.require(
+                "peerBudgetBytesMax", peerBudgetBytesMax, (long) frameBytesMax + URGENT_RESERVE_BYTES, 1L << 40);
+        SettingRange.require("sendBufferBytes", sendBufferBytes, 16 << 10, 64 << 20);
+        SettingRange.require("unidentifiedConnectionsMax", unidentifiedConnectionsMax, 1, 65_536);
+        SettingRange.require("ioThreads", ioThreads, 1, 64);
+        SettingRange.require("connectTimeoutMillis", connectTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
+        SettingRange.require("helloTimeoutMillis", helloTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
+        SettingRange.require("deadPeerMillis", deadPeerMillis, DEAD_PEER_MILLIS_MIN, HOUR_MILLIS);
+        SettingRange.require("reconnectMillisMin", reconnectMillisMin, 1, HOUR_MILLIS);
+        SettingRange.require("reconnectMillisMax", reconnectMillisMax, reconnectMillisMin, HOUR_MILLIS);
+    }
+
+    /** Probes an idle connection each second, and closes it after about {@link #deadPeerMillis} without an answer. */
+    KeepAlive keepAlive() {
+        int probes = Math.max(KEEPALIVE_PROBES_MIN, Math.min(KEEPALIVE_PROBES_MAX, deadPeerMillis / 1_000));
+        return new KeepAlive(1, 1, probes);
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.member;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoopGroup;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.NettyTransportBuilder;
+import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.TlsMode;
+import io.paxos.transport.netty.internal.connect.Address;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values of a {@link NettyTransportBuilder}.
+ *
+ * @param bind the listening address, or null to take it from the peers
+ * @param advertise the address that this node announces, or null for the default
+ * @param peers the members' addresses, which may include this node's
+ * @param selectedEpoll whether the transport creates epoll loops, although the application has not asked for them
+ * @param eventLoopGroup the application's event loops, or null if the transport creates its own
+ * @param givenGroup the group that the application passed; {@code eventLoopGroup} is the same group, unwrapped
+ * @param tls null in mode {@link TlsMode#OFF}
+ * @param plainByDefault whether the application set neither TLS files nor a mode
+ */
+public record TransportSettings(
+        @Nullable Address bind,
+        @Nullable Address advertise,
+        Map<NodeId, Address> peers,
+        TransportLimits limits,
+        ByteBufAllocator allocator,
+        Sockets sockets,
+        boolean selectedEpoll,
+        @Nullable EventLoopGroup eventLoopGroup,
+        @Nullable EventLoopGroup givenGroup,
+        @Nullable TlsSettings tls,
+        boolean plainByDefault) {
+
+    public TransportSettings {
+        peers = new TreeMap<>(peers);
+    }
+
+    /** Returns where the node listens: the explicit address, or else its entry in the peer list. */
+    public Address bindAddress(NodeId node) throws IOException {
+        Address address = bind != null ? bind : peers.get(node);
+        if (address == null) {
+            throw new IOException("bind: missing, and the peers " + peers.keySet() + " do not include " + node
+                    + "; set bind, or add " + node + " to the peers");
+        }
+        return address;
+    }
+
+    /** Returns the configured address at which peers reach the node, or null. */
+    public @Nullable Address publicAddress(NodeId node) {
+        return advertise != null ? advertise : peers.get(node);
+    }
+
+    /** Returns the address that a node announces once it listens on the given port. The host can be a wildcard. */
+    public Address advertisedAddress(NodeId node, int boundPort) {
+        Address address = publicAddress(node);
+        return address != null
+                ? address
+                : new Address(Objects.requireNonNull(bind).host(), boundPort);
+    }
+
+    @Override
+    public String toString() {
+        return "bind " + (bind == null ? "as in the peer list" : bind)
+                + (advertise == null ? "" : ", advertise " + advertise) + ", peers " + peers + ", " + limits
+                + ", allocator "
+                + allocator.getClass().getSimpleName()
+                + (tls == null ? "" : ", " + tls)
+                + (eventLoopGroup == null ? "" : ", event loops of the host application");
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.member;
+
+import io.paxos.message.Frame;
+import io.paxos.transport.CopyRefusal;
+import io.paxos.transport.Transport;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** Forwards calls to the receiver until the transport closes. */
+public final class UntilClosed implements Transport.Receiver {
+    private final Transport.Receiver receiver;
+    private final BooleanSupplier closed;
+
+    public UntilClosed(Transport.Receiver receiver, BooleanSupplier closed) {
+        this.receiver = receiver;
+        this.closed = closed;
+    }
+
+    @Override
+    public void receive(Frame frame) {
+        if (!closed.getAsBoolean()) {
+            receiver.receive(frame);
+        }
+    }
+
+    @Override
+    public void receive(List<Frame> frames) {
+        if (!closed.getAsBoolean()) {
+            receiver.receive(frames);
+        }
+    }
+
+    @Override
+    public void refusedAsCopy(CopyRefusal refusal) {
+        if (!closed.getAsBoolean()) {
+            receiver.refusedAsCopy(refusal);
+        }
+    }
+}

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.report;
+
+/** The version of this library, as the admin port reports it. */
+public final class LibraryVersion {
+
+    /**
+     * The version in {@code pom.xml}; a test compares the two. A manifest cannot supply it, because an application that
+     * merges its jars replaces the manifest with its own.
+     */
+    public static final String TEXT = "0.5.0-SNAPSHOT";
+
+    private LibraryVersion() {}
+}

@@ -1,0 +1,510 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.wire;
+
+import io.paxos.ReadLevel;
+import io.paxos.internal.base.GroupRange;
+import io.paxos.message.MalformedFrameException;
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Coded;
+import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadRequest;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Reason;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes and decodes the body of each {@link ClientMessage}, as {@code docs/client-protocol.md} specifies. */
+public final class ClientFields {
+    /** The size of a result, without the state machine's bytes. */
+    public static final int RESULT_OVERHEAD_BYTES = 8 + 1 + 12 + 4;
+
+    /** The size of an answer to a read, without the state machine's bytes. */
+    public static final int ANSWER_OVERHEAD_BYTES = 8 + 1 + 8 + 8 + 4;
+
+    /** The size of a read, without its query. */
+    static final int READ_OVERHEAD_BYTES = 8 + 1 + 8 + 4 + 4;
+
+    /** Maximum size of a message body before the first element of its list. */
+    static final int LIST_HEADER_BYTES_MAX = 16 + 4;
+
+    /** Maximum length of a text, in characters. */
+    static final int TEXT_LENGTH_MAX = 512;
+
+    private static final int SESSION_BYTES = 16;
+    private static final byte[] NO_BYTES = {};
+
+    // values() makes a new array each time.
+    private static final Reason[] REASONS = Reason.values();
+    private static final ReadStatus[] READ_STATUSES = ReadStatus.values();
+
+    private ClientFields() {}
+
+    // ---- lengths ----------------------------------------------------------------------------------------------------
+
+    static long length(ClientMessage message) {
+        if (message instanceof ClientMessage.Submit submit) {
+            long length = 4;
+            for (Command command : submit.commands()) {
+                length += command.encodedLength();
+            }
+            return length;
+        }
+        if (message instanceof ClientMessage.Results results) {
+            long length = SESSION_BYTES + 4;
+            for (SessionResult result : results.results()) {
+                length += RESULT_OVERHEAD_BYTES + result.result().length;
+            }
+            return length;
+        }
+        if (message instanceof ClientMessage.Reads reads) {
+            long length = 4;
+            for (ReadRequest read : reads.reads()) {
+                length += READ_OVERHEAD_BYTES + read.query().length;
+            }
+            return length;
+        }
+        if (message instanceof ClientMessage.Answers answers) {
+            long length = 4;
+            for (ReadAnswer answer : answers.answers()) {
+                length += ANSWER_OVERHEAD_BYTES + answer.bytes().length;
+            }
+            return length;
+        }
+        return controlMessageLength(message);
+    }
+
+    private static long controlMessageLength(ClientMessage message) {
+        if (message instanceof ClientMessage.Hello hello) {
+            return 2 + 2 + 4 + textLength(hello.cluster()) + textLength(hello.name());
+        }
+        if (message instanceof ClientMessage.Welcome welcome) {
+            return 2 + textLength(welcome.cluster()) + 4 + 4 + 4 + 4 + 4 + 4 + 8 + hintLength(welcome.leader());
+        }
+        if (message instanceof ClientMessage.Refusal refusal) {
+            return 1 + textLength(refusal.text());
+        }
+        if (message instanceof ClientMessage.Ended ended) {
+            return SESSION_BYTES + textLength(ended.text());
+        }
+        if (message instanceof ClientMessage.Rejected rejected) {
+            return SESSION_BYTES + 8 + 1 + textLength(rejected.text());
+        }
+        if (message instanceof ClientMessage.Leader leader) {
+            return hintLength(leader.leader());
+        }
+        if (message instanceof ClientMessage.Attach || message instanceof ClientMessage.Gap) {
+            return SESSION_BYTES + 8;
+        }
+        if (message instanceof ClientMessage.Attached) {
+            return SESSION_BYTES + 8 + 8;
+        }
+        if (message instanceof ClientMessage.Refused) {
+            return SESSION_BYTES + 8 + 1;
+        }
+        if (message instanceof ClientMessage.Detach || message instanceof ClientMessage.Pong) {
+            return SESSION_BYTES; // a pong is two longs, like a session id
+        }
+        if (message instanceof ClientMessage.Subscribe subscribe) {
+            return 8L + 4 + subscribe.query().length;
+        }
+        if (message instanceof ClientMessage.Founded) {
+            return 8 + 8;
+        }
+        if (message instanceof ClientMessage.Ping
+                || message instanceof ClientMessage.Time
+                || message instanceof ClientMessage.Unsubscribe) {
+            return 8;
+        }
+        if (GroupFields.handles(message)) {
+            return GroupFields.length(message);
+        }
+        return LoginFields.handles(message) ? LoginFields.length(message) : LogFields.length(message);
+    }
+
+    static long textLength(String text) {
+        return 2L + Math.min(text.length(), TEXT_LENGTH_MAX);
+    }
+
+    static long hintLength(LeaderHint hint) {
+        return 4 + textLength(hint.host()) + 2;
+    }
+
+    // ---- writing ----------------------------------------------------------------------------------------------------
+
+    static void write(ClientMessage message, ByteBuffer out) {
+        if (message instanceof ClientMessage.Submit submit) {
+            out.putInt(submit.commands().size());
+            for (Command command : submit.commands()) {
+                Batch.encode(command, out);
+            }
+        } else if (message instanceof ClientMessage.Results results) {
+            write(results.session(), out);
+            out.putInt(results.results().size());
+            for (SessionResult result : results.results()) {
+                out.putLong(result.sequence()).put(result.status().code());
+                write(result.position(), out);
+                out.putInt(result.result().length).put(result.result());
+            }
+        } else if (message instanceof ClientMessage.Reads reads) {
+            out.putInt(reads.reads().size());
+            for (ReadRequest read : reads.reads()) {
+                out.putLong(read.id());
+                ReadLevelCodec.write(read.level(), out);
+                out.putInt(read.timeoutMillis());
+                out.putInt(read.query().length).put(read.query());
+            }
+        } else if (message instanceof ClientMessage.Answers answers) {
+            out.putInt(answers.answers().size());
+            for (ReadAnswer answer : answers.answers()) {
+                out.putLong(answer.id()).put((byte) answer.status().code());
+                out.putLong(answer.slot()).putLong(answer.ageMillis());
+                out.putInt(answer.bytes().length).put(answer.bytes());
+            }
+        } else {
+            writeControlMessage(message, out);
+        }
+    }
+
+    private static void writeControlMessage(ClientMessage message, ByteBuffer out) {
+        if (message instanceof ClientMessage.Hello hello) {
+            out.putShort((short) hello.versionMin()).putShort((short) hello.versionMax());
+            out.putInt(hello.frameBytesMax());
+            write(hello.cluster(), out);
+            write(hello.name(), out);
+        } else if (message instanceof ClientMessage.Welcome welcome) {
+            out.putShort((short) welcome.version());
+            write(welcome.cluster(), out);
+            out.putInt(welcome.node().number());
+            out.putInt(welcome.frameBytesMax()).putInt(welcome.commandsMax()).putInt(welcome.bytesMax());
+            out.putInt(welcome.readsMax()).putInt(welcome.commandBytesMax());
+            out.putLong(welcome.agreedTimeMillis());
+            write(welcome.leader(), out);
+        } else if (message instanceof ClientMessage.Refusal refusal) {
+            out.put((byte) refusal.reason().code());
+            write(refusal.text(), out);
+        } else if (message instanceof ClientMessage.Leader leader) {
+            write(leader.leader(), out);
+        } else if (message instanceof ClientMessage.Subscribe subscribe) {
+            out.putLong(subscribe.id()).putInt(subscribe.query().length).put(subscribe.query());
+        } else if (message instanceof ClientMessage.Unsubscribe unsubscribe) {
+            out.putLong(unsubscribe.id());
+        } else if (message instanceof ClientMessage.Founded founded) {
+            out.putLong(founded.founding().high()).putLong(founded.founding().low());
+        } else if (message instanceof ClientMessage.Ping ping) {
+            out.putLong(ping.nonce());
+        } else if (message instanceof ClientMessage.Time time) {
+            out.putLong(time.micros());
+        } else if (message instanceof ClientMessage.Pong pong) {
+            out.putLong(pong.nonce()).putLong(pong.agreedTimeMillis());
+        } else if (GroupFields.handles(message)) {
+            GroupFields.write(message, out);
+        } else if (LoginFields.handles(message)) {
+            LoginFields.write(message, out);
+        } else {
+            writeSessionMessage(message, out);
+        }
+    }
+
+    private static void writeSessionMessage(ClientMessage message, ByteBuffer out) {
+        if (message instanceof ClientMessage.Attach attach) {
+            write(attach.session(), out);
+            out.putLong(attach.boot());
+        } else if (message instanceof ClientMessage.Attached attached) {
+            write(attached.session(), out);
+            out.putLong(attached.due()).putLong(attached.agreedTimeMillis());
+        } else if (message instanceof ClientMessage.Detach detach) {
+            write(detach.session(), out);
+        } else if (message instanceof ClientMessage.Gap gap) {
+            write(gap.session(), out);
+            out.putLong(gap.due());
+        } else if (message instanceof ClientMessage.Refused refused) {
+            write(refused.session(), out);
+            out.putLong(refused.first()).put(codeOf(refused.why()));
+        } else if (message instanceof ClientMessage.Ended ended) {
+            write(ended.session(), out);
+            write(ended.text(), out);
+        } else if (message instanceof ClientMessage.Rejected rejected) {
+            write(rejected.session(), out);
+            out.putLong(rejected.sequence()).put((byte) (rejected.neverForwarded() ? 1 : 0));
+            write(rejected.text(), out);
+        } else {
+            LogFields.write(message, out);
+        }
+    }
+
+    static void write(SessionId session, ByteBuffer out) {
+        out.putLong(session.owner()).putLong(session.tag());
+    }
+
+    static void write(@Nullable Position position, ByteBuffer out) {
+        out.putLong(position == null ? 0 : position.slot()).putInt(position == null ? 0 : position.index());
+    }
+
+    static void write(LeaderHint hint, ByteBuffer out) {
+        out.putInt(hint.node().number());
+        write(hint.host(), out);
+        out.putShort((short) hint.port());
+    }
+
+    /** Replaces everything except printable ASCII, because the receiver may log the text. */
+    static void write(String text, ByteBuffer out) {
+        int length = Math.min(text.length(), TEXT_LENGTH_MAX);
+        out.putShort((short) length);
+        for (int i = 0; i < length; i++) {
+            char c = text.charAt(i);
+            out.put((byte) (c >= ' ' && c <= '~' ? c : '?'));
+        }
+    }
+
+    // ---- reading ----------------------------------------------------------------------------------------------------
+
+    static ClientMessage read(ClientMessageKind kind, ByteBuffer in) {
+        return switch (kind) {
+            case HELLO ->
+                new ClientMessage.Hello(
+                        Short.toUnsignedInt(in.getShort()),
+                        Short.toUnsignedInt(in.getShort()),
+                        requirePositive("frameBytesMax", in.getInt()),
+                        readText(in),
+                        readText(in));
+            case WELCOME -> readWelcome(in);
+            case REFUSAL -> new ClientMessage.Refusal(ofCode(REASONS, in.get()), readText(in));
+            case ATTACH -> new ClientMessage.Attach(readSession(in), requirePositive("boot", in.getLong()));
+            case ATTACHED ->
+                new ClientMessage.Attached(
+                        readSession(in),
+                        requirePositive("due", in.getLong()),
+                        requireNotNegative("agreed time", in.getLong()));
+            case DETACH -> new ClientMessage.Detach(readSession(in));
+            case SUBMIT -> new ClientMessage.Submit(readCommands(in));
+            case RESULTS -> new ClientMessage.Results(readSession(in), readResults(in));
+            case GAP -> new ClientMessage.Gap(readSession(in), requirePositive("due", in.getLong()));
+            case REFUSED ->
+                new ClientMessage.Refused(readSession(in), requirePositive("first", in.getLong()), refusalOf(in.get()));
+            case ENDED -> new ClientMessage.Ended(readSession(in), readText(in));
+            case REJECTED ->
+                new ClientMessage.Rejected(
+                        readSession(in), requirePositive("sequence", in.getLong()), readFlag(in), readText(in));
+            case READS -> new ClientMessage.Reads(readReads(in));
+            case ANSWERS -> new ClientMessage.Answers(readAnswers(in));
+            case LEADER -> new ClientMessage.Leader(readHint(in));
+            case SUBSCRIBE -> new ClientMessage.Subscribe(in.getLong(), readBytes(in));
+            case UNSUBSCRIBE -> new ClientMessage.Unsubscribe(in.getLong());
+            case FOUNDED -> new ClientMessage.Founded(new FoundingId(in.getLong(), in.getLong()));
+            case FETCH -> LogFields.readFetch(in);
+            case LOCATE -> new ClientMessage.Locate(in.getLong(), readFlag(in));
+            case HOLD -> LogFields.readHold(in);
+            case PAGE -> LogFields.readPage(in);
+            case LOGIN -> new ClientMessage.Login(readText(in), readBytes(in));
+            case LOGGED_IN -> LoginFields.readLoggedIn(in);
+            case GROUP -> GroupFields.readGroup(in);
+            case ROUTES_WANTED -> GroupFields.readRoutesWanted(in);
+            case ROUTES -> GroupFields.readRoutes(in);
+            case JOIN -> new ClientMessage.Join(GroupFields.readId(in));
+            case JOINED -> GroupFields.readJoined(in);
+            case NOT_HOSTED -> new ClientMessage.NotHosted(GroupFields.readId(in));
+            case AWAIT -> GroupFields.readAwait(in);
+            case TIME -> new ClientMessage.Time(in.getLong());
+            case PING -> new ClientMessage.Ping(in.getLong());
+            case PONG -> new ClientMessage.Pong(in.getLong(), requireNotNegative("agreed time", in.getLong()));
+        };
+    }
+
+    private static ClientMessage readWelcome(ByteBuffer in) {
+        return new ClientMessage.Welcome(
+                Short.toUnsignedInt(in.getShort()),
+                readText(in),
+                new NodeId(in.getInt()),
+                requirePositive("frameBytesMax", in.getInt()),
+                requirePositive("commandsMax", in.getInt()),
+                requirePositive("bytesMax", in.getInt()),
+                requirePositive("readsMax", in.getInt()),
+                requirePositive("commandBytesMax", in.getInt()),
+                requireNotNegative("agreed time", in.getLong()),
+                readHint(in));
+    }
+
+    private static List<Command> readCommands(ByteBuffer in) {
+        int count = readCount("commands", in, Command.OVERHEAD_BYTES);
+        List<Command> commands = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            commands.add(Batch.decodeCommand(in));
+        }
+        return commands;
+    }
+
+    private static List<SessionResult> readResults(ByteBuffer in) {
+        int count = readCount("results", in, RESULT_OVERHEAD_BYTES);
+        List<SessionResult> results = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            long sequence = requirePositive("sequence", in.getLong());
+            SessionResult.Status status = SessionResult.Status.ofCode(in.get());
+            Position position = readPosition(in);
+            if (status == SessionResult.Status.APPLIED && position == null) {
+                throw new MalformedFrameException("result: " + sequence + " is applied, but has no position");
+            }
+            byte[] bytes = readBytes(in);
+            if (status == SessionResult.Status.KEY_MOVED) {
+                var unused = GroupRange.decode(bytes);
+            }
+            results.add(new SessionResult(sequence, status, position, bytes));
+        }
+        return results;
+    }
+
+    private static List<ReadRequest> readReads(ByteBuffer in) {
+        int count = readCount("reads", in, READ_OVERHEAD_BYTES);
+        List<ReadRequest> reads = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            long id = in.getLong();
+            ReadLevel level = ReadLevelCodec.read(in);
+            reads.add(new ReadRequest(id, level, requirePositive("timeout", in.getInt()), readBytes(in)));
+        }
+        return reads;
+    }
+
+    private static List<ReadAnswer> readAnswers(ByteBuffer in) {
+        int count = readCount("answers", in, ANSWER_OVERHEAD_BYTES);
+        List<ReadAnswer> answers = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            long id = in.getLong();
+            ReadStatus status = ofCode(READ_STATUSES, in.get());
+            long slot = requireNotNegative("slot", in.getLong());
+            long ageMillis = in.getLong();
+            if (ageMillis < -1) {
+                throw new MalformedFrameException("answer age: " + ageMillis + " ms is below -1");
+            }
+            answers.add(new ReadAnswer(id, status, slot, ageMillis, readBytes(in)));
+        }
+        return answers;
+    }
+
+    /** Reads the length of a list, and checks that the remaining bytes can hold that many elements. */
+    private static int readCount(String listName, ByteBuffer in, int elementBytesMin) {
+        int count = in.getInt();
+        if (count < 1 || (long) count * elementBytesMin > in.remaining()) {
+            throw new MalformedFrameException(
+                    "count of " + listName + ": " + count + " with " + in.remaining() + " bytes remaining");
+        }
+        return count;
+    }
+
+    static byte[] readBytes(ByteBuffer in) {
+        int length = in.getInt();
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        if (length == 0) {
+            return NO_BYTES;
+        }
+        byte[] bytes = new byte[length];
+        in.get(bytes);
+        return bytes;
+    }
+
+    private static boolean readFlag(ByteBuffer in) {
+        byte flag = in.get();
+        if (flag != 0 && flag != 1) {
+            throw new MalformedFrameException("flag: " + flag + " is outside the allowed range 0..1");
+        }
+        return flag == 1;
+    }
+
+    static SessionId readSession(ByteBuffer in) {
+        return new SessionId(in.getLong(), in.getLong());
+    }
+
+    static @Nullable Position readPosition(ByteBuffer in) {
+        long slot = in.getLong();
+        int index = in.getInt();
+        if (slot == 0 && index == 0) {
+            return null;
+        }
+        return new Position(slot, index);
+    }
+
+    static LeaderHint readHint(ByteBuffer in) {
+        NodeId node = new NodeId(in.getInt());
+        String host = readText(in);
+        int port = Short.toUnsignedInt(in.getShort());
+        if (host.isEmpty() != (port == 0)) {
+            throw new MalformedFrameException("leader: host '" + host + "' does not fit port " + port);
+        }
+        return new LeaderHint(node, host, port);
+    }
+
+    static String readText(ByteBuffer in) {
+        int length = Short.toUnsignedInt(in.getShort());
+        if (length > TEXT_LENGTH_MAX || length > in.remaining()) {
+            throw new MalformedFrameException("text: " + length + " characters is outside the allowed range 0.."
+                    + Math.min(TEXT_LENGTH_MAX, in.remaining()));
+        }
+        byte[] text = new byte[length];
+        in.get(text);
+        for (byte c : text) {
+            if (c < ' ' || c > '~') {
+                throw new MalformedFrameException(String.format("text: %02x is not printable ASCII", c));
+            }
+        }
+        return new String(text, StandardCharsets.US_ASCII);
+    }
+
+    // Wire codes for enums of the core. They never change.
+
+    private static byte codeOf(SessionReceiver.Refusal refusal) {
+        return switch (refusal) {
+            case NO_LEADER -> 1;
+            case OVERLOADED -> 2;
+        };
+    }
+
+    private static SessionReceiver.Refusal refusalOf(byte code) {
+        return switch (code) {
+            case 1 -> SessionReceiver.Refusal.NO_LEADER;
+            case 2 -> SessionReceiver.Refusal.OVERLOADED;
+            default ->
+                throw new MalformedFrameException("refusal: code " + code + " is outside the allowed range 1..2");
+        };
+    }
+
+    /** An unknown code is an error, because a new code requires a new protocol version. */
+    static <C extends Coded> C ofCode(C[] all, byte code) {
+        for (C constant : all) {
+            if (constant.code() == code) {
+                return constant;
+            }
+        }
+        throw new MalformedFrameException(
+                all.getClass().getComponentType().getSimpleName() + ": code " + code + " is unknown to this version");
+    }
+
+    private static long requirePositive(String field, long value) {
+        if (value < 1) {
+            throw new MalformedFrameException(field + ": " + value + " must be above zero");
+        }
+        return value;
+    }
+
+    static int requirePositive(String field, int value) {
+        return (int) requirePositive(field, (long) value);
+    }
+
+    static long requireNotNegative(String field, long value) {
+        if (value < 0) {
+            throw new MalformedFrameException(field + ": " + value + " must not be negative");
+        }
+        return value;
+    }
+}

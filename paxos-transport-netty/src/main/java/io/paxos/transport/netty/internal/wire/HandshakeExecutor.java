@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.wire;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
+import io.paxos.transport.netty.internal.connect.EventLoops;
+import io.paxos.transport.netty.internal.guard.TlsHandshakeLimit;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes TLS handshakes outside the event loops. A burst of new connections would otherwise delay all traffic of a
+ * loop, which can include the heartbeats between members. Threads start on demand, and end when they are idle.
+ */
+public final class HandshakeExecutor {
+    private static final int THREADS_MAX = 4;
+    private static final int IDLE_SECONDS = 2;
+
+    private final ThreadPoolExecutor pool;
+
+    /** Creates an executor whose threads are called {@code NAME-tls}. It uses at most half of the processors. */
+    public HandshakeExecutor(String name) {
+        int threads = Math.max(1, Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors() / 2));
+        // A connection queues one task at a time, and closing it removes the task. That bounds the queue.
+        pool = new ThreadPoolExecutor(
+                threads,
+                threads,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                EventLoops.daemonThreadFactory(name + "-tls"));
+        pool.allowCoreThreadTimeOut(true);
+    }
+
+    /** Appends TLS to the channel's pipeline. The caller must limit the duration of the handshake. */
+    public void addTls(Channel channel, SSLEngine engine) {
+        SslHandler handler = newHandler(channel, engine);
+        channel.pipeline().addLast(new TlsHandshakeLimit(handler), handler);
+    }
+
+    /** Like {@link #addTls}, but inserts TLS after the given handler. */
+    void addTlsAfter(ChannelHandlerContext previous, SSLEngine engine) {
+        SslHandler handler = newHandler(previous.channel(), engine);
+        previous.pipeline().addAfter(previous.name(), null, handler);
+        previous.pipeline().addAfter(previous.name(), null, new TlsHandshakeLimit(handler));
+    }
+
+    private SslHandler newHandler(Channel channel, SSLEngine engine) {
+        AtomicReference<@Nullable Runnable> lastTask = new AtomicReference<>();
+        channel.closeFuture().addListener(closed -> pool.remove(lastTask.get()));
+        SslHandler handler = new SslHandler(engine, task -> {
+            lastTask.set(task);
+            pool.execute(task);
+        });
+        handler.setHandshakeTimeoutMillis(0);
+        return handler;
+    }
+
+    /** Ends the threads. Call it after the channels are closed. */
+    public void shutDown() {
+        pool.shutdown();
+    }
+}

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.wire;
+
+import io.paxos.LogPage;
+import io.paxos.message.MalformedFrameException;
+import io.paxos.model.CommitTimes;
+import io.paxos.model.Entry;
+import io.paxos.model.HoldName;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Fetch;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Hold;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Locate;
+import io.paxos.transport.netty.internal.wire.ClientMessage.LogStatus;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Page;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Encodes and decodes the bodies of the messages about the log, for {@link ClientFields}. */
+public final class LogFields {
+    private static final int POSITION_BYTES = 8 + 4;
+    private static final int LOG_ID_BYTES = 16;
+    private static final int ENTRY_OVERHEAD_BYTES = POSITION_BYTES + 8 + 16 + 4;
+
+    /** The size of a page's body, without its text, entries and members. */
+    private static final int PAGE_OVERHEAD_BYTES = 8 + 1 + POSITION_BYTES + 8 + 4 + LOG_ID_BYTES + 4;
+
+    private static final LogStatus[] STATUSES = LogStatus.values();
+
+    private LogFields() {}
+
+    /** Returns the longest start of a page that fits into a frame. The first entry stays even if it is too large. */
+    public static Page cut(long id, LogPage page, int frameBytesMax) {
+        List<Entry> entries = page.entries();
+        long bytes = ClientCodec.HEADER_BYTES + PAGE_OVERHEAD_BYTES + ClientFields.textLength("");
+        for (int i = 0; i < entries.size(); i++) {
+            bytes += lengthOf(entries.get(i));
+            if (i > 0 && bytes > frameBytesMax) {
+                Position next = entries.get(i).position();
+                return new Page(id, LogStatus.ANSWERED, next, page.appliedSlot(), "", entries.subList(0, i));
+            }
+        }
+        return new Page(id, LogStatus.ANSWERED, page.next(), page.appliedSlot(), "", entries);
+    }
+
+    private static long lengthOf(Entry entry) {
+        return ENTRY_OVERHEAD_BYTES
+                + (long) entry.command().length
+                + EventFields.lengthOf(entry)
+                + (hasTime(entry) ? Long.BYTES : 0);
+    }
+
+    private static boolean hasTime(Entry entry) {
+        return !entry.commitTime().equals(Instant.EPOCH);
+    }
+
+    /** Returns the page for a client that cannot read events and commit times. */
+    public static LogPage withoutEvents(LogPage page) {
+        List<Entry> entries = page.entries().stream()
+                .map(each ->
+                        new Entry(each.position(), each.agreedTimeMillis(), each.session(), each.command(), List.of()))
+                .toList();
+        return new LogPage(entries, page.next(), page.appliedSlot());
+    }
+
+    static long length(ClientMessage message) {
+        if (message instanceof Page page) {
+            long length = PAGE_OVERHEAD_BYTES
+                    + ClientFields.textLength(page.text())
+                    + 4L * page.otherMembers().size();
+            for (Entry entry : page.entries()) {
+                length += lengthOf(entry);
+            }
+            return length;
+        }
+        if (message instanceof Hold hold) {
+            return 8 + ClientFields.textLength(hold.name().text()) + POSITION_BYTES + LOG_ID_BYTES;
+        }
+        return message instanceof Fetch ? 8 + POSITION_BYTES + 4 : 8 + 1;
+    }
+
+    static void write(ClientMessage message, ByteBuffer out) {
+        if (message instanceof Page page) {
+            writePage(page, out);
+        } else if (message instanceof Fetch fetch) {
+            out.putLong(fetch.id());
+            ClientFields.write(fetch.from(), out);
+            out.putInt(fetch.waitMillis());
+        } else if (message instanceof Locate locate) {
+            out.putLong(locate.id()).put((byte) (locate.isEnd() ? 1 : 0));
+        } else if (message instanceof Hold hold) {
+            out.putLong(hold.id());
+            ClientFields.write(hold.name().text(), out);
+            ClientFields.write(hold.from(), out);
+            out.putLong(hold.log().high()).putLong(hold.log().low());
+        } else {
+            throw new IllegalStateException("there is no encoding for " + message);
+        }
+    }
+
+    private static void writePage(Page page, ByteBuffer out) {
+        out.putLong(page.id()).put((byte) page.status().code());
+        ClientFields.write(page.next(), out);
+        out.putLong(page.appliedSlot());
+        ClientFields.write(page.text(), out);
+        out.putInt(page.entries().size());
+        for (Entry entry : page.entries()) {
+            ClientFields.write(entry.position(), out);
+            if (hasTime(entry)) { // Agreed time is never negative, so other entries keep the layout of version 4.
+                out.putLong(-CommitTimes.toMicros(entry.commitTime()));
+            }
+            out.putLong(entry.agreedTimeMillis());
+            ClientFields.write(entry.session(), out);
+            EventFields.writeCommandAndEvents(entry, out);
+        }
+        out.putLong(page.log().high()).putLong(page.log().low());
+        out.putInt(page.otherMembers().size());
+        page.otherMembers().forEach(member -> out.putInt(member.number()));
+    }
+
+    static Fetch readFetch(ByteBuffer in) {
+        return new Fetch(in.getLong(), requirePosition(in), (int) ClientFields.requireNotNegative("wait", in.getInt()));
+    }
+
+    static Hold readHold(ByteBuffer in) {
+        return new Hold(
+                in.getLong(),
+                new HoldName(ClientFields.readText(in)),
+                ClientFields.readPosition(in),
+                GroupFields.readId(in));
+    }
+
+    static Page readPage(ByteBuffer in) {
+        return new Page(
+                in.getLong(),
+                ClientFields.ofCode(STATUSES, in.get()),
+                requirePosition(in),
+                ClientFields.requireNotNegative("applied slot", in.getLong()),
+                ClientFields.readText(in),
+                readEntries(in),
+                GroupFields.readId(in),
+                readMembers(in));
+    }
+
+    private static List<NodeId> readMembers(ByteBuffer in) {
+        List<NodeId> members = new ArrayList<>();
+        for (int left = readCount(in, "members", 4); left > 0; left--) {
+            members.add(new NodeId(in.getInt()));
+        }
+        return members;
+    }
+
+    /** Reads the length of a list that may be empty, and checks that the remaining bytes can hold it. */
+    static int readCount(ByteBuffer in, String elements, int elementBytesMin) {
+        int count = in.getInt();
+        if (count < 0 || (long) count * elementBytesMin > in.remaining()) {
+            throw new MalformedFrameException(
+                    "count of " + elements + ": " + count + " with " + in.remaining() + " bytes remaining");
+        }
+        return count;
+    }
+
+    private static List<Entry> readEntries(ByteBuffer in) {
+        int count = readCount(in, "entries", ENTRY_OVERHEAD_BYTES);
+        List<Entry> entries = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            entries.add(readEntry(in));
+        }
+        return entries;
+    }
+
+    private static Entry readEntry(ByteBuffer in) {
+        Position position = requirePosition(in);
+        long first = in.getLong();
+        if (first <= -CommitTimes.MICROS_MAX) {
+            throw new MalformedFrameException("commit time: " + first + " is out of range");
+        }
+        long agreedTimeMillis = first >= 0 ? first : ClientFields.requireNotNegative("agreed time", in.getLong());
+        Entry entry = EventFields.readCommandAndEvents(position, agreedTimeMillis, ClientFields.readSession(in), in);
+        return first >= 0 ? entry : entry.withCommitTime(CommitTimes.toInstant(-first));
+    }
+
+    private static Position requirePosition(ByteBuffer in) {
+        return new Position(in.getLong(), in.getInt());
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.endpoint;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.paxos.model.Decline;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.session.SessionResult.Status;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An older client must neither get a declined result, nor conclude that the command took effect. */
+class DeclinedCommandsTest {
+    private static final SessionId SESSION = new SessionId(0, 7);
+    private static final List<SessionResult> RESULTS = List.of(
+            new SessionResult(2, Status.APPLIED, new Position(5, 0), new byte[0]),
+            new SessionResult(3, Status.DECLINED, new Position(5, 1), Decline.OUTBOX_FULL.encode()),
+            new SessionResult(4, Status.APPLIED, new Position(5, 2), new byte[0]));
+
+    private SessionReceiver receiver;
+
+    private EmbeddedClient attach(int version) {
+        SilentGateway node = new SilentGateway() {
+            @Override
+            public void attach(SessionId session, long boot, SessionReceiver attached) {
+                receiver = attached;
+            }
+        };
+        EmbeddedClient client = new EmbeddedClient(node, EndpointLimits.DEFAULT, version);
+        client.send(new ClientMessage.Attach(SESSION, 1));
+        return client;
+    }
+
+    private static List<String> summary(EmbeddedClient client) {
+        return client.received().stream()
+                .flatMap(message -> message instanceof ClientMessage.Results all
+                        ? all.results().stream().map(result -> result.sequence() + " " + result.status())
+                        : Stream.of(
+                                message instanceof ClientMessage.Refusal refusal
+                                        ? refusal.reason().name()
+                                        : message.getClass().getSimpleName()))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void anOlderClientGetsTheEarlierResultsAndThenARefusal(int version) {
+        try (EmbeddedClient client = attach(version)) {
+            receiver.results(RESULTS);
+            receiver.gap(5);
+
+            assertEquals(List.of("2 APPLIED", "VERSION"), summary(client));
+            assertFalse(client.isOpen());
+        }
+        try (EmbeddedClient client = attach(version)) {
+            receiver.attached(5, RESULTS);
+
+            assertEquals(List.of("2 APPLIED", "VERSION"), summary(client));
+        }
+    }
+
+    @Test
+    void aCurrentClientGetsAllResults() {
+        try (EmbeddedClient client = attach(5)) {
+            receiver.attached(5, RESULTS);
+
+            assertEquals(List.of("2 APPLIED", "3 DECLINED", "4 APPLIED", "Attached"), summary(client));
+        }
+    }
+}
