@@ -40,7 +40,7 @@ class ComparisonCommandTest {
     @Test
     void documentedTablesAreTheOutputOfTheirCommands() throws IOException {
         String page = Files.readString(PAGE);
-        assertEquals(2, EXAMPLE.matcher(page).results().count());
+        assertEquals(1, EXAMPLE.matcher(page).results().count());
         String current = EXAMPLE.matcher(page)
                 .replaceAll(example -> Matcher.quoteReplacement(page.substring(example.start(), example.start(2))
                         + run(0, example.group(1)).split("\n\n", -1)[1] + "\n```"));
@@ -48,6 +48,32 @@ class ComparisonCommandTest {
             Files.writeString(PAGE, current);
         }
         assertTrue(page.equals(current), "run with -Dtables.rewrite=true, and review the text of " + PAGE);
+    }
+
+    @Test
+    void epaxosIsFasterFarFromTheLeaderAndSlowerAfterAConflict() {
+        String output = run(
+                0,
+                "--protocol multi,epaxos --conflicts 10 --rate 100"
+                        + " --regions 'us:n1 eu:n2 sa:n3 ap:n4 au:n5"
+                        + " us-eu=80ms us-sa=120ms us-ap=150ms us-au=200ms eu-sa=180ms"
+                        + " eu-ap=220ms eu-au=280ms sa-ap=260ms sa-au=300ms ap-au=110ms'");
+
+        assertEquals("""
+                protocol  consensus_latency_ms p50    p99  proposal_rejection_rate  throughput_rps  availability_pct
+                multi                        243.1  324.0                    0.000           100.7             100.0
+                  us                         121.8  122.9                    0.000            20.4             100.0
+                  eu                         202.9  204.3                        -            18.4             100.0
+                  sa                         242.9  244.4                        -            19.3             100.0
+                  ap                         272.9  274.5                        -            20.5             100.0
+                  au                         322.9  324.2                        -            22.1             100.0
+                epaxos                       182.8  517.2                    0.069           100.9             100.0
+                  us                         123.0  468.2                    0.043            20.4             100.0
+                  eu                         183.1  506.1                    0.075            18.5             100.0
+                  sa                         183.0  526.7                    0.091            19.3             100.0
+                  ap                         153.0  499.9                    0.056            20.6             100.0
+                  au                         203.1  540.9                    0.079            22.1             100.0
+                """, output.split("\n\n", -1)[1] + "\n");
     }
 
     @ParameterizedTest
