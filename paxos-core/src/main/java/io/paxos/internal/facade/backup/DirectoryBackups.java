@@ -6,7 +6,10 @@ import io.paxos.BackupInfo;
 import io.paxos.BackupListener;
 import io.paxos.BackupOption;
 import io.paxos.RestoreReport;
+import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.facade.node.DirectoryProbes;
+import io.paxos.internal.group.exchange.ExchangeLimits;
+import io.paxos.internal.group.exchange.ExchangeTables;
 import io.paxos.internal.host.agent.HostIdentity;
 import io.paxos.internal.node.backup.BackupFile;
 import io.paxos.internal.node.backup.BackupWriter;
@@ -23,6 +26,7 @@ import io.paxos.storage.FileStorage;
 import io.paxos.storage.PathCheck;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -86,6 +90,7 @@ public final class DirectoryBackups {
                 new SecureRandom(),
                 epochMicros,
                 new ListenerObserver(listener));
+        writer.checkTablesWith(DirectoryBackups::decodeExchange);
         setup.accept(writer);
         if (Files.isDirectory(PathCheck.resolve(source))) {
             requireOneLog(source, "Name the directory of one replica, which is in its subdirectory groups");
@@ -97,6 +102,13 @@ public final class DirectoryBackups {
         } catch (SnapshotException unusable) {
             throw BackupFile.explain(source, unusable);
         }
+    }
+
+    /** The first start would find malformed tables too late, because the old replicas of a group have stopped then. */
+    private static void decodeExchange(byte[] tables) {
+        ByteBuffer sections = ByteBuffer.wrap(tables);
+        var unusedRange = GroupRange.readSection(sections);
+        var unused = ExchangeTables.readSection(sections, ExchangeLimits.STANDARD);
     }
 
     /** Throws if a group cannot be restored from this directory, whose node may be running. */

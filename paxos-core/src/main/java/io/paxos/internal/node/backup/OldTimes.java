@@ -11,18 +11,27 @@ import io.paxos.snapshot.RestoreMark;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotSource;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /** Finds the agreed time and the commit time at the end of the data that a restore copies. Either is 0 if unknown. */
 final class OldTimes {
+    private final Consumer<byte[]> tableCheck;
     private long agreedMillis;
     private long commitMicros;
+
+    /** @param tableCheck see {@link RestoreWriter#checkTablesWith} */
+    OldTimes(Consumer<byte[]> tableCheck) {
+        this.tableCheck = tableCheck;
+    }
 
     /** Reads the tables, and the log of a backup. Call it before {@link #onLogEntry}. */
     void read(SnapshotSource snapshot) throws IOException {
         agreedMillis = snapshot.meta().agreedTimeMillis();
         SnapshotReader reader = snapshot.reader(bytes -> {});
         try {
-            commitMicros = CommitTimeSection.read(GroupSections.skip(reader.sessions()));
+            byte[] tables = reader.sessions();
+            tableCheck.accept(tables);
+            commitMicros = CommitTimeSection.read(GroupSections.skip(tables));
             if (snapshot.meta().isRestored()) {
                 var unusedBytes = reader.readToEnd();
                 reader.readLog(entry -> onLogEntry(entry.value()));

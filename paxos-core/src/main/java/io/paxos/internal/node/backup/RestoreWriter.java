@@ -59,6 +59,7 @@ public final class RestoreWriter {
     private final RestoreTiming timing;
     private @Nullable Consumer<ClusterId> groupCheck;
     private @Nullable GroupRange range;
+    private Consumer<byte[]> tableCheck = tables -> {};
 
     /**
      * Prepares one restore.
@@ -220,6 +221,11 @@ public final class RestoreWriter {
         timing.isGroup = true;
     }
 
+    /** Sets a check of the source's encoded tables. It throws if the rules of the new log could not load them. */
+    public void checkTablesWith(Consumer<byte[]> check) {
+        tableCheck = check;
+    }
+
     /** Limits the restored group to its present hash slots. Otherwise an old backup would serve a child's keys. */
     public void restrictTo(GroupRange present) {
         range = new GroupRange(present.version(), present.owned(), 0, true);
@@ -270,7 +276,7 @@ public final class RestoreWriter {
         try (RestoreDirectory directory = RestoreDirectory.begin(target);
                 OutputStream out = new StorageOutputStream(target.create(name))) {
             SnapshotCopy copy = new SnapshotCopy(meta, out, target + "/" + name);
-            OldTimes times = new OldTimes();
+            OldTimes times = new OldTimes(tableCheck);
             state.content().copyTo(copy, times, progress);
             RestoredSlots slots = new RestoredSlots(state.slot(), state.slot(), state.slot(), floor + 1);
             if (log != null) {

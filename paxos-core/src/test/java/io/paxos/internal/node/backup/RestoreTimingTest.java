@@ -38,7 +38,7 @@ final class RestoreTimingTest {
         var file = new ByteArrayOutputStream();
         var copy = new SnapshotCopy(
                 new SnapshotMeta(new FoundingId(1, 1), members, 100, 0, 0, null, null, 0), file, "(memory)");
-        OldTimes old = new OldTimes();
+        OldTimes old = new OldTimes(tables -> {});
         old.onLogEntry(new Batch(0, AGREED_MILLIS, 0, List.of(Command.noOp()), commitMicros).encode());
         timing.append(old, true, copy, 96);
         copy.finish();
