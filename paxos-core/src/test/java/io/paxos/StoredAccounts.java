@@ -30,7 +30,11 @@ public enum StoredAccounts {
     /** Fourteen commands with five messages each fill an outbox. */
     private static final String PADDING = " ".repeat(240_000);
 
-    /** @param beforeTrial runs whenever a check tries a command */
+    /**
+     * Creates the state machine.
+     *
+     * @param beforeTrial runs whenever a check tries a command
+     */
     public StateMachine create(Runnable beforeTrial) {
         return this == ROCKS ? new InRocks(beforeTrial) : new InSqlite(beforeTrial);
     }

@@ -11,7 +11,11 @@ import java.util.List;
 public final class RecordingTree {
     private RecordingTree() {}
 
-    /** @param calls receives the name and the first path of each call, such as {@code rename new} */
+    /**
+     * Returns a view of the tree that records its calls.
+     *
+     * @param calls receives the name and the first path of each call, such as {@code rename new}
+     */
     public static DirectoryTree of(DirectoryTree tree, List<String> calls) {
         return recording(DirectoryTree.class, tree, "", calls);
     }

@@ -37,7 +37,11 @@ import java.util.function.Consumer;
 public final class DirectoryBackups {
     private DirectoryBackups() {}
 
-    /** @param epochMicros the date of the backup */
+    /**
+     * Writes a backup to a file.
+     *
+     * @param epochMicros the date of the backup
+     */
     public static BackupInfo copy(
             Path nodeDirectory, Path target, BackupListener listener, long epochMicros, BackupOption... options)
             throws IOException {
@@ -69,7 +73,11 @@ public final class DirectoryBackups {
         return new BackupInfo(written.slot(), written.bytes());
     }
 
-    /** @param setup configures the writer */
+    /**
+     * Restores a backup or a directory, at this time of day.
+     *
+     * @param setup configures the writer
+     */
     public static RestoreReport restoreAt(
             long epochMicros,
             Path source,

@@ -22,7 +22,11 @@ import java.util.function.Predicate;
 public record PlanSubmitter(LocalNode node, PlacementMachine machine, Predicate<NodeId> isReachable) {
     private static final int ATTEMPTS_MAX = 20;
 
-    /** @param timeout bounds each read and each command */
+    /**
+     * Plans a change of the placement, and submits it.
+     *
+     * @param timeout bounds each read and each command
+     */
     public CompletableFuture<Void> submit(Function<PlacementPlanner, Plan> command, Duration timeout) {
         return change(command, timeout).thenApply(hasChanged -> null);
     }

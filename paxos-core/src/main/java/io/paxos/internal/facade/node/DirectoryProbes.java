@@ -26,7 +26,11 @@ public final class DirectoryProbes {
         return new FileTree(PathCheck.locate(directory).resolve(StoreArchive.STORE_DIRECTORY));
     }
 
-    /** @throws IOException if a symbolic link hides the store, or would be replaced with it */
+    /**
+     * Returns whether the directory holds a store.
+     *
+     * @throws IOException if a symbolic link hides the store, or would be replaced with it
+     */
     public static boolean hasStore(Path directory) throws IOException {
         FileTree stores = storesIn(directory);
         Path root = stores.resolve(DirectoryTree.ROOT);

@@ -328,6 +328,8 @@ public final class LocalNode {
     }
 
     /**
+     * Returns the health of the node.
+     *
      * @param command the operator command that the advice names
      * @param further reasons that change neither liveness nor readiness
      */

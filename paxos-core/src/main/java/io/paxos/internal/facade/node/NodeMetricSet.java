@@ -186,7 +186,11 @@ public final class NodeMetricSet {
                         () -> status().heartbeatGapMillis()));
     }
 
-    /** @param failing counts the replicas, and the host itself, in which the task fails */
+    /**
+     * Returns a gauge for each monitored task.
+     *
+     * @param failing counts the replicas, and the host itself, in which the task fails
+     */
     public static List<ScopedMetric> taskMetrics(ToDoubleFunction<MonitoredTask> failing) {
         return Stream.of(MonitoredTask.values())
                 .map(task -> gauge(

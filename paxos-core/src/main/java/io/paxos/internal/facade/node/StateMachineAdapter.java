@@ -41,7 +41,11 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
     private long digestFailures;
     private long eventOverflows;
 
-    /** @param directory the node's directory */
+    /**
+     * Returns the adapter for a state in memory, or for a store.
+     *
+     * @param directory the node's directory
+     */
     public static StateMachineAdapter of(StateMachine machine, Path directory) {
         return machine instanceof DiskStateMachine onDisk
                 ? new DiskMachineAdapter(onDisk, DirectoryProbes.storesIn(directory))

@@ -94,7 +94,11 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
         return listGroups(roots -> List.copyOf(roots.keySet()));
     }
 
-    /** @param answer gets the root of each group, in ascending order of the groups */
+    /**
+     * Lists the groups, after a linearizable read of the placement.
+     *
+     * @param answer gets the root of each group, in ascending order of the groups
+     */
     public <T> CompletableFuture<T> listGroups(Function<Map<Integer, Integer>, T> answer) {
         CompletableFuture<T> numbers = new CompletableFuture<>(); // A derived future would wrap failures.
         var unused = host.placementNode

@@ -41,7 +41,11 @@ public final class JointReadPort implements JointReadRun.Port, JointReadRun.Grou
         this.groupNumbers = groupNumbers;
     }
 
-    /** @param answerOf selects the part of each result that the run passes on */
+    /**
+     * Adapts the queries to a {@link JointReadRun}.
+     *
+     * @param answerOf selects the part of each result that the run passes on
+     */
     public static <T> JointReadRun.Queries<T> queriesOf(List<Query> queries, Function<ReadResult<byte[]>, T> answerOf) {
         return (time, timeoutMillis, onEnded) -> {
             var level = new ReadLevel(ReadLevel.Kind.LINEARIZABLE, 0, 0, time.micros(), time.pausesLocks());

@@ -35,7 +35,11 @@ public final class GroupTable<T> {
         return null;
     }
 
-    /** @param value null removes the group */
+    /**
+     * Sets the value of a group.
+     *
+     * @param value null removes the group
+     */
     public synchronized void set(int group, @Nullable T value) {
         Bucket<T> bucket = bucketOf(group);
         Link<T> copy = value == null ? null : new Link<>(group, value, null);

@@ -29,7 +29,11 @@ public final class FencingTokens {
         this.recorder = recorder;
     }
 
-    /** @param membership the membership in the slot of the token */
+    /**
+     * Checks the token of a new leader.
+     *
+     * @param membership the membership in the slot of the token
+     */
     public void onLeadership(Ballot ballot, Membership membership, long token, long appliedSlot) {
         Leader leader = new Leader(ballot, membership);
         Long earlier = tokens.put(ballot, token);

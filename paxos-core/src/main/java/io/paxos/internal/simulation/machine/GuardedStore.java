@@ -41,7 +41,11 @@ public final class GuardedStore {
         open(stores.newDirectory(), "a new store");
     }
 
-    /** @param description names the files in messages, such as "a checkpoint" */
+    /**
+     * Opens the store in these files.
+     *
+     * @param description names the files in messages, such as "a checkpoint"
+     */
     public void open(Path files, String description) {
         origin = description;
         call("open", () -> machine.open(files));

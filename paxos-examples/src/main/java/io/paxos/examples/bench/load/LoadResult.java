@@ -46,7 +46,11 @@ public record LoadResult(long nanos, long failures, String lastFailure, Histogra
         return nanos + " " + failures + " " + histogram + " " + lastFailure.replaceAll("\\s+", " ");
     }
 
-    /** @throws IllegalArgumentException if the text does not come from {@link #encode} */
+    /**
+     * Decodes a result.
+     *
+     * @throws IllegalArgumentException if the text does not come from {@link #encode}
+     */
     public static LoadResult parse(String text) {
         String[] words = text.split(" ", 4);
         if (words.length != 4) {

@@ -180,7 +180,11 @@ public final class WitnessLog {
                                 && parts.ports.isReachable(voter.getKey().node()));
     }
 
-    /** @param coveredSlot the slot up to which this member's snapshots make the log unnecessary */
+    /**
+     * Does the periodic work for the witnesses.
+     *
+     * @param coveredSlot the slot up to which this member's snapshots make the log unnecessary
+     */
     public void poll(long coveredSlot) {
         pollAtMillis = parts.clock.iterationMillis() + intervalMillis;
         long knownChosen = parts.feed.knownChosen();

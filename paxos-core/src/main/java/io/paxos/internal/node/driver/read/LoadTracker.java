@@ -47,7 +47,11 @@ public final class LoadTracker {
         this.hasCaughtUpOnce = restored.hasOwnSession();
     }
 
-    /** @param hasOwnSession whether the new state contains this node's session, of any boot */
+    /**
+     * Records that the state has changed.
+     *
+     * @param hasOwnSession whether the new state contains this node's session, of any boot
+     */
     public void onStateChanged(boolean hasOwnSession) {
         hasCaughtUpOnce |= hasOwnSession;
     }

@@ -48,7 +48,11 @@ public final class TlsFailures {
         return failure != null && isRecent(failure);
     }
 
-    /** @param unreachable the peers to which this node should have a connection, but has none */
+    /**
+     * Returns the problems with TLS that an operator should know.
+     *
+     * @param unreachable the peers to which this node should have a connection, but has none
+     */
     public List<String> problems(List<NodeId> unreachable) {
         List<String> problems = new ArrayList<>();
         for (NodeId peer : unreachable) {
