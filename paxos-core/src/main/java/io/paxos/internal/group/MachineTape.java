@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine's answers that have changed the {@link ExchangeTables} in one slot. A store commits them with the
+ * The state machine's answers that have changed the {@code ExchangeTables} in one slot. A store commits them with the
  * slot's results. Its replay then rebuilds the tables without the state machine, whose state is already past the slot.
  *
  * <pre>

@@ -243,7 +243,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
         return true;
     }
 
-    /** Runs the action where it may use the host's {@link RelayedExchange}. */
+    /** Runs the action where it may use the host's {@code RelayedExchange}. */
     public void executeInExchange(Runnable action) {
         thread.executeAndRun(() -> host.core.relay().exchange().execute(action));
     }

@@ -18,7 +18,7 @@ import java.util.Set;
  */
 public final class TickPort {
     /** A part of the driver with timers. A part that is not listed loses them while its replica sleeps. */
-    interface Timed {
+    public interface Timed {
         /** Returns when the part needs an iteration: 0 for each tick, {@code Long.MAX_VALUE} for none. */
         long dueMillis();
     }

@@ -28,9 +28,9 @@ import java.util.List;
  * <pre>
  *   promised b ──Prepare(b' > b)──▶ promised b'       answers a page of promises
  *              ──Prepare(b), same attempt──▶ same      answers the page asked for (retransmission, next page)
- *              ──Prepare(b' < b), or another attempt at b──▶ same     answers Rejected
+ *              ──Prepare(b' &lt; b), or another attempt at b──▶ same     answers Rejected
  *              ──Accept(b' ≥ b, slot, value)──▶ promised b', voted    answers Accepted
- *              ──Accept(b' < b, …)──▶ same             answers Rejected
+ *              ──Accept(b' &lt; b, …)──▶ same             answers Rejected
  * </pre>
  *
  * <p>Every answer reveals a promise or a vote, so it waits until all writes so far are durable. While the disk is full

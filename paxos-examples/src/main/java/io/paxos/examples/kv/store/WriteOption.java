@@ -17,7 +17,7 @@ public enum WriteOption {
     GT(32),
     /** The new deadline must be earlier than the current one. */
     LT(64),
-    /** The command contains a Unix time in place of the lifetime. {@link UnixTimes} replaces it before the log. */
+    /** The command contains a Unix time in place of the lifetime. {@code UnixTimes} replaces it before the log. */
     UNIX_TIME(128);
 
     private final long bit;

@@ -10,7 +10,7 @@ import io.paxos.model.Position;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A call of the client's {@link LogReader}, which the caller passes to the event loop. */
+/** A call of the client's {@code LogReader}, which the caller passes to the event loop. */
 public sealed interface LogCall extends Call {
 
     ReaderBinding reader();

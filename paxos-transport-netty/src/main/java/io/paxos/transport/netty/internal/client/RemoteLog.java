@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The open calls of a client's {@link LogReader}, and its holds. Runs on the event loop. */
+/** The open calls of a client's {@code LogReader}, and its holds. Runs on the event loop. */
 final class RemoteLog {
 
     /** Beyond this number of names, the client forgets the oldest release that a node has missed. */
