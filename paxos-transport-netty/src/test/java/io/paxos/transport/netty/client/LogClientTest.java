@@ -186,7 +186,7 @@ class LogClientTest {
         flush();
 
         String text = "transactions are unavailable: n1 runs an older release; upgrade all hosts";
-        assertEquals(List.of(new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, text)), outcomes);
+        assertEquals(List.of(new CommandOutcome.Refused(CommandOutcome.Reason.NO_LEADER, text)), outcomes);
         assertEquals(List.of("n1 ATTACH", "n1 ATTACH"), sent);
         client.onMessage(0, new ClientMessage.Attached(session, 2, 0));
         flush();
