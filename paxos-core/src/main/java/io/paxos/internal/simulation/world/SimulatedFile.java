@@ -22,9 +22,6 @@ final class SimulatedFile {
      */
     private static final int UNCHANGED_PREFIX_BYTES_MAX = 16;
 
-    /** The initial capacity, which fits a segment's header and first records. */
-    private static final int INITIAL_CAPACITY_BYTES = 16 << 10;
-
     private byte[] bytes;
     private int length;
     private byte[] forced;
@@ -81,9 +78,7 @@ final class SimulatedFile {
     }
 
     private static byte[] withCapacity(byte[] array, int capacityMin) {
-        return capacityMin <= array.length
-                ? array
-                : Arrays.copyOf(array, Math.max(capacityMin, Math.max(INITIAL_CAPACITY_BYTES, 2 * array.length)));
+        return capacityMin <= array.length ? array : Arrays.copyOf(array, Math.max(capacityMin, 2 * array.length));
     }
 
     int read(ByteBuffer target, long position) {
@@ -97,8 +92,8 @@ final class SimulatedFile {
 
     void force() {
         if (dirtyFrom < dirtyTo) {
-            savePreviousSectors();
             forced = withCapacity(forced, dirtyTo);
+            savePreviousSectors();
             System.arraycopy(bytes, dirtyFrom, forced, dirtyFrom, dirtyTo - dirtyFrom);
             lastForcedFrom = Math.max(0, dirtyFrom - UNCHANGED_PREFIX_BYTES_MAX);
         }
@@ -122,7 +117,7 @@ final class SimulatedFile {
         if (dirtyFrom >= dirtyTo) {
             return;
         }
-        forced = withCapacity(forced, dirtyTo);
+        forced = withCapacity(forced, length);
         // Vary the probability, so that some writes lose almost all of their sectors and others only one.
         int survivalEighths = random.nextInt(9);
         for (int from = dirtyFrom / SECTOR_BYTES * SECTOR_BYTES; from < dirtyTo; from += SECTOR_BYTES) {
@@ -153,7 +148,7 @@ final class SimulatedFile {
         if (previous != null) {
             int from = dirtyFrom / SECTOR_BYTES * SECTOR_BYTES;
             previous = withCapacity(previous, dirtyTo);
-            System.arraycopy(withCapacity(forced, dirtyTo), from, previous, from, dirtyTo - from);
+            System.arraycopy(forced, from, previous, from, dirtyTo - from);
             olderSectors = previous;
         }
     }
