@@ -63,7 +63,10 @@ final class CommitTimeMutants {
                 Mutant.of("timestamp-ignores-causes", "M13", "a leader with a slow clock dates an effect too early")
                         .in(CLOCK, "Math.max(confirmedMicros(), seen + 1);", "Math.max(confirmedMicros(), 1);"),
                 Mutant.of("timed-read-passes-lock", "M14", "a read at a time shows half a transaction")
-                        .in("ReadGuard", "(locks != null && locks.oldestOn(hashSlots) != null)", "false")
+                        .in(
+                                "ReadGuard",
+                                "(locks != null && locks.oldestOn(hashSlots) != null)",
+                                "(false && locks.oldestOn(hashSlots) != null)")
                         .caughtBy(
                                 "JointReadTest#aLockAtTheTimeFailsAPlainReadAndDelaysAJointOne",
                                 "few reads fall between the two commits of a transfer"),

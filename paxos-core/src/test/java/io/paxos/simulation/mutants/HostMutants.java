@@ -46,8 +46,9 @@ final class HostMutants {
                         .in(
                                 UPDATE,
                                 "case RUNNING -> assign(group, group.target());",
-                                "case RUNNING -> assign(retain(group, host -> group.target().contains(host)"
-                                        + " || group.voters().contains(host)), group.target());"),
+                                "case RUNNING -> assign(retain(group, java.util.stream.Stream.concat("
+                                        + "group.target().stream(), group.voters().stream()).toList()::contains),"
+                                        + " group.target());"),
                 Mutant.of("old-placement-deletes", "M10", "a restarted host judges a replica by an older placement")
                         .in(STEP, "directory.assignment() > placement.revision()", "placement.revision() == 0"),
                 Mutant.of("older-replica-reported", "M10", "a host reports its old directory, and deletes it later")

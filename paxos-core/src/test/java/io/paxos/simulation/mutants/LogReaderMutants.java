@@ -55,9 +55,8 @@ final class LogReaderMutants {
                 Mutant.of("snapshot-before-the-mark", "R9", "a restart right after a snapshot trims the whole log")
                         .in(
                                 "SnapshotCoordinator",
-                                "mark.await(slot, ports::resumeWrite,"
-                                        + " () -> ports.cancelWrite(ForcedMark.TIMEOUT_REASON));",
-                                "ports.resumeWrite();")
+                                "mark.await(slot, ports::resumeWrite,",
+                                "ports.resumeWrite(); if (false) mark.await(slot, ports::resumeWrite,")
                         .inRunsWithLogReaders(),
                 Mutant.of("full-disk-skips-the-mark", "R9", "a restart after a full disk trims the retained log")
                         .in(
@@ -87,7 +86,10 @@ final class LogReaderMutants {
                                 "VolumeLimitsTest#aFullVolumeNeverTrimsTheLogThatTheSnapshotsNeed",
                                 "a simulated volume has no size"),
                 Mutant.of("held-entries-left-behind", "M10", "a move relies on voters that lack the reader's hold")
-                        .in("HoldCoverage", " && holdsOf(leaving).isCoveredBy(holdsOf(other), name)", "")
+                        .in(
+                                "HoldCoverage",
+                                "holdsOf(leaving).isCoveredBy(holdsOf(other), name)",
+                                "(true || holdsOf(leaving).isCoveredBy(holdsOf(other), name))")
                         .inRunsWithHosts(),
                 Mutant.of(
                                 "dead-voter-leaves-a-minority",

@@ -37,7 +37,7 @@ final class ProposerMutants {
                         .in(
                                 PROPOSER,
                                 "demanded != null ? demanded.value() : Batch.noOp(timestamp).encode());",
-                                "chosen != null ? chosen.value() : Batch.noOp(timestamp).encode());"),
+                                "chosen != null\n? chosen.value()\n: Batch.noOp(timestamp).encode());"),
                 Mutant.of("chosen-value-replaced", "P1", "a proposer ignores a value that a promise reports as chosen")
                         .in(TALLY, "chosen.putIfAbsent(value.slot(), value);", ""),
                 Mutant.of("hole-not-filled", "P3", "a new leader does not fill gaps with no-ops")

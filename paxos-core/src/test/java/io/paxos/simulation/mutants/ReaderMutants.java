@@ -81,7 +81,10 @@ final class ReaderMutants {
                                 STEPS + "aFirstGrantNamesTheHighestProposedSlot",
                                 "the driver checks its clock again when the read completes"),
                 Mutant.of("read-passes-its-key", "P27", "a local read passes a proposal that changes its key")
-                        .in("InFlightGuard", "Arrays.binarySearch(changed, hashSlot) >= 0", "false")
+                        .in(
+                                "InFlightGuard",
+                                "Arrays.binarySearch(changed, hashSlot) >= 0",
+                                "false && Arrays.binarySearch(changed, hashSlot) >= 0")
                         .inRunsWithLocalReadersOnHosts());
     }
 }

@@ -51,8 +51,8 @@ final class SnapshotMutants {
                         .in(
                                 LEARNER,
                                 "advance(out); // the snapshot may have closed",
-                                "votes.from(slot + 1).values().forEach(vote -> chosenAbovePrefix.put(vote.slot(),"
-                                        + " vote));"
+                                "for (var vote : votes.from(slot + 1).values())"
+                                        + " { chosenAbovePrefix.put(vote.slot(), vote); }"
                                         + " advance(out); // the snapshot may have closed"),
                 Mutant.of("gap-closed-unseen", "R2", "chosen values above an installed snapshot are not delivered")
                         .in(LEARNER, "advance(out); // the snapshot may have closed", "// the snapshot may have closed")
@@ -84,7 +84,7 @@ final class SnapshotMutants {
                                 "SnapshotFilesTest#restoreFailsIfTheStateMachineLeavesBytesUnread",
                                 "the supplied state machines read all they wrote"),
                 Mutant.of("prepared-state-dropped", "R4", "an installation moves the slot, but keeps the old state")
-                        .in("PreparedRestore", "state.replace()::run", "() -> {}"),
+                        .in("PreparedRestore", "state.replace()::run", "Thread::onSpinWait"),
                 Mutant.of("prepared-state-published-early", "R4", "a state serves before its snapshot is durable")
                         .in(
                                 "PreparedRestore",
