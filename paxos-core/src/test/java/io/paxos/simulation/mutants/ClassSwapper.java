@@ -8,7 +8,6 @@ import java.lang.instrument.UnmodifiableClassException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -29,13 +28,13 @@ public final class ClassSwapper {
     }
 
     /** Replaces all the classes or none. Returns false if one of them adds or removes a field or a method. */
-    static boolean trySwap(List<ClassDefinition> classes) {
+    static boolean trySwap(ClassDefinition... classes) {
         try {
             if (instrumentation == null) {
                 loadAgent();
             }
             Objects.requireNonNull(instrumentation, "the JVM needs -XX:+EnableDynamicAgentLoading")
-                    .redefineClasses(classes.toArray(ClassDefinition[]::new));
+                    .redefineClasses(classes);
             return true;
         } catch (UnsupportedOperationException otherMembers) {
             return false;

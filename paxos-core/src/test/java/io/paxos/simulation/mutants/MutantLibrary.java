@@ -64,10 +64,8 @@ final class MutantLibrary {
     private static final Map<String, byte[]> CLASS_FILES = new ConcurrentHashMap<>();
 
     private final ClassLoader loader;
-    private final RunKind runs;
 
-    MutantLibrary(ClassLoader loader, RunKind runs) {
-        this.runs = runs;
+    MutantLibrary(ClassLoader loader) {
         this.loader = loader;
     }
 
@@ -77,7 +75,7 @@ final class MutantLibrary {
      * @throws AssertionError if the source has moved on, or the change does not compile; the message says what to do
      */
     static MutantLibrary with(Mutant mutant) {
-        return new MutantLibrary(new Loader(compile(mutant)), mutant.runs());
+        return new MutantLibrary(new Loader(compile(mutant)));
     }
 
     /** Returns the changed text by file. Fails unless each snippet occurs once. */
@@ -88,10 +86,6 @@ final class MutantLibrary {
             changed.put(edit.file(), change(mutant, edit, source));
         }
         return changed;
-    }
-
-    static MutantLibrary withoutBug() {
-        return new MutantLibrary(MutantLibrary.class.getClassLoader(), RunKind.FIXED_MEMBERS);
     }
 
     /** Runs seeds in the unchanged library. */
@@ -261,7 +255,7 @@ final class MutantLibrary {
 
     /** Runs seeds in the changed library. */
     @SuppressWarnings("unchecked") // it is a SeedRunner, but of another library than ours
-    LongFunction<String[]> seeds() {
+    LongFunction<String[]> seeds(RunKind runs) {
         var runner = (BiFunction<Long, String, String[]>) newInstance(SeedRunner.class.getName());
         return seed -> runner.apply(seed, runs.name());
     }

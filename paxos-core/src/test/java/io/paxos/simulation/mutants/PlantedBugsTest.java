@@ -3,7 +3,6 @@ package io.paxos.simulation.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,7 +22,11 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -33,15 +37,19 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * <p>A change of the simulator or the protocol can invalidate the seeds. {@code src/test/resources/mutants/README.md}
  * explains how to record them again with {@code -Dmutants.search=true}.
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PlantedBugsTest {
 
     private static final String SEARCH = "mutants.search";
     private static final int BUDGET = 10_000;
     private static final int CANDIDATES = 48;
 
-    private final WarmLibrary warm = new WarmLibrary();
+    private final WarmLibrary ofSeeds = new WarmLibrary();
+    private final WarmLibrary ofTests = new WarmLibrary();
 
     @Test
+    @Order(1)
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
     void everyPlantedBugIsFoundAsRecorded() throws Exception {
@@ -70,29 +78,37 @@ class PlantedBugsTest {
 
     private @Nullable String replay(Mutant mutant, @Nullable Kill kill) throws Exception {
         long began = System.nanoTime();
-        String by;
-        if (mutant.hasWitness()) {
-            if (MutantLibrary.with(mutant).failureOf(mutant.witness()) == null) {
-                return mutant.witness() + " passes with it";
+        Map<String, byte[]> changed = MutantLibrary.compile(mutant);
+        String by = kill == null ? mutant.witness() : kill.property() + " in seed " + kill.seed();
+        Optional<MutantLibrary> warm = (mutant.hasWitness() ? ofTests : ofSeeds).with(changed);
+        if (warm.isEmpty() || problemOf(warm.get(), mutant, kill) != null) {
+            String problem = problemOf(new MutantLibrary(new MutantLibrary.Loader(changed)), mutant, kill);
+            System.gc(); // Unloads the copy. Otherwise its compiled code slows down every later swap.
+            if (problem != null) {
+                return problem;
             }
-            by = mutant.witness();
-        } else if (kill == null) {
-            return "no seed is recorded";
-        } else if (warm.shows(MutantLibrary.compile(mutant), mutant.runs(), kill)) {
-            by = kill.property() + " in seed " + kill.seed();
-        } else {
-            String[] violation = MutantLibrary.with(mutant).seeds().apply(kill.seed());
-            if (violation.length == 0) {
-                return "seed " + kill.seed() + " is good with it";
-            }
-            if (!violation[0].equals(kill.property())) {
-                return "seed " + kill.seed() + " violates " + violation[0] + " and not " + kill.property();
-            }
-            by = violation[0] + " in seed " + kill.seed() + ", in a new copy of the library";
+            by += ", in a new copy of the library";
         }
         System.out.printf(
                 "%-36s %-4s %s, %d ms%n", mutant.id(), mutant.hazard(), by, (System.nanoTime() - began) / 1_000_000);
         return null;
+    }
+
+    /** Returns null if the library shows the bug as recorded. */
+    private static @Nullable String problemOf(MutantLibrary library, Mutant mutant, @Nullable Kill kill) {
+        if (mutant.hasWitness()) {
+            return library.failureOf(mutant.witness()) == null ? mutant.witness() + " passes with it" : null;
+        }
+        if (kill == null) {
+            return "no seed is recorded";
+        }
+        String[] violation = library.seeds(mutant.runs()).apply(kill.seed());
+        if (violation.length == 0) {
+            return "seed " + kill.seed() + " is good with it";
+        }
+        return violation[0].equals(kill.property())
+                ? null
+                : "seed " + kill.seed() + " violates " + violation[0] + " and not " + kill.property();
     }
 
     @Test
@@ -101,11 +117,14 @@ class PlantedBugsTest {
         assertEquals(LedgerPage.table(Kill.readAll()), LedgerPage.read());
     }
 
-    /** {@link MutantLibrary} calls these tests without JUnit. A test that needs JUnit would seem to catch every bug. */
+    /**
+     * A test would seem to catch every bug if it needs JUnit, or if an earlier bug has left a wrong value in a static
+     * field. So this check runs after the bugs, in their copy of the library.
+     */
     @Test
     @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
-    void everyNamedTestPassesWithoutItsBug() {
-        MutantLibrary library = MutantLibrary.withoutBug();
+    void everyNamedTestPassesWithoutItsBug() throws Exception {
+        MutantLibrary library = ofTests.with(Map.of()).orElseThrow();
         assertAll(Ledger.selected().stream()
                 .filter(Mutant::hasWitness)
                 .map(Mutant::witness)
@@ -135,8 +154,20 @@ class PlantedBugsTest {
     void aBugDoesNotStayInTheWarmLibrary() throws Exception {
         Mutant mutant = Ledger.named("half-is-a-quorum");
         Kill kill = Kill.readAll().get(mutant.id());
-        assertTrue(warm.shows(MutantLibrary.compile(mutant), mutant.runs(), kill));
-        assertFalse(warm.shows(Map.of(), mutant.runs(), kill));
+        assertNull(problemOf(ofSeeds.with(MutantLibrary.compile(mutant)).orElseThrow(), mutant, kill));
+        assertEquals(
+                "seed " + kill.seed() + " is good with it",
+                problemOf(ofSeeds.with(Map.of()).orElseThrow(), mutant, kill));
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
+    void aTestThatPassesWithItsBugIsReported() throws Exception {
+        Mutant caught = Ledger.named("equal-ballot-second-attempt");
+        Mutant missed = Ledger.named("half-is-a-quorum")
+                .caughtBy("acceptor/AcceptorTest#anotherAttemptAtTheSameBallotIsRefused", "it counts no votes");
+        assertNull(replay(caught, null));
+        assertEquals(caught.witness() + " passes with it", replay(missed, null));
     }
 
     @Test

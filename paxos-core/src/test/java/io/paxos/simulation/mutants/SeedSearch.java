@@ -53,7 +53,7 @@ final class SeedSearch {
 
     /** Tries the recorded seed, and then all seeds from 1. Throws an {@link AssertionError} if none shows the bug. */
     Kill find(Mutant mutant, @Nullable Kill recorded) {
-        LongFunction<String[]> changed = MutantLibrary.with(mutant).seeds();
+        LongFunction<String[]> changed = MutantLibrary.with(mutant).seeds(mutant.runs());
         Optional<Run> found = recorded == null ? Optional.empty() : attempt(mutant, changed, recorded.seed());
         long first = 1;
         while (found.isEmpty() && first <= budget) {

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -22,46 +23,56 @@ import java.util.stream.Stream;
  */
 final class WarmLibrary {
 
-    /** The classes of the copy by name. Empty if no intact copy is loaded. */
+    private final ClassLoader loader = new MutantLibrary.Loader(Map.of());
+
+    /** The classes of the copy by name. Empty before the first bug. */
     private final Map<String, Class<?>> classes = new HashMap<>();
 
-    /** Returns whether the seed violates its property with these classes. False also if the JVM cannot swap them. */
-    boolean shows(Map<String, byte[]> changed, RunKind runs, Kill kill) throws IOException, ClassNotFoundException {
+    /** The original definitions of the classes that hold the current bug. */
+    private List<ClassDefinition> originals = List.of();
+
+    /**
+     * Replaces the current bug with the given classes, in one swap because each swap pauses the JVM.
+     *
+     * @return the library, valid until the next call. Empty if the JVM cannot swap these classes
+     */
+    Optional<MutantLibrary> with(Map<String, byte[]> changed) throws IOException, ClassNotFoundException {
         if (classes.isEmpty()) {
             load();
         }
-        List<ClassDefinition> planted = new ArrayList<>();
-        List<ClassDefinition> originals = new ArrayList<>();
+        Map<Class<?>, ClassDefinition> swaps = new HashMap<>();
+        originals.forEach(original -> swaps.put(original.getDefinitionClass(), original));
+        List<ClassDefinition> replaced = new ArrayList<>();
         for (Map.Entry<String, byte[]> each : changed.entrySet()) {
             Class<?> type = classes.get(each.getKey());
             if (type == null) {
-                return false;
+                return Optional.empty();
             }
             byte[] original = MutantLibrary.classFile(type.getName());
             if (!Arrays.equals(original, each.getValue())) {
                 // A synthetic class numbers the cases of enum switches. The old numbers could cause a different bug.
-                if (type.isSynthetic()) {
-                    return false;
+                if (type.isSynthetic() || (type.isRecord() && !swapsBack(type.getName(), each.getValue()))) {
+                    return Optional.empty();
                 }
-                planted.add(new ClassDefinition(type, each.getValue()));
-                originals.add(new ClassDefinition(type, original));
+                swaps.put(type, new ClassDefinition(type, each.getValue()));
+                replaced.add(new ClassDefinition(type, original));
             }
         }
-        if (!ClassSwapper.trySwap(planted)) {
-            return false;
+        if (!ClassSwapper.trySwap(swaps.values().toArray(ClassDefinition[]::new))) {
+            return Optional.empty();
         }
-        ClassLoader loader = classes.get(Simulation.class.getName()).getClassLoader();
-        String[] violation = new MutantLibrary(loader, runs).seeds().apply(kill.seed());
-        // JDK 17 refuses to swap a few classes back. Then neither the copy nor its result is used.
-        if (!ClassSwapper.trySwap(originals)) {
-            classes.clear();
-            return false;
-        }
-        return violation.length > 0 && violation[0].equals(kill.property());
+        originals = replaced;
+        return Optional.of(new MutantLibrary(loader));
+    }
+
+    /** JDK 17 refuses to swap a few records back. This tries it on a separate copy of the class. */
+    private static boolean swapsBack(String name, byte[] changed) throws ClassNotFoundException {
+        Class<?> copy = new MutantLibrary.Loader(Map.of()).loadClass(name);
+        return ClassSwapper.trySwap(new ClassDefinition(copy, changed))
+                && ClassSwapper.trySwap(new ClassDefinition(copy, MutantLibrary.classFile(name)));
     }
 
     private void load() throws IOException, ClassNotFoundException {
-        ClassLoader loader = new MutantLibrary.Loader(Map.of());
         Path root = MutantLibrary.placeOf(Simulation.class);
         try (Stream<Path> files = Files.walk(root.resolve("io"))) {
             for (Path file : files.filter(each -> each.toString().endsWith(".class"))
