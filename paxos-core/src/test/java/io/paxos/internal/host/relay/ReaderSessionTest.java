@@ -31,6 +31,10 @@ class ReaderSessionTest {
 
     private final TreeMap<NodeId, ReplicaRecord> replicas = new TreeMap<>();
     private final List<NodeId> asked = new ArrayList<>();
+
+    /** The next calls fail in this order. */
+    private final ArrayDeque<Throwable> failures = new ArrayDeque<>();
+
     private final ArrayDeque<Runnable> due = new ArrayDeque<>();
     private final ReaderSession session = new ReaderSession(new AgreeingGroup());
 
@@ -46,6 +50,40 @@ class ReaderSessionTest {
         runSteps();
 
         assertEquals(List.of(N1, N2, N2), asked);
+    }
+
+    @Test
+    void aHoldStillSpreadsAfterItsChangeHasFailed() {
+        report(N1, 1);
+        session.hold(new HoldName("audit"), Position.FIRST, missed -> {}, Assertions::fail);
+        runSteps();
+        var timeout = new IllegalStateException("no answer");
+        failures.add(timeout);
+        List<Throwable> reported = new ArrayList<>();
+        session.hold(new HoldName("audit"), new Position(9, 0), missed -> Assertions.fail(), reported::add);
+        runSteps();
+        assertEquals(List.of(timeout), reported);
+
+        report(N2, 2);
+        runSteps();
+
+        assertEquals(List.of(N1, N1, N2), asked);
+    }
+
+    @Test
+    void aReachableVoterIsAskedAgainBeforeAGapIsReported() {
+        failures.add(new ReplicaCall.TrimmedException(N2, 5));
+        failures.add(new IllegalStateException("no answer"));
+        failures.add(new ReplicaCall.TrimmedException(N1, 5));
+        List<String> reported = new ArrayList<>();
+
+        session.read(Position.FIRST, 0, page -> Assertions.fail(), gap -> reported.add(gap.getMessage()));
+        while (!due.isEmpty()) {
+            due.remove().run();
+        }
+
+        assertEquals(List.of(NodeId.NONE, N1, N1), asked);
+        assertEquals(List.of(Position.FIRST + " is trimmed"), reported);
     }
 
     private void report(NodeId host, long directory) {
@@ -102,6 +140,10 @@ class ReaderSessionTest {
         public <T> Runnable call(
                 NodeId host, ReplicaCall<T> call, Consumer<T> onAnswer, Consumer<Throwable> onFailure) {
             asked.add(host);
+            Throwable failure = failures.poll();
+            if (failure != null) {
+                return schedule(0, () -> onFailure.accept(failure));
+            }
             var done = new RelayCall.Answered(
                     host, ReplicaCall.begin(ReplicaCall.Status.DONE).toArray());
             return schedule(

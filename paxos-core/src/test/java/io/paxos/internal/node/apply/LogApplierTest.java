@@ -3,6 +3,7 @@ package io.paxos.internal.node.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,7 @@ import io.paxos.model.Command;
 import io.paxos.model.Command.Kind;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.Entry;
+import io.paxos.model.GroupMessage;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
@@ -95,6 +97,22 @@ class LogApplierTest {
         Arrays.setAll(commands, i -> commandOf(OTHER, 1, i + 2L));
         large.apply(List.of(slot(2, 0, commands)));
         assertEquals(List.of(List.of(2L, 3L), List.of(4L, 5L), List.of(6L)), deliveries);
+    }
+
+    @Test
+    void theHashCoversTheMessagesThatACommandSends() {
+        assertEquals(chainAfterSending((byte) 1), chainAfterSending((byte) 1));
+        assertNotEquals(chainAfterSending((byte) 1), chainAfterSending((byte) 2));
+    }
+
+    private static long chainAfterSending(byte message) {
+        Application sender = entry -> {
+            entry.send(GroupMessage.of(new byte[] {message}));
+            return new byte[0];
+        };
+        LogApplier log = Appliers.of(sender, OWN, BOOT);
+        log.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2))));
+        return log.chainValue();
     }
 
     @Test
