@@ -29,7 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Gives {@link StateMachineCheck} machines that depend on a default of their JVM, or on its date. */
-@SuppressWarnings({"DefaultCharset", "StringCaseLocaleUsage", "JavaUtilDate", "JavaTimeDefaultTimeZone"}) // on purpose
+// The compiler distrusts serializable lambdas in every package named "internal".
+@SuppressWarnings({"DefaultCharset", "StringCaseLocaleUsage", "JavaUtilDate", "JavaTimeDefaultTimeZone", "serial"}) // on purpose
 class JvmEnvironmentTest {
 
     private static final String FINDING = "not deterministic between JVMs";
