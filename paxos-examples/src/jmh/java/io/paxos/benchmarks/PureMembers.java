@@ -1,13 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.benchmarks;
 
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableState;
-import io.paxos.model.FoundingPlan;
-import io.paxos.model.MemberId;
-import io.paxos.model.NodeId;
-import io.paxos.model.QuorumSystem;
 import io.paxos.internal.protocol.Effects;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.LeaseTerms;
@@ -15,6 +8,13 @@ import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.Timing;
+import io.paxos.message.Message;
+import io.paxos.model.Ballot;
+import io.paxos.model.DurableState;
+import io.paxos.model.FoundingPlan;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.QuorumSystem;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -30,7 +30,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Gives {@link StateMachineCheck} machines that depend on a default of their JVM, or on its date. */
 // The compiler distrusts serializable lambdas in every package named "internal".
-@SuppressWarnings({"DefaultCharset", "StringCaseLocaleUsage", "JavaUtilDate", "JavaTimeDefaultTimeZone", "serial"}) // on purpose
+@SuppressWarnings({"DefaultCharset", "StringCaseLocaleUsage", "JavaUtilDate", "JavaTimeDefaultTimeZone", "serial"
+}) // on purpose
 class JvmEnvironmentTest {
 
     private static final String FINDING = "not deterministic between JVMs";
