@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Gives {@link StateMachineCheck} machines that depend on a default of their JVM, or on its date. */
-// The compiler distrusts serializable lambdas in every package named "internal".
+// The mistakes are intended. The compiler distrusts serializable lambdas in every package named "internal".
 @SuppressWarnings({"DefaultCharset", "StringCaseLocaleUsage", "JavaUtilDate", "JavaTimeDefaultTimeZone", "serial"
 }) // on purpose
 class JvmEnvironmentTest {
