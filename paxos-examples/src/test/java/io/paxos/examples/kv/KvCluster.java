@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.build.Release;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.internal.report.InfoParser;
@@ -40,7 +41,7 @@ public final class KvCluster implements AutoCloseable {
     private final int[] clientPorts = freePorts(NODES_MAX);
     private final int[] peerPorts = freePorts(NODES_MAX);
     private final Process[] processes = new Process[NODES_MAX];
-    private final KvServer[] embedded = new KvServer[NODES_MAX];
+    private final AutoCloseable[] embedded = new AutoCloseable[NODES_MAX];
     private boolean hasLearner;
     private Supplier<List<String>> defaultProgram = CurrentServer::program;
     private final int[] remotePorts = freePorts(NODES_MAX);
@@ -174,19 +175,27 @@ public final class KvCluster implements AutoCloseable {
 
     /** Starts a node in this JVM, which is much faster. Such a node cannot be killed, and has no log file. */
     public void embed(int node, List<String> more) {
-        String[] arguments = Stream.concat(serverArguments(node).stream().skip(1), more.stream())
-                .toArray(String[]::new);
         try {
-            embedded[node] =
-                    CommandLine.populateCommand(new ServerCommand(), arguments).start();
+            embedded[node] = CommandLine.populateCommand(new ServerCommand(), serverOptions(node, more))
+                    .start();
         } catch (IOException | Main.OperatorException e) {
             throw new AssertionError("n" + (node + 1) + " did not start", e);
         }
     }
 
-    /** Returns a node that runs in this JVM. */
+    /** Starts a node of a release in this JVM. See {@link ReleasedServer#embed}. */
+    void embed(int node, Release release, List<String> more) {
+        embedded[node] = ReleasedServer.embed(release, serverOptions(node, more));
+    }
+
+    private String[] serverOptions(int node, List<String> more) {
+        return Stream.concat(serverArguments(node).stream().skip(1), more.stream())
+                .toArray(String[]::new);
+    }
+
+    /** Returns a node of this build that runs in this JVM. */
     KvServer server(int node) {
-        return embedded[node];
+        return (KvServer) embedded[node];
     }
 
     /** Starts the initial voters that are not running, and waits until all are ready. */
@@ -272,7 +281,11 @@ public final class KvCluster implements AutoCloseable {
     /** Stops the node gracefully, and waits until it has ended. */
     public void stop(int node) {
         if (embedded[node] != null) {
-            embedded[node].close();
+            try {
+                embedded[node].close();
+            } catch (Exception e) {
+                throw new AssertionError("n" + (node + 1) + " did not stop", e);
+            }
             embedded[node] = null;
             return;
         }

@@ -29,7 +29,9 @@ class MixedClusterIT {
         List<String> released = ReleasedServer.program(release);
         try (KvCluster cluster = new KvCluster(home)) {
             IntConsumer startCurrent = node -> cluster.embed(node, options(release, node));
-            IntConsumer startReleased = node -> cluster.start(node, released, options(release, node));
+            IntConsumer startReleased = release == Release.FIRST
+                    ? node -> cluster.start(node, released, options(release, node))
+                    : node -> cluster.embed(node, release, options(release, node));
             IntStream.range(0, KvCluster.NODES).forEach(startReleased);
             IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
             try (CountingClients clients = CountingClients.start(cluster, "MixedClusterIT")) {

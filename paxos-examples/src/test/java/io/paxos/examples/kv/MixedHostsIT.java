@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.build.Release;
 import io.paxos.examples.kv.resp.RespProbe;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -28,12 +27,11 @@ class MixedHostsIT {
     @ParameterizedTest
     @EnumSource(value = Release.class, from = "THIRD")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void aRollingUpgradeAndItsRollbackLoseNothing(Release release) throws IOException {
-        List<String> released = ReleasedServer.program(release);
+    void aRollingUpgradeAndItsRollbackLoseNothing(Release release) {
         try (KvCluster cluster = new KvCluster(home)) {
             GroupOperator operator = new GroupOperator(cluster, home);
             IntConsumer startCurrent = host -> cluster.embed(host, List.of(GROUPS));
-            IntConsumer startReleased = host -> cluster.start(host, released, List.of(GROUPS));
+            IntConsumer startReleased = host -> cluster.embed(host, release, List.of(GROUPS));
             IntStream.range(0, KvCluster.NODES).forEach(startReleased);
             awaitHealthy(operator);
             // The hash tags belong to the groups 1 and 2.
@@ -59,11 +57,10 @@ class MixedHostsIT {
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void commitTimeBeginsOnlyAfterTheLastHostIsUpgraded() throws IOException {
-        List<String> released = ReleasedServer.program(Release.THIRD);
+    void commitTimeBeginsOnlyAfterTheLastHostIsUpgraded() {
         try (KvCluster cluster = new KvCluster(home)) {
             GroupOperator operator = new GroupOperator(cluster, home);
-            cluster.start(0, released, List.of(GROUPS));
+            cluster.embed(0, Release.THIRD, List.of(GROUPS));
             cluster.embed(1, List.of(GROUPS, "--commit-time"));
             cluster.embed(2, List.of(GROUPS, "--commit-time"));
             IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);

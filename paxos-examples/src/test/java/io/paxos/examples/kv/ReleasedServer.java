@@ -4,12 +4,19 @@ package io.paxos.examples.kv;
 import io.paxos.build.Release;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
 
 /** Compiles the server of a release from the git history, against the third-party libraries of this build. */
 final class ReleasedServer {
@@ -20,28 +27,72 @@ final class ReleasedServer {
         "netty", "slf4j-api", "logback", "picocli", "HdrHistogram", "jspecify", "micrometer", "prometheus", "rocksdbjni"
     };
 
+    /** The servers of one release share their classes, so the JIT compiles them once. */
+    private static final Map<Release, ClassLoader> LOADERS = new EnumMap<>(Release.class);
+
     private ReleasedServer() {}
 
     /** Compiles all releases. {@code .ci/build-releases} calls this early, so it must not need the main classes. */
     public static void main(String[] arguments) throws IOException {
         for (Release release : Release.values()) {
-            program(release);
+            jar(release);
         }
     }
 
     /** Returns the JVM arguments that start the released program. Skips the calling test if the history is missing. */
     static List<String> program(Release release) throws IOException {
+        String classPath = jar(release) + File.pathSeparator + Tools.libraries(LIBRARIES);
+        return List.of("-cp", classPath, "io.paxos.examples.kv.Main");
+    }
+
+    /**
+     * Starts the released server in this JVM. Closing it does what SIGTERM does to a process. The first release has no
+     * method for this, and needs {@link #program}.
+     */
+    static synchronized AutoCloseable embed(Release release, String... arguments) {
+        try {
+            if (!LOADERS.containsKey(release)) {
+                LOADERS.put(release, new ReleaseLoader(jar(release)));
+            }
+            Class<?> command = LOADERS.get(release).loadClass("io.paxos.examples.kv.ServerCommand");
+            Constructor<?> constructor = command.getDeclaredConstructor();
+            Method start = command.getDeclaredMethod("start");
+            constructor.setAccessible(true);
+            start.setAccessible(true);
+            return (AutoCloseable) start.invoke(CommandLine.populateCommand(constructor.newInstance(), arguments));
+        } catch (IOException | ReflectiveOperationException e) {
+            throw new AssertionError("the server of " + release.commit() + " did not start", e);
+        }
+    }
+
+    /** Takes the project's classes only from the release, and the libraries from this JVM. */
+    private static final class ReleaseLoader extends URLClassLoader {
+
+        ReleaseLoader(Path jar) throws IOException {
+            super(new URL[] {jar.toUri().toURL()}, ReleasedServer.class.getClassLoader());
+        }
+
+        @Override
+        protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            if (!name.startsWith("io.paxos.")) {
+                return super.loadClass(name, resolve);
+            }
+            Class<?> loaded = findLoadedClass(name);
+            return loaded == null ? findClass(name) : loaded;
+        }
+    }
+
+    private static Path jar(Release release) throws IOException {
         Path home = Path.of("target", "release-" + release.commit()).toAbsolutePath();
         Path jar = home.resolve("server.jar");
-        String libraries = Tools.libraries(LIBRARIES);
         Path lockFile = Files.createDirectories(home).resolve("lock");
         try (FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock(); // Test JVMs run in parallel. The first one compiles, and later builds reuse its jar.
             if (!Files.exists(jar)) {
-                build(release.commit(), home, jar, libraries);
+                build(release.commit(), home, jar, Tools.libraries(LIBRARIES));
             }
         }
-        return List.of("-cp", jar + File.pathSeparator + libraries, "io.paxos.examples.kv.Main");
+        return jar;
     }
 
     private static void build(String commit, Path home, Path jar, String libraries) throws IOException {
