@@ -16,7 +16,7 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Transaction;
 
-/** A client without cluster support uses four hosts with three replicas of each group. n2 and n4 are processes. */
+/** A client without cluster support uses four hosts with three replicas of each group. n4 is a process. */
 @Timeout(120)
 class CrossSlotIT {
 
@@ -39,9 +39,9 @@ class CrossSlotIT {
     void everyHostServesEveryKeyAlsoAfterAKill() throws Exception {
         try (KvHosts hosts = new KvHosts(
                 home, 4, "--groups=4", "--cross-slot", "--election-timeout=500ms", "--timeout-millis=30000")) {
-            hosts.spawn(2);
             hosts.spawn(4);
             hosts.embed(1);
+            hosts.embed(2);
             hosts.embed(3);
             for (int host = 1; host <= 4; host++) {
                 int port = hosts.port(host);

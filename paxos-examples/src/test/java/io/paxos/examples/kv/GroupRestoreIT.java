@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Backups of groups, and a release without groups, with real processes. */
+/** Backups of groups, and a release without groups. A host that is killed runs as a process. */
 class GroupRestoreIT {
     @TempDir
     Path home;
@@ -36,7 +36,8 @@ class GroupRestoreIT {
 
     @Test
     void aConsistentBackupOfTransactionsIsRestoredWithoutForce() throws Exception {
-        try (KvCluster cluster = KvCluster.start(home, List.of("--groups=4", "--cross-slot", "--commit-time"))) {
+        try (KvCluster cluster =
+                KvCluster.start(home, List.of("--groups=4", "--cross-slot", "--commit-time"), KvCluster.NODES)) {
             GroupOperator operator = new GroupOperator(cluster, home);
             operator.write(0, "saved");
             assertEquals("+OK", RespProbe.ask(cluster.port(0), "MSET a 1 b 1").strip());
@@ -75,7 +76,12 @@ class GroupRestoreIT {
         try (KvCluster cluster = new KvCluster(home)) {
             int[] adminPorts = KvCluster.freePorts(KvCluster.NODES);
             for (int node = 0; node < KvCluster.NODES; node++) {
-                cluster.start(node, List.of("--groups=4", "--store=" + store, "--admin-port=" + adminPorts[node]));
+                List<String> options = List.of("--groups=4", "--store=" + store, "--admin-port=" + adminPorts[node]);
+                if (node == 0) {
+                    cluster.start(node, options);
+                } else {
+                    cluster.embed(node, options);
+                }
             }
             IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
             GroupOperator operator = new GroupOperator(cluster, home);

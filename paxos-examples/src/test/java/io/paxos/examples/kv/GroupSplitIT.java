@@ -28,9 +28,9 @@ class GroupSplitIT {
     void noWriteIsLostDoubledOrReorderedFromOneGroupToFour() throws Exception {
         // A long election timeout keeps a busy machine from electing leaders by itself.
         try (KvHosts hosts = new KvHosts(home, 3, "--groups=1", "--election-timeout=1000ms")) {
-            hosts.spawn(1);
             hosts.spawn(2);
             hosts.spawnWitness(3);
+            hosts.embed(1);
             KvCluster.await(
                     "the first leader", () -> group(hosts, 1, "move 1 n2,n1,n3").exitCode() == 0);
             KvCluster.await(

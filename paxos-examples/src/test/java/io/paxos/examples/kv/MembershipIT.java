@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Changes the membership of a cluster of processes while Redis clients increment counters. The cluster starts on data
- * of the first release.
+ * Changes the membership of a cluster while Redis clients increment counters. The cluster starts as three processes, on
+ * data of the first release. The new members run in this JVM.
  */
 class MembershipIT {
 
@@ -71,7 +71,7 @@ class MembershipIT {
     }
 
     private void moveToThreeOtherNodes() {
-        NEW.forEach(node -> cluster.start(node, cluster.joinOptions(node, TIMING)));
+        NEW.forEach(node -> cluster.embed(node, cluster.joinOptions(node, TIMING)));
         NEW.forEach(node -> KvCluster.await(
                 "start of " + id(node), () -> cluster.info(node, "live").equals("yes")));
         String voters = NEW.stream()
@@ -90,7 +90,7 @@ class MembershipIT {
         measure("move a member to another address", () -> {
             cluster.stop(moved);
             cluster.move(moved);
-            cluster.start(moved, List.of(TIMING, "--advertise", cluster.memberAddress(moved)));
+            cluster.embed(moved, List.of(TIMING, "--advertise", cluster.memberAddress(moved)));
             cluster.awaitReady(moved);
         });
         KvCluster.await(
@@ -105,7 +105,7 @@ class MembershipIT {
             cluster.member(leader, "remove " + id(leader)).assertSucceeded();
             cluster.awaitRole(leader, "removed");
         });
-        cluster.kill(leader);
+        cluster.stop(leader);
     }
 
     private void measure(String name, Runnable step) {

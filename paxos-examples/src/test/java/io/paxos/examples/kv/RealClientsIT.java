@@ -43,7 +43,7 @@ import redis.clients.jedis.Response;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.params.SetParams;
 
-/** Runs popular Redis clients with their default settings against three server processes. */
+/** Runs popular Redis clients with their default settings against three servers. */
 class RealClientsIT {
 
     private static final String HOST = "127.0.0.1";
@@ -55,7 +55,7 @@ class RealClientsIT {
 
     @BeforeAll
     static void start() {
-        cluster = KvCluster.start(home);
+        cluster = KvCluster.start(home, List.of(), KvCluster.NODES);
     }
 
     @AfterAll

@@ -27,7 +27,7 @@ class RedisToolsIT {
     void redisCliAndRedisBenchmarkRunClean() throws Exception {
         redisCli = RedisPrograms.require("redis-cli", "redis-cli", "--version");
         String redisBenchmark = RedisPrograms.require("redis-benchmark", "redis-benchmark", "--version");
-        try (KvCluster cluster = KvCluster.start(home)) {
+        try (KvCluster cluster = KvCluster.start(home, List.of(), KvCluster.NODES)) {
             assertEquals("OK\n", cli(cluster, 0, "set", "k", "v"));
             assertEquals("v\n", cli(cluster, 1, "get", "k"));
             assertEquals("1\n", cli(cluster, 2, "cas", "k", "v", "w"));

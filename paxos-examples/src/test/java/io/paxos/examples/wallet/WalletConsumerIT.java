@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three hosts and the consumer are processes. The fourth host runs in the test, which writes and moves through it. */
+/** The consumer, n1 and n2 are processes. The other two hosts run in the test, which writes and moves through n4. */
 @Timeout(280)
 class WalletConsumerIT {
 
@@ -117,14 +117,15 @@ class WalletConsumerIT {
     }
 
     @Test
-    @SuppressWarnings("try") // The endpoint only has to stay open.
+    @SuppressWarnings("try") // The endpoints only have to stay open.
     void aConsumerOf16GroupsGetsEachEventOnceThroughKillsAndMoves() throws Exception {
         try (var statements = new Statements(directory.resolve("statements.db"));
+                PaxosHost<Wallets> third = WalletProcess.startHost("n3", directory.resolve("n3"), peers);
+                var thirdEndpoint = WalletProcess.serve(third, clientPorts[2]);
                 PaxosHost<Wallets> host = WalletProcess.startHost("n4", directory.resolve("n4"), peers);
                 var endpoint = WalletProcess.serve(host, clientPorts[3])) {
-            for (int number = 1; number <= 3; number++) {
-                startHost(number);
-            }
+            startHost(1);
+            startHost(2);
             host.awaitReady(TIMEOUT);
             startConsumer();
             await(deposit(host, 5));
