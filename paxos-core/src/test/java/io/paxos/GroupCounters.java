@@ -16,12 +16,23 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A counter for each group of a {@link TestHostCluster}. Close it before the cluster, to end a {@link #HANG}. */
+/** A counter for each group of a {@link TestHostCluster}. Close it before the cluster, to end a {@link #hangCommand}. */
 public final class GroupCounters implements AutoCloseable {
-    public static final byte[] INCREMENT = {0};
-    public static final byte[] THROW = {1};
-    public static final byte[] HANG = {2};
-    public static final byte[] EXHAUST = {3};
+    public static byte[] incrementCommand() {
+        return new byte[] {0};
+    }
+
+    public static byte[] throwCommand() {
+        return new byte[] {1};
+    }
+
+    public static byte[] hangCommand() {
+        return new byte[] {2};
+    }
+
+    public static byte[] exhaustCommand() {
+        return new byte[] {3};
+    }
 
     /** Counts the increments. Other commands make it throw or hang. */
     public final class Counter implements StateMachine {
@@ -29,13 +40,13 @@ public final class GroupCounters implements AutoCloseable {
 
         @Override
         public byte[] apply(Entry entry) {
-            if (Arrays.equals(entry.command(), THROW)) {
+            if (Arrays.equals(entry.command(), throwCommand())) {
                 throw new IllegalStateException("planted");
             }
-            if (Arrays.equals(entry.command(), EXHAUST)) {
+            if (Arrays.equals(entry.command(), exhaustCommand())) {
                 throw new OutOfMemoryError("planted");
             }
-            if (Arrays.equals(entry.command(), HANG)) {
+            if (Arrays.equals(entry.command(), hangCommand())) {
                 release.join();
             }
             return ByteBuffer.allocate(Long.BYTES).putLong(++value).array();
@@ -79,7 +90,7 @@ public final class GroupCounters implements AutoCloseable {
     public static long increment(TestHostCluster<?> hosts, int group) {
         while (true) {
             try {
-                return ByteBuffer.wrap(hosts.replica(group).node().submitAndWait(INCREMENT, TIMEOUT))
+                return ByteBuffer.wrap(hosts.replica(group).node().submitAndWait(incrementCommand(), TIMEOUT))
                         .getLong();
             } catch (PaxosException failed) {
                 if (failed.mayHaveBeenApplied()) {

@@ -3,8 +3,8 @@ package io.paxos;
 
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.GroupCounters.INCREMENT;
 import static io.paxos.GroupCounters.increment;
+import static io.paxos.GroupCounters.incrementCommand;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,7 +44,7 @@ class HostCallbacksTest {
         });
         applyBlocked.join();
         for (int i = 0; i < count; i++) {
-            var unused = node.submit(INCREMENT).thenRun(callback);
+            var unused = node.submit(incrementCommand()).thenRun(callback);
         }
         attached.complete(null);
     }
@@ -58,11 +58,14 @@ class HostCallbacksTest {
             PaxosNode healthy = hosts.replica(2).node();
 
             submitAll(blocked, 2_500, counters.release::join);
-            eventually("a refusal", () -> blocked.execute(INCREMENT).getNow(null) instanceof Outcome.Refused);
+            eventually("a refusal", () -> blocked.execute(incrementCommand()).getNow(null) instanceof Outcome.Refused);
 
-            assertInstanceOf(Outcome.Done.class, healthy.execute(INCREMENT).join());
+            assertInstanceOf(
+                    Outcome.Done.class, healthy.execute(incrementCommand()).join());
             counters.release.complete(null);
-            eventually("the overload ends", () -> blocked.execute(INCREMENT).join() instanceof Outcome.Done);
+            eventually(
+                    "the overload ends",
+                    () -> blocked.execute(incrementCommand()).join() instanceof Outcome.Done);
         }
     }
 

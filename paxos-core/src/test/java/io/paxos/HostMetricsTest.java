@@ -3,9 +3,9 @@ package io.paxos;
 
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.GroupCounters.INCREMENT;
-import static io.paxos.GroupCounters.THROW;
+import static io.paxos.GroupCounters.incrementCommand;
 import static io.paxos.GroupCounters.nodes;
+import static io.paxos.GroupCounters.throwCommand;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -48,7 +48,7 @@ class HostMetricsTest {
                             && value(host, "paxos.group.ready.2") == 1);
 
             for (int group : List.of(1, 1, 2)) {
-                host.group(group).orElseThrow().node().submitAndWait(INCREMENT, TIMEOUT);
+                host.group(group).orElseThrow().node().submitAndWait(incrementCommand(), TIMEOUT);
             }
             eventually("the commands are counted", () -> host.metrics().counts().commandsDone() == 3);
             assertEquals(
@@ -92,7 +92,7 @@ class HostMetricsTest {
                     () -> registry.find("paxos.leader").tag("group", "1").gauges().stream()
                             .anyMatch(gauge -> gauge.value() == 1));
 
-            var unused = host.group(2).orElseThrow().node().submit(THROW);
+            var unused = host.group(2).orElseThrow().node().submit(throwCommand());
             eventually("group 2 fails", () -> value(host, "paxos.groups.failed") == 1);
             assertEquals(1, value(host, "paxos.ready"));
 
@@ -138,7 +138,7 @@ class HostMetricsTest {
 
             host.deleteGroup(9, TIMEOUT).join();
             eventually("group 9 ends", () -> host.group(9).isEmpty());
-            var unused = host.group(2).orElseThrow().node().submit(GroupCounters.HANG);
+            var unused = host.group(2).orElseThrow().node().submit(GroupCounters.hangCommand());
             eventually("one stall shows", () -> value(host, "paxos.apply.stalled.other") > 0.1);
             assertEquals(3, value(host, "paxos.commands.other.done"));
             counters.close();

@@ -3,12 +3,12 @@ package io.paxos;
 
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.GroupCounters.HANG;
-import static io.paxos.GroupCounters.THROW;
+import static io.paxos.GroupCounters.hangCommand;
 import static io.paxos.GroupCounters.increment;
 import static io.paxos.GroupCounters.nodes;
 import static io.paxos.GroupCounters.replicaDirectories;
 import static io.paxos.GroupCounters.replicaDirectory;
+import static io.paxos.GroupCounters.throwCommand;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -149,8 +149,8 @@ class PaxosHostTest {
     void aStateMachineThatThrowsOrHangsStopsOnlyItsGroup() {
         try (var hosts = counters.on(root, 3, 3).start();
                 counters) {
-            var unusedThrow = hosts.replica(1).node().execute(THROW);
-            var unusedHang = hosts.replica(2).node().execute(HANG);
+            var unusedThrow = hosts.replica(1).node().execute(throwCommand());
+            var unusedHang = hosts.replica(2).node().execute(hangCommand());
             eventually("group 1 has stopped", () -> hosts.hosts().stream()
                     .anyMatch(host -> host.failedGroups().containsKey(1)));
             for (long expected = 1; expected <= 20; expected++) {

@@ -3,7 +3,7 @@ package io.paxos.internal.facade.backup;
 
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.GroupCounters.HANG;
+import static io.paxos.GroupCounters.hangCommand;
 import static io.paxos.GroupCounters.increment;
 import static io.paxos.GroupCounters.nodes;
 import static io.paxos.GroupCounters.replicaDirectories;
@@ -101,7 +101,7 @@ class GroupRestoreTest {
             hosts.start(1);
             PaxosNode node = hosts.replica(1).node();
             assertEquals(1, increment(hosts, 1));
-            var unused = node.execute(HANG);
+            var unused = node.execute(hangCommand());
             eventually("apply is busy", () -> node.status().applyStalledMillis() > 20);
             Path replica = replicaDirectory(hosts, 1, 1);
             assertEquals(

@@ -3,9 +3,9 @@ package io.paxos.internal.facade.backup;
 
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.GroupCounters.HANG;
-import static io.paxos.GroupCounters.INCREMENT;
+import static io.paxos.GroupCounters.hangCommand;
 import static io.paxos.GroupCounters.increment;
+import static io.paxos.GroupCounters.incrementCommand;
 import static io.paxos.GroupCounters.nodes;
 import static io.paxos.GroupCounters.replicaDirectories;
 import static io.paxos.GroupCounters.replicaDirectory;
@@ -156,7 +156,7 @@ class HostFailuresTest {
         try (var hosts = counters.on(root, 3, 3).start();
                 counters) {
             for (int group : List.of(1, 2)) {
-                var unused = hosts.replica(group).node().execute(HANG);
+                var unused = hosts.replica(group).node().execute(hangCommand());
                 eventually(
                         "the state machine hangs",
                         () -> hosts.host(3)
@@ -355,11 +355,11 @@ class HostFailuresTest {
                     .eachReplica(replica -> replica.submittedBytesMax(1 << 30)));
             host.awaitReady(TIMEOUT);
             PaxosNode node = host.group(1).orElseThrow().node();
-            var unusedHang = node.execute(HANG);
+            var unusedHang = node.execute(hangCommand());
             for (int i = 0; i < 40; i++) {
                 var unused = node.execute(new byte[500_000], TIMEOUT);
             }
-            eventually("a refusal", () -> node.execute(INCREMENT).getNow(null) instanceof Outcome.Refused);
+            eventually("a refusal", () -> node.execute(incrementCommand()).getNow(null) instanceof Outcome.Refused);
             assertEquals(1, increment(hosts, 2));
         }
     }

@@ -3,12 +3,12 @@ package io.paxos.internal.facade.host;
 
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.GroupCounters.EXHAUST;
-import static io.paxos.GroupCounters.HANG;
-import static io.paxos.GroupCounters.INCREMENT;
-import static io.paxos.GroupCounters.THROW;
+import static io.paxos.GroupCounters.exhaustCommand;
+import static io.paxos.GroupCounters.hangCommand;
 import static io.paxos.GroupCounters.increment;
+import static io.paxos.GroupCounters.incrementCommand;
 import static io.paxos.GroupCounters.replicaDirectory;
+import static io.paxos.GroupCounters.throwCommand;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -107,7 +107,7 @@ class HostIsolationTest {
                         return counters.new Counter();
                     },
                     builder -> {});
-            var unused = hosts.replica(1).node().execute(EXHAUST);
+            var unused = hosts.replica(1).node().execute(exhaustCommand());
             awaitFailure(host, 3, "OutOfMemoryError: planted");
             String reason = awaitFailure(host, 1, "Fix the cause and restart n1");
             assertTrue(reason.contains("OutOfMemoryError"), reason);
@@ -123,7 +123,7 @@ class HostIsolationTest {
             try (PaxosHost<?> host = hosts.start(1)) {
                 host.awaitReady(TIMEOUT);
                 PaxosNode node = host.group(1).orElseThrow().node();
-                var unused = node.execute(HANG);
+                var unused = node.execute(hangCommand());
                 eventually("apply is busy", () -> node.status().applyStalledMillis() > 100);
                 Internals.runtimeOf(host).core.onFailure(new OutOfMemoryError("planted"));
                 counters.release.complete(null);
@@ -192,7 +192,7 @@ class HostIsolationTest {
             }
             PaxosNode other = hosts.replica(2).node();
             for (int i = 0; i < 30; i++) {
-                CompletableFuture<?> write = other.submit(INCREMENT);
+                CompletableFuture<?> write = other.submit(incrementCommand());
                 while (!write.isDone()) {
                     seenByApplication.forEach(Thread::interrupt);
                 }
@@ -232,7 +232,7 @@ class HostIsolationTest {
         try (var hosts = counters.on(root, 1, 1).build()) {
             PaxosHost<?> host = hosts.start(1);
             host.awaitReady(TIMEOUT);
-            var unused = hosts.replica(1).node().execute(THROW);
+            var unused = hosts.replica(1).node().execute(throwCommand());
             String reason = awaitFailure(host, 1, "planted");
             assertEquals(
                     "live, not ready: " + NO_GROUP + "; " + reason,

@@ -3,8 +3,8 @@ package io.paxos.internal.facade.host;
 
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
-import static io.paxos.GroupCounters.INCREMENT;
 import static io.paxos.GroupCounters.increment;
+import static io.paxos.GroupCounters.incrementCommand;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -46,7 +46,7 @@ class HostLeaderTasksTest {
     }
 
     private static long incrementThrough(PaxosHost<?> host, int group) {
-        return ByteBuffer.wrap(host.group(group).orElseThrow().node().submitAndWait(INCREMENT, TIMEOUT))
+        return ByteBuffer.wrap(host.group(group).orElseThrow().node().submitAndWait(incrementCommand(), TIMEOUT))
                 .getLong();
     }
 
@@ -56,7 +56,7 @@ class HostLeaderTasksTest {
         try (var hosts = counters.on(root, 1, 1)
                 .configure(builder -> builder.whileLeading((host, group) -> leadership -> {
                     PaxosNode replica = host.group(group).orElseThrow().node();
-                    replica.submitAndWait(INCREMENT, TIMEOUT);
+                    replica.submitAndWait(incrementCommand(), TIMEOUT);
                     served.add(replica);
                     return () -> {};
                 }))
