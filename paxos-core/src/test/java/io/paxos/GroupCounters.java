@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A counter for each group of a {@link TestHostCluster}. Close it before the cluster, to end a {@link #hangCommand}. */
+/** A counter for each group of a {@link TestHostCluster}. Close it before the cluster, to end a hanging call. */
 public final class GroupCounters implements AutoCloseable {
     public static byte[] incrementCommand() {
         return new byte[] {0};
