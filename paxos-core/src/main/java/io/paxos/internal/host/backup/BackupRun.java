@@ -116,8 +116,7 @@ public final class BackupRun {
         List<Source> added = newSources(placement);
         added.forEach(source -> sources.put(source.group.number(), source));
         return prepare(added).thenCompose(prepared -> readSlots()).thenCompose(micros -> confirmPlacement()
-                // A group that is missing from the backup could have exchanged messages with the others before its
-                // time.
+                // A new group could have exchanged messages with the others before the backup's time.
                 .thenCompose(
                         later -> newSources(later).isEmpty() ? write(later, micros) : findSlots(later, round + 1)));
     }

@@ -31,8 +31,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies chosen slots in order, with a {@link CommandApplier}. Captures and replaces the state between them. All that
- * a higher layer adds to the log enters through the {@link LogRules}.
+ * Applies chosen slots in order, with a {@link CommandApplier}. Captures and replaces the state between them. Higher
+ * layers extend the log only through the {@link LogRules}.
  *
  * <p>Every node applies the same log, so a session may attach to any node and results never travel between nodes. The
  * node's own session is always attached, and its results go to the driver. Client results go directly to their
