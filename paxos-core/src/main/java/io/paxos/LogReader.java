@@ -66,6 +66,7 @@ public interface LogReader {
     /**
      * Returns the split at which this log began. To get the entries of a key in order, read the parent's log up to the
      * origin's slot, and then this log from {@link LogOrigin#first}. The log inherits the holds of its parent.
+     * Release those that no reader advances, because they retain the log and delay moves.
      *
      * @return empty if no split has created the group, or if it was restored afterwards
      */

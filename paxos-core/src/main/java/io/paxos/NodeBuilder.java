@@ -241,7 +241,8 @@ public final class NodeBuilder {
      * Sets the nodes that should lead, the best first. Use the same list on every member. Default: none.
      *
      * <p>Any voter can win an election. The leader then transfers to a better node, once that has been healthy and
-     * caught up for {@link #preferredLeaderWait}. Nodes that are no voters are ignored.
+     * caught up for {@link #preferredLeaderWait}. That happens even after a transfer by hand. Nodes that are no voters
+     * are ignored.
      */
     public NodeBuilder preferredLeaders(List<NodeId> nodes) {
         this.preferredLeaders = List.copyOf(nodes);
@@ -517,6 +518,20 @@ public final class NodeBuilder {
      * Gives each entry a {@linkplain io.paxos.model.Entry#commitTime commit time}, and allows {@link ReadLevel#at}. It
      * takes effect once all members run this version. <b>It then stays on, and no member can return to 0.3.</b>
      * Default: off. See {@code docs/commit-time.md}.
+     *
+     * <p>Members compare their clocks with the voters every second. With groups, those are the voters of the placement.
+     * A clock is <em>wrong</em> if it differs from their majority by over 500 ms plus twice the
+     * {@linkplain #clockErrorMax declared error}. A host ignores a client's time that is over a second ahead.
+     *
+     * <table>
+     *   <caption>Problems of clocks, which the health reports</caption>
+     *   <tr><th>Situation</th><th>Without a declared error</th><th>With one</th></tr>
+     *   <tr><td>A leader's clock is wrong</td><td>It uses the majority's time</td><td>Another member leads</td></tr>
+     *   <tr><td>No majority has answered since the start</td><td>Times rise by a microsecond per slot</td>
+     *       <td>The member's groups take no commands while it leads</td></tr>
+     *   <tr><td>Most clocks were ahead, and are corrected</td><td>Times rise slowly until the clocks catch up</td>
+     *       <td>Commands wait that long</td></tr>
+     * </table>
      */
     public NodeBuilder commitTime(boolean isOn) {
         time.setWanted(isOn);
@@ -528,6 +543,11 @@ public final class NodeBuilder {
      * command's commit time then lies between its submission and its result. Each command waits for twice the error.
      * The setting must be the same on every member. Default: none. Range: 1 µs to a quarter of the minimum election
      * timeout.
+     *
+     * <p>Without this setting, reads at a time are serializable, but not strictly. Suppose that one client writes in a
+     * group with a fast clock, and telephones another client. That client's write to a slow group can get the lower
+     * time, and a read at a time can see only this second write. With it, they have Spanner's <em>external
+     * consistency</em>. Use it only with a time service that you monitor.
      */
     public NodeBuilder clockErrorMax(Duration error) {
         time.setClockErrorMax(error);

@@ -94,7 +94,8 @@ public final class LogConsumer implements AutoCloseable {
      * seconds. A deleted group ends, and its unread entries are deleted with it.
      *
      * <p>The order also holds per key across a split. The consumer stores the parent's entries up to the
-     * {@linkplain LogReader#origin origin} of the child, before it reads the child.
+     * {@linkplain LogReader#origin origin} of the child, before it reads the child. If the parent stops, the child
+     * waits.
      *
      * <p>A failed group does not delay the others, unless 8 calls of the store are blocked. A gap stops only its group,
      * which {@link #status} and the log then report. That group checks its stored position again every five seconds.

@@ -42,6 +42,9 @@ import org.slf4j.LoggerFactory;
  * another hash slot there. Two kinds need no declaration. A full-text index with external content is rebuilt. If a
  * trigger removes a deleted row from any other virtual table, the split runs that one statement of the trigger.
  *
+ * <p>While a host runs 0.4.0, a split is refused if the schema has a trigger, a virtual table or an action
+ * {@code ON DELETE}.
+ *
  * @param <C> commands
  * @param <R> results of commands
  * @param <Q> queries

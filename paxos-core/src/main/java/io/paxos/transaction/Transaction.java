@@ -15,6 +15,22 @@ import java.util.concurrent.CompletableFuture;
  * <p>The groups finish a transaction by themselves, so its caller may crash at any time. Later commands of the caller
  * can overtake a transaction, unless the caller waits for its outcome.
  *
+ * <table>
+ *   <caption>What waits for a lock</caption>
+ *   <tr><th>Request</th><th>Behaviour</th></tr>
+ *   <tr><td>Another transaction</td>
+ *       <td>Is aborted and repeated, so there is no deadlock. After three attempts, the oldest goes first</td></tr>
+ *   <tr><td>A command</td><td>Waits, and so do the later commands of its host or client for that group</td></tr>
+ *   <tr><td>A command, at a lock older than 2 s</td>
+ *       <td>Is refused as {@code OVERLOADED}, and the later ones continue</td></tr>
+ *   <tr><td>A message or a split</td><td>Waits, and so do later messages from the same group</td></tr>
+ *   <tr><td>A linearizable or leased read</td><td>Waits. Its function may run several times</td></tr>
+ * </table>
+ *
+ * <p>A command or read without keys waits until its group has no lock, and stops new transactions there meanwhile. So
+ * call {@code HostedGroup.requireKeys} in a direct read. If a key is busy with transactions, send its other commands as
+ * transactions too, because those delay no later command.
+ *
  * <p>The {@code add} methods copy their arrays, and return this object. They throw {@link IllegalStateException} after
  * the first {@link #commit}.
  */

@@ -17,6 +17,10 @@ import java.util.Set;
  * or misreport their sender. {@code TransportContract} in this module's test jar checks an implementation.
  *
  * <p>The node calls {@link #start} once, then {@link #send} and {@link #flush} repeatedly, and finally {@link #close}.
+ *
+ * <p>Override {@link #frameVersion}, because its default disables membership changes and the comparison of state. For
+ * slow links, return at least 4 there, and implement {@link #backloggedPeers} and {@link #congestedPeers}. A transport
+ * that wraps another must forward every method.
  */
 public interface Transport extends AutoCloseable {
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compiles the Java code of the pages on building and operating a service. */
 class GroupsPageTest {
-    /** The field and the parameters are the names that the pages introduce in their text. */
+    /** The parameters are the names that the pages introduce in their text. */
     private static final String PROGRAM = """
             import io.paxos.*;
             import io.paxos.model.*;
@@ -26,7 +26,6 @@ class GroupsPageTest {
             import java.util.concurrent.*;
 
             final class Orders implements StateMachine {
-                static ScheduledExecutorService scheduler;
 
                 public byte[] apply(Entry entry) { return entry.command(); }
 
@@ -38,7 +37,7 @@ class GroupsPageTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            groups     | String id, boolean isFirstStart, byte[] command, byte[] query, HostBuilder<Orders> builder
+            groups     | String id, boolean isFirstStart, byte[] command, byte[] query
             hosts      | PaxosHost<Orders> host
             backup     | PaxosNode node, Path file, PaxosHost<Orders> host
             guarantees | ReplicatedLog log, byte[] command
