@@ -174,6 +174,19 @@ public interface StateMachine {
     }
 
     /**
+     * Like {@link #snapshot()}, for a state machine that changes its format. The node calls only this method, and the
+     * default calls the other one. A state machine that wraps another one must pass this call on.
+     *
+     * <p>Write the new format only from the release that introduced it. No older member reads the snapshot then.
+     * {@link #restore} must read both formats.
+     *
+     * @param agreedRelease the {@linkplain Entry#agreedRelease agreed release} of the captured state
+     */
+    default Snapshot snapshot(int agreedRelease) {
+        return snapshot();
+    }
+
+    /**
      * Replaces the whole state with the output of {@link Snapshot#writeTo}. Discard all previous state, because the
      * node also calls this on an instance that has applied commands. Never runs concurrently with {@link #apply}.
      *

@@ -30,6 +30,14 @@ public interface TransactionalStateMachine extends StateMachine {
     Optional<String> check(List<byte[]> commands);
 
     /**
+     * Like {@link #check(List)}, for a check that depends on the {@linkplain io.paxos.model.Entry#agreedRelease agreed
+     * release}. The node calls only this method, and the default calls the other one.
+     */
+    default Optional<String> check(List<byte[]> commands, int agreedRelease) {
+        return check(commands);
+    }
+
+    /**
      * Returns true by default. With false, the machine behaves as if it lacked this interface. That serves a class
      * whose instances opt in, such as {@code ValueMachine}. The result must never change.
      */

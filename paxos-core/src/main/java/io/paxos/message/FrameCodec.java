@@ -49,7 +49,10 @@ public final class FrameCodec {
     public static final int VERSION = 1;
 
     /** The highest frame version that this class reads and writes. */
-    public static final int VERSION_MAX = 5;
+    public static final int VERSION_MAX = 6;
+
+    /** The lowest frame version of a node that knows the agreed release. */
+    public static final int RELEASE_VERSION = 6;
 
     /** The frame version of the messages that only hosts exchange. */
     public static final int HOST_VERSION = 5;

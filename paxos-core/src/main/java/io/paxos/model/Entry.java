@@ -53,6 +53,40 @@ public record Entry(
     }
 
     /**
+     * During {@code apply}, returns the <em>agreed release</em>: a {@code StateMachine.release()} that every member
+     * has, according to the log. It is the same on every replica, also when a restart applies the entry again. So a
+     * command can change its behaviour at one position on all replicas:
+     *
+     * <pre>{@code
+     * long fee = entry.agreedRelease() >= 2 ? roundedFee(amount) : truncatedFee(amount);
+     * }</pre>
+     *
+     * <p>It begins at 1, also for a state machine of release 0, and never falls. It rises when an operator confirms a
+     * release, or by itself if the builder's {@code automaticReleaseMax} allows that. Keep the old branch while a log
+     * or a backup has entries from before the rise.
+     *
+     * <p>The release can rise between the check of a transaction and its commit, so do not refuse a part because of it.
+     *
+     * @return 1 or more; always 1 if the entry comes from a reader
+     */
+    public int agreedRelease() {
+        return EmittedEvents.agreedReleaseOf(events);
+    }
+
+    /**
+     * Returns a copy with another {@link #agreedRelease}, to test a state machine without a node. The copy has its own
+     * events and messages, and begins with none.
+     *
+     * @throws IllegalArgumentException if the release is below 1
+     */
+    public Entry withAgreedRelease(int release) {
+        if (release < 1) {
+            throw new IllegalArgumentException("release: " + release + " is below 1");
+        }
+        return new Entry(position, agreedTimeMillis, session, command, EmittedEvents.at(release), commitTime);
+    }
+
+    /**
      * Adds an event, which readers of the log get with this entry. Call it during {@code apply}. Events must be as
      * deterministic as results. The method copies the array. To pass another entry to an inner state machine, give it
      * the same {@link #events} and {@link #commitTime}.

@@ -37,6 +37,9 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
 
     private final Codecs<C, R, Q, A> codecs;
 
+    /** The agreed release of the current check. */
+    int releaseOfTrials = 1;
+
     /** Creates a machine in its initial state. */
     protected TypedStateMachine(Codecs<C, R, Q, A> codecs) {
         this.codecs = Objects.requireNonNull(codecs, "codecs");
@@ -127,7 +130,8 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
             return Optional.of("a command cannot be encoded again for its trial");
         }
         try {
-            return attempt.apply(copy, trial.entryOf(index, encoded)).map(result -> reasonFor(command, result));
+            Entry entry = trial.entryOf(index, encoded).withAgreedRelease(releaseOfTrials);
+            return attempt.apply(copy, entry).map(result -> reasonFor(command, result));
         } catch (RuntimeException thrown) {
             EmittedEvents.LimitException limit = EmittedEvents.LimitException.causing(thrown);
             if (limit == null) {

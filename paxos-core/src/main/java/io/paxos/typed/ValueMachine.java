@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -83,12 +84,13 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
         }
     }
 
-    private record Releases<C>(int own, ToIntFunction<? super C> ofCommand) {}
+    private record Releases<S, C>(
+            int own, ToIntFunction<? super C> ofCommand, IntFunction<Function<? super S, byte[]>> encoders) {}
 
     final Definition<S, C, R, Q, A> definition;
     final BiFunction<? super S, ? super Q, ? extends A> queries;
     private final Consumer<? super C> commandCheck;
-    private final Releases<C> releases;
+    private final Releases<S, C> releases;
     private volatile S state;
 
     /** The state that a read of the past sees. Other threads must see the present one meanwhile. */
@@ -100,7 +102,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
             Definition<S, C, R, Q, A> definition,
             BiFunction<? super S, ? super Q, ? extends A> queries,
             Consumer<? super C> commandCheck,
-            Releases<C> releases) {
+            Releases<S, C> releases) {
         super(definition.codecs);
         this.definition = definition;
         this.queries = Objects.requireNonNull(queries, "queries");
@@ -136,7 +138,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
                     throw new UnsupportedOperationException("this machine answers no queries; call withQueries");
                 },
                 command -> {},
-                new Releases<>(1, command -> 0));
+                new Releases<>(1, command -> 0, agreedRelease -> states::encode));
     }
 
     /** Returns a machine that answers queries with this function. An exception fails only that read. */
@@ -164,7 +166,22 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
                 definition,
                 queries,
                 commandCheck,
-                new Releases<>(number, Objects.requireNonNull(ofCommand, "ofCommand")));
+                new Releases<>(number, Objects.requireNonNull(ofCommand, "ofCommand"), releases.encoders));
+    }
+
+    /**
+     * Returns a machine whose snapshots keep an old format until the {@linkplain Entry#agreedRelease agreed release}
+     * has reached this number. The codec of the state writes the new format, and must read both. {@link #perKey}
+     * ignores this, because it encodes its values with each command.
+     *
+     * @param oldFormat encodes a state as the releases below this one read it
+     */
+    public ValueMachine<S, C, R, Q, A> withSnapshotsBefore(int release, Function<? super S, byte[]> oldFormat) {
+        Objects.requireNonNull(oldFormat, "oldFormat");
+        IntFunction<Function<? super S, byte[]>> encoders =
+                agreed -> agreed < release ? oldFormat : releases.encoders.apply(agreed);
+        return new ValueMachine<>(
+                definition, queries, commandCheck, new Releases<>(releases.own, releases.ofCommand, encoders));
     }
 
     /**
@@ -297,9 +314,15 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     /** The snapshot fails if the codec cannot decode its own output. The node then keeps its log, and loses nothing. */
     @Override
     public Snapshot snapshot() {
+        return snapshot(1);
+    }
+
+    @Override
+    public Snapshot snapshot(int agreedRelease) {
+        Function<? super S, byte[]> encoder = releases.encoders.apply(agreedRelease);
         S captured = state;
         return out -> {
-            byte[] bytes = Utf8Text.Fallback.KEEP.ifRefused(() -> definition.states.encode(captured));
+            byte[] bytes = Utf8Text.Fallback.KEEP.ifRefused(() -> encoder.apply(captured));
             decodeState(bytes.clone());
             out.writeByte(SNAPSHOT_VERSION);
             out.writeInt(bytes.length);

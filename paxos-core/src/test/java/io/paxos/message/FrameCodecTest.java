@@ -152,8 +152,8 @@ class FrameCodecTest {
     @Test
     void anotherVersionIsRefusedByName() {
         assertEquals(
-                "frame version: 6 is unknown to this version, which knows 1..5",
-                refused(damaged(bytes -> bytes.putShort(4, (short) 6), true)));
+                "frame version: 7 is unknown to this version, which knows 1..6",
+                refused(damaged(bytes -> bytes.putShort(4, (short) 7), true)));
     }
 
     @Test

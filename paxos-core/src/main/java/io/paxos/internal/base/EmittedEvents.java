@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the events and messages of one command, within the limits. Not thread-safe. */
-public final class EmittedEvents extends AbstractList<byte[]> {
+public sealed class EmittedEvents extends AbstractList<byte[]> {
 
     /** Maximum size of one command's events. Never change it, because a replay must refuse the same events. */
     public static final int BYTES_MAX = 4 << 20;
@@ -93,6 +93,15 @@ public final class EmittedEvents extends AbstractList<byte[]> {
         }
     }
 
+    /** Has its own class, so that a command of release 1 allocates no more. */
+    private static final class AtRelease extends EmittedEvents {
+        private final int release;
+
+        AtRelease(int release) {
+            this.release = release;
+        }
+    }
+
     /** Null until the first event, so that a command without events allocates no more. */
     private @Nullable List<byte[]> events;
 
@@ -101,6 +110,16 @@ public final class EmittedEvents extends AbstractList<byte[]> {
     private int bytes;
     private boolean isSealed;
     private boolean isRefused;
+
+    /** Returns an empty list for a command that is applied at this agreed release. */
+    public static EmittedEvents at(int agreedRelease) {
+        return agreedRelease > 1 ? new AtRelease(agreedRelease) : new EmittedEvents();
+    }
+
+    /** Returns the agreed release that {@link #at} has stored, and 1 for any other list. */
+    public static int agreedReleaseOf(List<byte[]> eventsOfEntry) {
+        return eventsOfEntry instanceof AtRelease known ? known.release : 1;
+    }
 
     /** Returns the size that counts against {@link #BYTES_MAX}. */
     public static int bytesOf(List<byte[]> events) {
