@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.base.admission.Objection;
+
 /**
- * {@link StateMachine#validate} refused the command, or a member lacks its {@link StateMachine#requiredRelease}.
- * For a local caller, {@link #getCause()} returns the exception that
+ * {@link StateMachine#validate} refused the command, or the cluster lacks its {@link StateMachine#requiredRelease}.
+ * {@link #missingRelease} tells the two apart. For a local caller, {@link #getCause()} returns the exception that
  * {@code validate} threw.
  */
 public final class InvalidCommandException extends PaxosException {
@@ -24,9 +26,14 @@ public final class InvalidCommandException extends PaxosException {
         return false;
     }
 
-    /** Returns false, because the state machine would refuse the command again. */
+    /** Returns the release of the state machine that the cluster still lacks, or 0 if the command is invalid. */
+    public int missingRelease() {
+        return Objection.releaseIn(getMessage());
+    }
+
+    /** Returns true only if a release is missing. The same command then succeeds after the upgrade. */
     @Override
     public boolean isTransient() {
-        return false;
+        return missingRelease() > 0;
     }
 }

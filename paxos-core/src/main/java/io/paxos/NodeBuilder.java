@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Timing: {@link #heartbeat}, {@link #electionTimeout}, {@link #retransmit}, {@link #submitTimeout}
  *   <li>Clients and reads: {@link #clientAddress}, {@link #leasedReads}, {@link #localReaders}
  *   <li>Commit time: {@link #commitTime}, {@link #clockErrorMax}
+ *   <li>Upgrades of the state machine: {@link #automaticReleaseMax}
  *   <li>Callbacks: {@link #listener}, {@link #completionExecutor}, {@link #completeInline}
  *   <li>The disk: {@link #directWrites}, {@link #diskResignAfter}, {@link #diskWellAfter}, {@link #diskStopAfter}
  *   <li>Snapshots: {@link #snapshotEveryBytes}, {@link #snapshotEverySlots}, {@link #snapshotRetainedBytesMax},
@@ -65,6 +66,8 @@ public final class NodeBuilder {
     List<NodeId> voters;
 
     List<NodeId> learners = List.of();
+    int automaticReleaseMax;
+
     List<NodeId> preferredLeaders = List.of();
     List<NodeId> localReaders = List.of();
     Duration preferredLeaderWait = Duration.ofMillis(PreferredLeaders.NONE.waitMillis());
@@ -511,6 +514,34 @@ public final class NodeBuilder {
      */
     public NodeBuilder localReaders(List<NodeId> nodes) {
         this.localReaders = List.copyOf(nodes);
+        return this;
+    }
+
+    /**
+     * Lets the {@linkplain io.paxos.model.Entry#agreedRelease agreed release} rise by itself, up to this number. It
+     * rises when all members run, and have a higher {@link StateMachine#release}. <b>No member can then return to an
+     * older release, or to version 0.4.0 of the library.</b> A later release needs {@link PaxosServer#confirmRelease}.
+     *
+     * <table>
+     *   <caption>When a command that needs release 3 enters the log</caption>
+     *   <tr><th>Value</th><th>The command is accepted</th><th>A rollback to release 2 is possible</th></tr>
+     *   <tr><td>3 or more, such as {@code Integer.MAX_VALUE}</td><td>Once all members have release 3</td>
+     *       <td>Until the last member is upgraded</td></tr>
+     *   <tr><td>1 or 2</td><td>Once the operator has confirmed release 3</td><td>Until then</td></tr>
+     *   <tr><td>0, the default</td><td>When the node knows that all members have release 3</td>
+     *       <td>Until the first such command, but nothing prevents it afterwards</td></tr>
+     * </table>
+     *
+     * <p>With 0, the agreed release stays 1, and the log stays readable for version 0.4.0. After a first confirmation,
+     * 0 acts like 1. While a member runs 0.4.0, the agreed release cannot rise, and the last row holds for the releases
+     * up to this number.
+     *
+     * <p>Give all members the same value, because the highest one counts. It must cover the releases whose commands are
+     * already in use. On a host, set it with {@link HostBuilder#eachReplica}. All groups of a host follow the group
+     * with the highest agreed release.
+     */
+    public NodeBuilder automaticReleaseMax(int release) {
+        this.automaticReleaseMax = release;
         return this;
     }
 

@@ -105,6 +105,7 @@ public final class NodeConfiguration {
         DriverOptions options = DriverOptions.of(
                         timing, limits, applyBacklogBytesMax, journalBacklogBytesMax, diskTimeouts)
                 .with(snapshots(builder, limits))
+                .withAutomaticReleaseMax(builder.automaticReleaseMax)
                 .with(
                         leases,
                         retention(builder),

@@ -3,6 +3,7 @@ package io.paxos;
 
 import io.paxos.internal.facade.node.MembershipViews;
 import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.member.MembersView;
 import io.paxos.internal.node.driver.state.SnapshotStatus;
 import io.paxos.internal.node.runtime.report.StallReport;
 import io.paxos.internal.protocol.ReplicaStatus;
@@ -103,6 +104,12 @@ public final class NodeStatus {
     /** Returns how often a node has started on this directory, including this start. */
     public long boot() {
         return status.boot();
+    }
+
+    /** Returns the {@linkplain io.paxos.model.Entry#agreedRelease agreed release}, as far as this node has applied. */
+    public int agreedRelease() {
+        MembersView members = status.cluster().members();
+        return members == null ? 1 : members.releases().agreed().number();
     }
 
     /** Returns the role. A leader or candidate is a {@link Role#FOLLOWER} once it has stopped, or while it hangs. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.facade.node.OutcomeMapper;
 import io.paxos.model.BytesPreview;
 import io.paxos.model.Position;
@@ -75,7 +76,15 @@ public sealed interface Outcome {
      * @param reason the kind of refusal
      * @param detail a human-readable explanation
      */
-    record Refused(Reason reason, String detail) implements Outcome {}
+    record Refused(Reason reason, String detail) implements Outcome {
+        /**
+         * Returns the release of the state machine that the cluster still lacks, or 0 if that is not the cause. Above
+         * 0, the reason is {@code INVALID}, but another attempt succeeds after the upgrade.
+         */
+        public int missingRelease() {
+            return reason == Reason.INVALID ? Objection.releaseIn(detail) : 0;
+        }
+    }
 
     /**
      * The command may have been sent, and no result has arrived. The command may have taken effect, or may still do so.
@@ -102,7 +111,7 @@ public sealed interface Outcome {
         SESSION_EXPIRED,
         /** The command's node restarted before the command was applied. Only {@code ask} reports this reason. */
         LOST,
-        /** {@link StateMachine#validate} refused the command. */
+        /** {@link StateMachine#validate} refused the command. Or see {@link Refused#missingRelease}. */
         INVALID
     }
 }

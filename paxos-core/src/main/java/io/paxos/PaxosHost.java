@@ -576,6 +576,11 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
         return runtime.needsOperator();
     }
 
+    @Override
+    public CompletableFuture<Void> confirmRelease(int release, Duration timeout) {
+        return runtime.relay.confirmRelease(release, timeout);
+    }
+
     /**
      * Stops the leader tasks, transfers the leadership of all groups, and ends the host. Idempotent. Waits for the end,
      * unless the caller is interrupted, or is a leader task or another of the host's own threads.

@@ -6,6 +6,7 @@ import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.facade.node.NodeBackup;
 import io.paxos.internal.facade.node.NodeMBean;
 import io.paxos.internal.facade.node.NodeStarter;
+import io.paxos.internal.facade.node.ReleaseConfirmation;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.RestartHazard;
@@ -360,6 +361,11 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     @Override
     public boolean needsOperator() {
         return local.needsOperator();
+    }
+
+    @Override
+    public CompletableFuture<Void> confirmRelease(int release, Duration timeout) {
+        return ReleaseConfirmation.start(local, release, false, timeout);
     }
 
     /**

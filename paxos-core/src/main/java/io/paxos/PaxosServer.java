@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A running {@link PaxosNode} or {@link PaxosHost}, as monitoring and operations see it. Code that takes this type,
@@ -55,6 +56,20 @@ public sealed interface PaxosServer extends AutoCloseable permits PaxosNode, Pax
 
     /** Returns whether the server has failed, and a restart would fail again or do harm. */
     boolean needsOperator();
+
+    /**
+     * Raises the {@linkplain io.paxos.model.Entry#agreedRelease agreed release} of the state machine, in every group of
+     * a host. <b>No member can then return to an older release, or to version 0.4.0 of the library.</b> Such a member
+     * stops before it applies anything newer, and names the release that it needs.
+     *
+     * <p>All members must run, with this release or a later one. It is safe to repeat the call, through any member. See
+     * {@link NodeBuilder#automaticReleaseMax} for a rise without this call.
+     *
+     * @return a future that completes when the log has that release. It fails with an {@link InvalidCommandException}
+     *     that names the members to start or upgrade. After any other failure, the release may still rise
+     * @throws IllegalArgumentException if the release is below 1
+     */
+    CompletableFuture<Void> confirmRelease(int release, Duration timeout);
 
     /** Stops the leader tasks, transfers leadership and ends the server. Further calls have no effect. */
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.ReleaseQuery;
 import io.paxos.transaction.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -73,5 +74,15 @@ public interface ReplicatedGroups {
     /** Runs the query in all groups at one time, like a {@link JointRead}. The answers follow the group numbers. */
     default CompletableFuture<JointRead.Answers> queryAll(byte[] query, Duration timeout) {
         return JointRead.ofAll(this, query.clone(), timeout);
+    }
+
+    /** Reads the lowest {@linkplain ReplicatedLog#agreedRelease agreed release} of all groups, or 1 without groups. */
+    default CompletableFuture<Integer> agreedRelease() {
+        return ReleaseQuery.lowestOf(this);
+    }
+
+    /** Like {@link ReplicatedLog#awaitRelease}, for all groups. */
+    default boolean awaitRelease(int release, Duration timeout) throws InterruptedException {
+        return ReleaseQuery.await(this::agreedRelease, release, timeout);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.ReleaseQuery;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -98,4 +99,25 @@ public interface ReplicatedLog {
 
     /** Returns the leader, or empty if none is known. The information can be out of date. Never blocks. */
     Optional<NodeId> leader();
+
+    /**
+     * Reads the {@linkplain io.paxos.model.Entry#agreedRelease agreed release} of the state machine, linearizably. The
+     * future fails like that of a query. A node of version 0.4.0 passes this read to its state machine as a query of 16
+     * bytes. The result is then 1, or that query's failure.
+     */
+    default CompletableFuture<Integer> agreedRelease() {
+        return ReleaseQuery.ofLog(this);
+    }
+
+    /**
+     * Waits until the {@link #agreedRelease} has reached this number. Every member knows the commands of that release
+     * from then on. <b>A client must wait for this before it sends such a command,</b> because an older node cannot
+     * tell that the command is new. Another member may still refuse the command for a moment, until it has caught up.
+     *
+     * @return false if the timeout has passed first. Failed reads are repeated until then
+     * @throws PaxosException if the node or host has stopped
+     */
+    default boolean awaitRelease(int release, Duration timeout) throws InterruptedException {
+        return ReleaseQuery.await(this::agreedRelease, release, timeout);
+    }
 }

@@ -41,7 +41,9 @@ public final class Command {
         TRANSACTION(11),
 
         /** Carries messages, or steps of transactions, from one group to another. */
-        EXCHANGE(12);
+        EXCHANGE(12),
+        /** Raises the agreed release of the state machine. */
+        AGREED_RELEASE(13);
 
         private static final Kind[] ALL = values();
 

@@ -100,8 +100,16 @@ public record MembershipHistory(
             case FEATURE_LEVEL -> afterLevel(slot, MembershipCommands.levelOf(command));
             case MEMBERSHIP -> afterChange(slot, MembershipCommands.membershipOf(command));
             case MEMBERSHIP_COMPLETE -> afterCompletion(slot, MembershipCommands.versionOf(command));
-            case COMMAND, NO_OP, SESSION_OPEN, SESSION_CLOSE, TICK, NODE_ADDRESS, RANGE_STEP, TRANSACTION, EXCHANGE ->
-                this;
+            case COMMAND,
+                    NO_OP,
+                    SESSION_OPEN,
+                    SESSION_CLOSE,
+                    TICK,
+                    NODE_ADDRESS,
+                    RANGE_STEP,
+                    TRANSACTION,
+                    EXCHANGE,
+                    AGREED_RELEASE -> this;
         };
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transaction;
 
+import io.paxos.internal.base.admission.Objection;
 import java.util.List;
 
 /** The outcome of a {@link Transaction}. */
@@ -32,7 +33,15 @@ public sealed interface TransactionOutcome {
      *
      * @param detail a human-readable explanation. For {@link Reason#CHECK}, it is the text of the state machine
      */
-    record Refused(Reason reason, String detail) implements TransactionOutcome {}
+    record Refused(Reason reason, String detail) implements TransactionOutcome {
+        /**
+         * Returns the release of the state machine that the cluster still lacks, or 0 if that is not the cause. Above
+         * 0, the reason is {@code INVALID}, but another attempt succeeds after the upgrade.
+         */
+        public int missingRelease() {
+            return reason == Reason.INVALID ? Objection.releaseIn(detail) : 0;
+        }
+    }
 
     /** The timeout has passed. All commands may take effect, or none. Call {@link Transaction#commit} again. */
     record Unknown(String detail) implements TransactionOutcome {}

@@ -58,7 +58,7 @@ final class LayerTable {
         row("message", "base model");
         row("transport", "base model message");
         row("session", "base model");
-        row("transaction");
+        row("transaction", "base");
         row("storage");
         row("hostlog", "base model storage");
         row("journal", "base model storage hostlog");

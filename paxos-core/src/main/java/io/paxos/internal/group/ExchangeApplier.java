@@ -167,7 +167,7 @@ final class ExchangeApplier implements ExchangeMachine {
 
     private Optional<String> callCheck(List<byte[]> commands) {
         try {
-            Optional<String> refusal = application.check(commands);
+            Optional<String> refusal = application.check(commands, openSlot().agreedRelease());
             // The hash leaves out the replies, because a repeated one can hold the results of an earlier release.
             openSlot().addToHash(new byte[] {(byte) (refusal.isEmpty() ? 1 : 0)});
             return refusal.map(TransactionReply::shorten);

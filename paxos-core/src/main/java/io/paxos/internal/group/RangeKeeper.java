@@ -105,7 +105,7 @@ public final class RangeKeeper {
                             agreedTimeMillis,
                             chain,
                             ofChild,
-                            application.capture(),
+                            application.capture(log.agreedRelease()),
                             null,
                             LogIndex.startingAfter(slot, agreedTimeMillis)));
         } catch (IOException | RuntimeException failed) {

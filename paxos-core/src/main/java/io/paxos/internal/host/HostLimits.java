@@ -51,6 +51,9 @@ public final class HostLimits {
     /** Guarded by itself. */
     private final List<Share> woken = new ArrayList<>();
 
+    /** Written under the lock of this object. */
+    private volatile int highestAgreedRelease = 1;
+
     HostLimits(long backlogBytesMax, WritePermits permits) {
         this.backlogBytesMax = backlogBytesMax;
         this.permits = permits;
@@ -71,6 +74,12 @@ public final class HostLimits {
         boolean hasCapacity = preparations < PREPARATIONS_MAX;
         preparations += hasCapacity ? 1 : 0;
         return hasCapacity;
+    }
+
+    private synchronized int raiseRelease(int release) {
+        int highest = Math.max(highestAgreedRelease, release);
+        highestAgreedRelease = highest;
+        return highest;
     }
 
     private synchronized void endPreparation() {
@@ -118,6 +127,11 @@ public final class HostLimits {
 
         Share(NodeTicks ticks) {
             this.ticks = ticks;
+        }
+
+        @Override
+        public int shareAgreedRelease(int release) {
+            return release > highestAgreedRelease ? raiseRelease(release) : highestAgreedRelease;
         }
 
         void measure() {

@@ -94,12 +94,14 @@ public final class KvServer implements AutoCloseable {
             LogOptions log,
             TimeOptions time,
             LocalReadOptions localReads,
+            int automaticReleaseMax,
             String version) {
 
         /** Applies the settings that a single node and the replica of a group have in common. */
         public NodeBuilder applyTo(NodeBuilder node) {
             return protocol.applyTo(log.applyTo(localReads.applyTo(node, id)))
                     .directWrites(directWrites)
+                    .automaticReleaseMax(automaticReleaseMax)
                     .snapshotEveryBytes(snapshots.everyBytes())
                     .snapshotFetchBytesPerSecond(snapshots.fetchBytesPerSecond())
                     .snapshotWritePercentMax(snapshots.writePercent())

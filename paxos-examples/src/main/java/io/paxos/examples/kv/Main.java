@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.admin.ConfirmCommand;
 import io.paxos.examples.admin.GroupCommand;
 import io.paxos.examples.admin.HostCommand;
 import io.paxos.examples.admin.MemberCommand;
@@ -57,6 +58,7 @@ public final class Main implements Runnable {
             GroupCommand.class,
             TransactionCommand.class,
             TransferCommand.class,
+            ConfirmCommand.class,
             UserCommand.class,
             BackupCommand.class,
             RestoreCommand.class,

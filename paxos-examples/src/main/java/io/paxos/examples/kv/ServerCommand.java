@@ -213,6 +213,13 @@ public final class ServerCommand implements Callable<Integer> {
                     "The nodes that should lead, the best first, such as n1,n2. Equal on all nodes (default: none).")
     private String preferredLeaders = "";
 
+    @Option(
+            names = "--automatic-release-max",
+            paramLabel = "N",
+            description = "Let the agreed release rise up to N once all members run it. No member can then return to"
+                    + " an older release, or to 0.4.0 (default: 0, so only 'paxos-kv confirm' raises it).")
+    private int automaticReleaseMax;
+
     @Option(names = "--parent", hidden = true, description = "Stop when the process with this id exits.")
     private long parent;
 
@@ -277,6 +284,7 @@ public final class ServerCommand implements Callable<Integer> {
                 log,
                 time,
                 localReads,
+                automaticReleaseMax,
                 Main.Version.text());
         try {
             return KvServer.start(settings, tls, security.load(id, host, tls, settings.groups() != null), admin);

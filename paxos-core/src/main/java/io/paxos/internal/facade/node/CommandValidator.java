@@ -81,12 +81,20 @@ public final class CommandValidator {
     private Verdict checkRelease(byte[] command) {
         MemberReleases releases = releases();
         int own = runtime.clients().release();
-        if (releases.common() >= own) {
+        if (releases.admits(own)) {
             return Verdict.VALID;
         }
         int required = Math.min(own, machine.requiredRelease(command));
-        Objection objection = releases.objectionTo(required);
+        Objection objection = objectionTo(required);
         return objection == null ? Verdict.VALID : new Verdict(objection, required, null);
+    }
+
+    /** Returns why a command that needs this release must not enter the log now, or null. */
+    public @Nullable Objection objectionTo(int required) {
+        // The status can be older than a rise that the caller has already seen.
+        return required > 1 && required <= runtime.agreedRelease()
+                ? null
+                : releases().objectionTo(required);
     }
 
     public MemberReleases releases() {

@@ -83,7 +83,8 @@ public final class LocalNode {
                 configuration.cluster(),
                 rules.ranges(),
                 rules.exchange().reads(),
-                runtime.inFlight());
+                runtime.inFlight(),
+                runtime::agreedRelease);
         this.validator = new CommandValidator(configuration.stateMachine(), keys, runtime);
         this.submitter = new CommandSubmitter(configuration, runtime, outcomeMapper, validator);
         this.logReader = new NodeLogReader(this, runtime, outcomeMapper);

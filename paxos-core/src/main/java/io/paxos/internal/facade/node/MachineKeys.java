@@ -6,6 +6,7 @@ import io.paxos.KeyedStateMachine;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.base.UncheckedKeys;
+import io.paxos.internal.facade.ReleaseQuery;
 import io.paxos.internal.group.RangeKeeper;
 import io.paxos.internal.group.exchange.ReadGuard;
 import io.paxos.internal.host.placement.KeyRanges;
@@ -15,6 +16,7 @@ import io.paxos.model.GroupName;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /** Checks the keys of a replica's commands and queries. Thread-safe. */
 public final class MachineKeys {
@@ -23,11 +25,19 @@ public final class MachineKeys {
     private final RangeKeeper ranges;
     private final ReadGuard reads;
     private final InFlightGuard inFlight;
+    private final IntSupplier agreedRelease;
 
     /** The group's hash slots at the cluster's founding. Empty for a later group, and for a cluster with one log. */
     private final HashSlotRange atFounding;
 
-    MachineKeys(StateMachine machine, ClusterId cluster, RangeKeeper ranges, ReadGuard reads, InFlightGuard inFlight) {
+    MachineKeys(
+            StateMachine machine,
+            ClusterId cluster,
+            RangeKeeper ranges,
+            ReadGuard reads,
+            InFlightGuard inFlight,
+            IntSupplier agreedRelease) {
+        this.agreedRelease = agreedRelease;
         this.inFlight = inFlight;
         this.machine = machine;
         this.ranges = ranges;
@@ -91,6 +101,10 @@ public final class MachineKeys {
 
     /** Runs a query on the apply thread, unless a split has taken one of its keys. */
     byte[] query(byte[] query) {
+        if (ReleaseQuery.matches(query)) {
+            reads.useNoKeys();
+            return ReleaseQuery.answerOf(agreedRelease.getAsInt());
+        }
         if (ranges.range() != null || reads.isGuarding()) {
             requireServed(ofQuery(machine, query));
         }

@@ -5,6 +5,7 @@ import io.paxos.DiskStateMachine;
 import io.paxos.NodeStartException;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
+import io.paxos.internal.base.admission.OldReleaseException;
 import io.paxos.internal.base.jvm.UsedMachines;
 import io.paxos.internal.group.GroupRules;
 import io.paxos.internal.group.exchange.ExchangeLimits;
@@ -195,6 +196,9 @@ public final class NodeStarter {
             rules.exchange().setClock(RelayThread::nowMillis);
             runtime.runAtEnd(rules.ranges()::releaseFork);
             return new StartedLog(runtime, rules);
+        } catch (OldReleaseException old) {
+            String reason = String.valueOf(old.getMessage());
+            throw new NodeStartException(reason, new UnusableStateException(new IOException(reason, old)));
         } catch (DivergenceMarker.MarkedStoreException refused) {
             throw new NodeStartException("directory " + refused.getMessage());
         } catch (IOException failed) {

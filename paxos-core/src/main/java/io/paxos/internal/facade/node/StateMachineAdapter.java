@@ -102,6 +102,11 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
     }
 
     @Override
+    public int requiredRelease(byte[] command) {
+        return machine.requiredRelease(command);
+    }
+
+    @Override
     public boolean isKeyed() {
         return machine instanceof KeyedStateMachine;
     }
@@ -117,9 +122,9 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
     }
 
     @Override
-    public Optional<String> check(List<byte[]> commands) {
+    public Optional<String> check(List<byte[]> commands, int agreedRelease) {
         return machine instanceof TransactionalStateMachine transactional && transactional.isTransactional()
-                ? Objects.requireNonNull(transactional.check(commands), "check() returned null")
+                ? Objects.requireNonNull(transactional.check(commands, agreedRelease), "check() returned null")
                 : Optional.empty();
     }
 
@@ -174,8 +179,8 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
     }
 
     @Override
-    public CapturedState capture() {
-        Snapshot snapshot = machine.snapshot();
+    public CapturedState capture(int agreedRelease) {
+        Snapshot snapshot = machine.snapshot(agreedRelease);
         if (snapshot == null) {
             throw new IllegalStateException("the state machine's snapshot() returned null");
         }

@@ -9,6 +9,7 @@ import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
 import io.paxos.ReplicatedGroups;
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.TransactionBuilder;
 import io.paxos.internal.facade.host.GroupSplits;
 import io.paxos.internal.facade.host.HostConfiguration;
@@ -249,6 +250,35 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
     }
 
     // ---- calls ----
+
+    /** First asks every group whether it could rise, because one risen group already prevents a rollback. */
+    public CompletableFuture<Void> confirmRelease(int release, Duration timeout) {
+        AllowedRange.require("release", release, 1, Integer.MAX_VALUE);
+        long deadlineMillis = RelayThread.nowMillis() + Timeouts.millisOf(timeout);
+        CompletableFuture<Void> done = new CompletableFuture<>(); // A derived future would wrap failures.
+        var unused = groupNumbers()
+                .thenCompose(groups -> confirmIn(groups, ReplicaCall.confirmRelease(release, true), deadlineMillis)
+                        .thenCompose(
+                                none -> confirmIn(groups, ReplicaCall.confirmRelease(release, false), deadlineMillis)))
+                .handle((none, thrown) ->
+                        thrown == null ? done.complete(null) : done.completeExceptionally(thrown.getCause()));
+        return done;
+    }
+
+    private CompletableFuture<Void> confirmIn(List<Integer> groups, ReplicaCall<String> call, long deadlineMillis) {
+        long timeoutMillis = Math.max(1, deadlineMillis - RelayThread.nowMillis());
+        return CompletableFuture.allOf(groups.stream()
+                .map(group -> call(
+                                new Destination(group, FoundingId.NONE, NodeId.NONE, log(group).calls),
+                                call,
+                                timeoutMillis)
+                        .thenAccept(refusal -> {
+                            if (!refusal.isEmpty()) {
+                                throw api().invalid(refusal + ", for group " + group);
+                            }
+                        }))
+                .toArray(CompletableFuture<?>[]::new));
+    }
 
     /**
      * Where a call goes.

@@ -3,11 +3,14 @@ package io.paxos.internal.facade.routed;
 
 import static io.paxos.internal.facade.ApiAccess.api;
 
+import io.paxos.InvalidCommandException;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.Watch;
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.ReleaseConfirmation;
 import io.paxos.internal.host.relay.CallLevel;
 import io.paxos.internal.host.relay.CallResponse;
 import io.paxos.internal.host.relay.CallServer;
@@ -107,6 +110,11 @@ record NodeCallPort(LocalNode node) implements CallServer.Port {
                     return respond(CompletableFuture.completedFuture(true), CallResponse.withoutValue(reply));
                 };
             }
+            case CONFIRM_RELEASE -> {
+                int release = (int) AllowedRange.require("release", in.getInt(), 1, Integer.MAX_VALUE);
+                boolean isTrial = in.getBoolean();
+                yield () -> confirmRelease(release, isTrial, timeout, reply);
+            }
             case QUERY, READ, FIRST, END, HOLD, RELEASE ->
                 throw new IllegalStateException("the server decodes " + kind);
         };
@@ -139,6 +147,19 @@ record NodeCallPort(LocalNode node) implements CallServer.Port {
             watch.close();
         });
         return answer;
+    }
+
+    private Runnable confirmRelease(int release, boolean isTrial, Duration timeout, Reply reply) {
+        var response = new CallResponse<String>(reply, (refusal, out) -> out.putText(refusal), false);
+        CompletableFuture<Void> call = ReleaseConfirmation.start(node, release, isTrial, timeout);
+        var unused = call.whenComplete((none, thrown) -> {
+            if (thrown == null || thrown instanceof InvalidCommandException) {
+                response.answer(thrown == null ? "" : String.valueOf(thrown.getMessage()));
+            } else {
+                CallValues.refuse(thrown, response);
+            }
+        });
+        return () -> call.cancel(false);
     }
 
     private static <T> Runnable respond(CompletableFuture<? extends T> call, CallResponse<T> response) {

@@ -73,7 +73,7 @@ public record NodeRelayTarget(LocalNode node, CheckExecutor checks) implements R
 
     @Override
     public @Nullable Objection objectionToRelease(int required) {
-        return node.validator.releases().objectionTo(required);
+        return node.validator.objectionTo(required);
     }
 
     @Override

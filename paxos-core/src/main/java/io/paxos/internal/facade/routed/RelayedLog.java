@@ -51,7 +51,7 @@ public final class RelayedLog extends RoutedLog {
     final int group;
 
     private final SubmissionLimiter commands;
-    private final SubmissionLimiter calls;
+    final SubmissionLimiter calls;
     private final int bytesMax;
     private final OutcomeMapper mapper;
 

@@ -93,7 +93,7 @@ public final class CallServer {
                 HoldName name = new HoldName(in.getText());
                 yield () -> replica.release(name, CallResponse.withoutValue(reply));
             }
-            case AWAIT_CHANGE, EXCHANGE, PREPARE_BACKUP, SLOT_AT, BACKUP_CHUNK, KEEP_FOR_BACKUP ->
+            case AWAIT_CHANGE, EXCHANGE, PREPARE_BACKUP, SLOT_AT, BACKUP_CHUNK, KEEP_FOR_BACKUP, CONFIRM_RELEASE ->
                 replica.prepareOther(kind, in, timeout, reply);
         };
     }

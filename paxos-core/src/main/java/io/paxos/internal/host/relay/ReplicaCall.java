@@ -36,7 +36,8 @@ public record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuff
         PREPARE_BACKUP,
         SLOT_AT,
         BACKUP_CHUNK,
-        KEEP_FOR_BACKUP
+        KEEP_FOR_BACKUP,
+        CONFIRM_RELEASE
     }
 
     /** The first byte of an answer. The ordinals are codes, so only append to this list. */
@@ -103,6 +104,13 @@ public record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuff
     /** Renews the lease of a prepared backup. A lease of zero ends that backup. */
     public static ReplicaCall<Boolean> keepForBackup(long backup, Duration lease) {
         return withLease(Kind.KEEP_FOR_BACKUP, backup, lease);
+    }
+
+    /** The answer is the reason for a refusal, or empty. */
+    public static ReplicaCall<String> confirmRelease(int release, boolean isTrial) {
+        byte[] request =
+                begin(Kind.CONFIRM_RELEASE).putInt(release).putBoolean(isTrial).toArray();
+        return new ReplicaCall<>(request, 0, FieldBuffer::getText);
     }
 
     private static ReplicaCall<Boolean> withLease(Kind kind, long backup, Duration lease) {

@@ -28,6 +28,11 @@ public interface Application {
         return 0;
     }
 
+    /** Returns the lowest release that can apply a valid command. Any thread may call it at any time. */
+    default int requiredRelease(byte[] command) {
+        return 0;
+    }
+
     /** Whether {@link #apply} never blocks and takes at most a few tens of microseconds. */
     default boolean appliesQuickly() {
         return false;
@@ -47,6 +52,11 @@ public interface Application {
      */
     default CapturedState capture() {
         throw new UnsupportedOperationException("this application takes no snapshots");
+    }
+
+    /** Like {@link #capture()}, in a format that every member with the agreed release reads. */
+    default CapturedState capture(int agreedRelease) {
+        return capture();
     }
 
     /**
@@ -89,6 +99,11 @@ public interface Application {
     /** Returns why it refuses its part of a transaction, or a message. Any exception stops the node. */
     default Optional<String> check(List<byte[]> commands) {
         return Optional.empty();
+    }
+
+    /** Like {@link #check(List)}, at this agreed release. */
+    default Optional<String> check(List<byte[]> commands, int agreedRelease) {
+        return check(commands);
     }
 
     /** Returns for how long to keep the results of {@link #keep}, or 0 to call it never. */

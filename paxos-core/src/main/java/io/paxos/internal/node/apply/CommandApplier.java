@@ -23,6 +23,7 @@ final class CommandApplier {
     private final CurrentSlot slot;
     private final AttachedSession ownAttachment;
     private final AttachedSessions attached;
+    private final int ownRelease;
 
     // A restore replaces these objects.
     private ReplicatedTables tables = new ReplicatedTables();
@@ -40,7 +41,13 @@ final class CommandApplier {
 
     boolean hasPostponed;
 
-    CommandApplier(LogRules rules, CurrentSlot slot, AttachedSession ownAttachment, AttachedSessions attached) {
+    CommandApplier(
+            LogRules rules,
+            CurrentSlot slot,
+            AttachedSession ownAttachment,
+            AttachedSessions attached,
+            int ownRelease) {
+        this.ownRelease = ownRelease;
         this.rules = rules;
         this.slot = slot;
         this.ownAttachment = ownAttachment;
@@ -72,7 +79,7 @@ final class CommandApplier {
                     applySessionCommand(position, command);
                 }
             }
-            case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS, TRANSACTION, EXCHANGE ->
+            case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS, TRANSACTION, EXCHANGE, AGREED_RELEASE ->
                 applySessionCommand(position, command);
             case RANGE_STEP -> {
                 if (command.session().isNone()) { // A restore has added it to an old cluster's log.
@@ -126,6 +133,10 @@ final class CommandApplier {
             case SESSION_CLOSE -> close(position, command);
             case NODE_ADDRESS -> {
                 tables.changeAddress(command);
+                yield applied(position, NO_RESULT);
+            }
+            case AGREED_RELEASE -> {
+                tables.raiseRelease(command, ownRelease);
                 yield applied(position, NO_RESULT);
             }
             default -> applied(position, NO_RESULT);

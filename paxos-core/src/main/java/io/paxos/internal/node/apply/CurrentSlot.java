@@ -27,6 +27,7 @@ public final class CurrentSlot {
     private StateHashChain chain = new StateHashChain(0, true);
     private LogIndexBuilder logIndex = new LogIndexBuilder(LogIndex.startingAfter(0, 0));
     private @Nullable ResultBatches stored;
+    private ReplicatedTables tables = new ReplicatedTables();
 
     private long number;
     private long agreedTimeMillis;
@@ -54,6 +55,7 @@ public final class CurrentSlot {
 
     /** @param replayedTape null unless the slot is a {@link StoredSlot}, so that the state includes it already */
     void begin(long slot, long timeMillis, ReplicatedTables tables, byte @Nullable [] replayedTape) {
+        this.tables = tables;
         number = slot;
         agreedTimeMillis = timeMillis;
         commitTime = CommitTimes.toInstant(tables.commitMicros);
@@ -68,6 +70,11 @@ public final class CurrentSlot {
 
     public long agreedTimeMillis() {
         return agreedTimeMillis;
+    }
+
+    /** Returns the agreed release at the current command. */
+    public int agreedRelease() {
+        return tables.agreedRelease;
     }
 
     public boolean hasStore() {
@@ -110,7 +117,7 @@ public final class CurrentSlot {
      * @throws EventOverflowException if the library has ended the command without a result
      */
     public byte[] apply(Position position, SessionId session, byte[] command) {
-        EmittedEvents emitted = new EmittedEvents();
+        EmittedEvents emitted = EmittedEvents.at(agreedRelease());
         byte[] result;
         try {
             result = application.apply(new Entry(position, agreedTimeMillis, session, command, emitted, commitTime));

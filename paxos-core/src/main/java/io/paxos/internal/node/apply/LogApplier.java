@@ -2,6 +2,7 @@
 package io.paxos.internal.node.apply;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.base.admission.OldReleaseException;
 import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoreBase;
 import io.paxos.internal.node.apply.store.StoredHashes;
@@ -98,7 +99,7 @@ public final class LogApplier {
         this.ownAttachment = new AttachedSession(ownSession, ownBoot, null);
         this.attached = new AttachedSessions(ownAttachment);
         this.openSlot = new CurrentSlot(application, rules, events);
-        this.commands = new CommandApplier(rules, openSlot, ownAttachment, attached);
+        this.commands = new CommandApplier(rules, openSlot, ownAttachment, attached, release);
         this.digests = new DigestRecorder(application, events, release, digestSlots, isWitness);
     }
 
@@ -260,7 +261,7 @@ public final class LogApplier {
      */
     public SnapshotContent capture() {
         byte[] encoded = encodeTables();
-        CapturedState state = application.capture();
+        CapturedState state = application.capture(tables.agreedRelease);
         long hash = isWitness ? SnapshotMeta.WITNESS_CHAIN : chainValue();
         return new SnapshotContent(applied, agreedTimeMillis, hash, encoded, state, history(), sampleLogIndex());
     }
@@ -346,13 +347,21 @@ public final class LogApplier {
         boolean older = id.slot() <= applied;
         if (!older) {
             broken = true;
-            tables = ReplicatedTables.decode(table, rules, true);
+            tables = decodeTables(table, true);
             state.run();
             agreedTimeMillis = slotTimeMillis;
             continueAfter(id.slot(), snapshotChain);
             reportSessions();
         }
         return installResult(id, older);
+    }
+
+    private ReplicatedTables decodeTables(byte[] encoded, boolean withMembers) throws IOException {
+        ReplicatedTables decoded = ReplicatedTables.decode(encoded, rules, withMembers);
+        if (!isWitness) {
+            OldReleaseException.requireRelease(release, decoded.agreedRelease);
+        }
+        return decoded;
     }
 
     public StoredHashes newStoredHashes() {
@@ -362,7 +371,7 @@ public final class LogApplier {
     /** Replaces the tables with the base of a store. The slots up to the store's are then replayed from its results. */
     public void continueAt(StoreBase base, ResultBatches results) throws IOException {
         broken = true;
-        tables = base.slot() == 0 ? ReplicatedTables.reset(rules) : ReplicatedTables.decode(base.tables(), rules, true);
+        tables = base.slot() == 0 ? ReplicatedTables.reset(rules) : decodeTables(base.tables(), true);
         agreedTimeMillis = base.agreedTimeMillis();
         stored = results;
         continueAfter(base.slot(), 0); // only snapshots of a state in memory need the chain
@@ -429,7 +438,7 @@ public final class LogApplier {
         broken = true;
         isInOldLog = true;
         stored = null;
-        tables = encoded.length == 0 ? ReplicatedTables.reset(rules) : ReplicatedTables.decode(encoded, rules, false);
+        tables = encoded.length == 0 ? ReplicatedTables.reset(rules) : decodeTables(encoded, false);
         agreedTimeMillis = timeMillis;
     }
 
@@ -472,6 +481,11 @@ public final class LogApplier {
     /** Returns the version of the state machine's behaviour. */
     public int release() {
         return release;
+    }
+
+    /** Returns the release that every member must have, according to the applied log. Any thread may call this. */
+    public int agreedRelease() {
+        return tables.agreedRelease;
     }
 
     /** Returns the last slot that a read sees. While a store's slots are replayed, it is above {@link #applied}. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import io.paxos.internal.base.admission.OldReleaseException;
+import io.paxos.internal.base.admission.ReleaseCodec;
 import io.paxos.model.Command;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
@@ -36,6 +38,9 @@ public final class ReplicatedTables {
     /** The commit time of the last applied slot, or 0 until a batch has a time of day. */
     long commitMicros;
 
+    /** The release of the state machine that every member must have. It never falls. Any thread may read it. */
+    volatile int agreedRelease = 1;
+
     /** Creates the tables of an empty log. */
     ReplicatedTables() {
         this(new SessionTable(), new NodeProcesses());
@@ -57,11 +62,13 @@ public final class ReplicatedTables {
         ByteBuffer sections = ByteBuffer.wrap(encoded);
         rules.readSections(sections);
         long commitMicros = CommitTimeSection.read(sections);
+        int agreedRelease = ReleaseCodec.readSection(sections);
         byte[] rest =
                 sections.position() == 0 ? encoded : Arrays.copyOfRange(encoded, sections.position(), encoded.length);
         var in = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(rest)));
         ReplicatedTables tables = new ReplicatedTables(SessionTable.readFrom(in), NodeProcesses.readFrom(in));
         tables.commitMicros = commitMicros;
+        tables.agreedRelease = agreedRelease;
         tables.members = withMembers ? MemberTableCodec.read(rest) : null;
         return tables;
     }
@@ -76,6 +83,7 @@ public final class ReplicatedTables {
         try {
             out.write(sections);
             CommitTimeSection.write(commitMicros, out);
+            ReleaseCodec.writeSection(agreedRelease, out);
             sessions.writeClientsTo(out);
         } catch (IOException impossible) {
             throw new IllegalStateException("a table in memory could not be written", impossible);
@@ -90,6 +98,7 @@ public final class ReplicatedTables {
         try {
             out.write(sections);
             CommitTimeSection.write(commitMicros, out);
+            ReleaseCodec.writeSection(agreedRelease, out);
             if (members != null) {
                 MemberTableCodec.write(members, out);
             }
@@ -119,6 +128,13 @@ public final class ReplicatedTables {
         if (history.isComplete() && command.kind() != Command.Kind.FEATURE_LEVEL) {
             sessions.dropResults(after::isOfRemovedMember);
         }
+    }
+
+    /** Applies a command that raises the agreed release. Several members may send one, in any order. */
+    void raiseRelease(Command command, int ownRelease) {
+        int release = ReleaseCodec.releaseOf(command.payload());
+        OldReleaseException.requireRelease(ownRelease, release);
+        agreedRelease = Math.max(agreedRelease, release);
     }
 
     /** Applies a command in which a node announces its addresses. */

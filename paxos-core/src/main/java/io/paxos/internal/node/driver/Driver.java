@@ -20,6 +20,7 @@ import io.paxos.internal.node.driver.command.SubmittedCommand;
 import io.paxos.internal.node.driver.member.ChangeOutcome;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.member.MembershipEdits;
+import io.paxos.internal.node.driver.member.ReleaseAgreement;
 import io.paxos.internal.node.driver.member.RivalClusters;
 import io.paxos.internal.node.driver.read.LoadTracker;
 import io.paxos.internal.node.driver.read.LogRead;
@@ -418,8 +419,8 @@ public final class Driver {
     }
 
     /** On the leader of a lone log, submits a delivery of its messages, unless one is pending. */
-    public void submitDelivery(byte[] payload) {
-        if (isLeading()) {
+    public void submitDelivery(byte[] payload, int requiredRelease) {
+        if (isLeading() && agreement().admitsMessages(requiredRelease)) {
             var unused = parts.session.submitExchange(payload);
         }
     }
@@ -467,6 +468,11 @@ public final class Driver {
     /** Returns the receiver of snapshot requests and {@link SnapshotPorts} results. Use it only within an iteration. */
     public SnapshotCoordinator snapshots() {
         return snapshots;
+    }
+
+    /** Returns the receiver of confirmations. Use it only within an iteration, or before the first. */
+    public ReleaseAgreement agreement() {
+        return duties.agreement();
     }
 
     /** Returns the receiver of holds. Use it only within an iteration. */

@@ -24,6 +24,7 @@ import io.paxos.internal.protocol.Timing;
  * @param leases the core's lease durations
  * @param preferredLeaders the nodes that should lead
  * @param retention the log to keep for readers
+ * @param automaticReleaseMax up to which release the agreed release rises by itself, or 0
  */
 public record DriverOptions(
         Timing timing,
@@ -36,13 +37,15 @@ public record DriverOptions(
         SnapshotOptions snapshots,
         LeaseTerms leases,
         PreferredLeaders preferredLeaders,
-        LogRetention retention) {
+        LogRetention retention,
+        int automaticReleaseMax) {
 
     public DriverOptions {
         AllowedRange.require("retryMillis", retryMillis, 1, 3_600_000);
         AllowedRange.require("retryMillisMax", retryMillisMax, retryMillis, 3_600_000);
         AllowedRange.require("applyBacklogBytesMax", applyBacklogBytesMax, 1, 1L << 40);
         AllowedRange.require("journalBacklogBytesMax", journalBacklogBytesMax, 1, 1L << 40);
+        AllowedRange.require("automaticReleaseMax", automaticReleaseMax, 0, Integer.MAX_VALUE);
     }
 
     /** Derives the retry delays and the disk timeouts from the timing. */
@@ -75,7 +78,8 @@ public record DriverOptions(
                 SnapshotOptions.DEFAULT,
                 LeaseTerms.OFF,
                 PreferredLeaders.NONE,
-                LogRetention.DEFAULT);
+                LogRetention.DEFAULT,
+                0);
     }
 
     /** Returns a copy with other snapshot options. */
@@ -91,7 +95,24 @@ public record DriverOptions(
                 other,
                 leases,
                 preferredLeaders,
-                retention);
+                retention,
+                automaticReleaseMax);
+    }
+
+    public DriverOptions withAutomaticReleaseMax(int release) {
+        return new DriverOptions(
+                timing,
+                limits,
+                retryMillis,
+                retryMillisMax,
+                applyBacklogBytesMax,
+                journalBacklogBytesMax,
+                disk,
+                snapshots,
+                leases,
+                preferredLeaders,
+                retention,
+                release);
     }
 
     /** Returns a copy with other lease durations, another retention and other preferred leaders. */
@@ -107,6 +128,7 @@ public record DriverOptions(
                 snapshots,
                 otherLeases,
                 otherLeaders,
-                otherRetention);
+                otherRetention,
+                automaticReleaseMax);
     }
 }

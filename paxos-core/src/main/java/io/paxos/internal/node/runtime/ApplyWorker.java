@@ -117,6 +117,10 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
         return agreedTimeMillis;
     }
 
+    public int agreedRelease() {
+        return logApplier.agreedRelease();
+    }
+
     public int release() {
         return logApplier.release();
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.node.apply.InFlightGuard;
@@ -362,6 +363,16 @@ public final class NodeRuntime {
     /** See {@link io.paxos.internal.node.driver.state.SnapshotCoordinator#keepForBackup}. */
     public void keepForBackup(long millis) {
         inbox.put(driver -> driver.snapshots().keepForBackup(millis));
+    }
+
+    /** Returns the agreed release of the applied log. */
+    public int agreedRelease() {
+        return applyWorker.agreedRelease();
+    }
+
+    /** Passes the result of {@code ReleaseAgreement.confirm} to the receiver, unless the node stops first. */
+    public void confirmRelease(int release, boolean isTrial, Consumer<@Nullable Objection> receiver) {
+        inbox.put(driver -> receiver.accept(driver.agreement().confirm(release, isTrial)));
     }
 
     /** Returns the clock for commit times, which the replicas of a host share. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.base.admission.OldReleaseException;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.store.StoreFailedException;
@@ -78,6 +79,7 @@ public final class StopSignal {
         Stop failure;
         try {
             boolean isUnsafe = cause instanceof InvariantViolation
+                    || cause instanceof OldReleaseException
                     || (cause instanceof StoreFailedException store && store.isDivergence());
             Kind kind = isUnsafe ? Kind.UNSAFE : Kind.FAILED;
             failure = cause instanceof ApplyFailedException thrown

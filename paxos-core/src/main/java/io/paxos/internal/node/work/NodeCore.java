@@ -73,6 +73,7 @@ public final class NodeCore {
     public void enter(NodeEnvironment environment) {
         driver.useTime(environment.time(), applier.state().rules()::pauseCommand);
         applier.state().useClock(environment.time().clock());
+        driver.agreement().connect(applier.state()::agreedRelease, environment.limits()::shareAgreedRelease);
         if (environment.isAlone()) {
             applier.deliverAloneUpTo(commandBytesMax);
         }

@@ -28,6 +28,11 @@ public interface SharedLimits {
 
     default void leave() {}
 
+    /** Takes a replica's agreed release, and returns the highest one that a replica of this process has had. */
+    default int shareAgreedRelease(int release) {
+        return release;
+    }
+
     default boolean refusesCommands() {
         return false;
     }

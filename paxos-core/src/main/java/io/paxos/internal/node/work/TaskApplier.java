@@ -11,8 +11,10 @@ import io.paxos.internal.node.apply.ReadBatchResult;
 import io.paxos.internal.node.apply.store.DiskState;
 import io.paxos.internal.node.apply.store.StoreFailedException;
 import io.paxos.internal.node.driver.Driver;
+import io.paxos.model.Command;
 import io.paxos.model.Founding;
 import io.paxos.model.Proposal;
+import io.paxos.model.SessionId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -181,8 +183,22 @@ public final class TaskApplier {
     private void deliverAlone() {
         byte[] payload = logApplier.rules().nextDelivery(loneCommandBytesMax);
         if (payload != null) {
-            inbox.put(driver -> driver.submitDelivery(payload));
+            int required = logApplier.release() > logApplier.agreedRelease() ? requiredReleaseOf(payload) : 0;
+            inbox.put(driver -> driver.submitDelivery(payload, required));
         }
+    }
+
+    private int requiredReleaseOf(byte[] delivery) {
+        var command = new Command(Command.Kind.EXCHANGE, SessionId.NONE, 0, 0, 0, delivery);
+        int required = 0;
+        for (byte[] message : logApplier.rules().entriesOf(command)) {
+            try {
+                required = Math.max(required, logApplier.application().requiredRelease(message));
+            } catch (RuntimeException malformed) {
+                // Only a refund can be malformed here, and it cannot be refused.
+            }
+        }
+        return Math.min(required, logApplier.release());
     }
 
     private AppliedReport applyOrMark(List<Proposal> slots) {

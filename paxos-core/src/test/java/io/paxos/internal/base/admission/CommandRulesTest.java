@@ -43,6 +43,7 @@ class CommandRulesTest {
                 RANGE_STEP: MEMBER, NOTHING, PASSES
                 TRANSACTION: CLIENT, CARRIED_COMMANDS, REFUSED
                 EXCHANGE: HOST, CARRIED_COMMANDS, USES_RESERVE
+                AGREED_RELEASE: MEMBER, NOTHING, PASSES
                 """,
                 Stream.of(Command.Kind.values()).map(CommandRulesTest::rowOf).collect(Collectors.joining()));
     }

@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
  *       {@code GROUP}; see {@code docs/examples.md#administration}.</td></tr>
  *   <tr><td>{@code /transactions}</td><td>The arguments of {@code TRANSACTION}.</td></tr>
  *   <tr><td>{@code /leader}</td><td>The id of the next leader, or nothing. Send it to the current leader.</td></tr>
+ *   <tr><td>{@code /release}</td><td>The release to {@linkplain io.paxos.PaxosServer#confirmRelease confirm}.</td></tr>
  *   <tr><td>{@code /snapshot}</td><td>Nothing.</td></tr>
  * </table>
  *

@@ -2,13 +2,16 @@
 package io.paxos.transport.netty.admin;
 
 import io.paxos.HostedGroup;
+import io.paxos.InvalidCommandException;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
+import io.paxos.PaxosServer;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import io.paxos.transport.netty.internal.operator.MemberListing;
 import io.paxos.transport.netty.internal.operator.MemberReply;
 import io.paxos.transport.netty.internal.operator.MemberRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +32,8 @@ final class ChangeRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final Set<String> LISTINGS = Set.of("/members", "/hosts", "/groups", "/transactions");
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(20);
+
     private static final Pattern SPACES = Pattern.compile("\\s+");
 
     private final @Nullable AdminSecret secret;
@@ -38,7 +43,7 @@ final class ChangeRoutes {
     }
 
     static boolean serves(String path) {
-        return lists(path) || path.equals("/leader") || path.equals("/snapshot");
+        return lists(path) || path.equals("/leader") || path.equals("/release") || path.equals("/snapshot");
     }
 
     /** Returns whether the path also answers {@code GET}. */
@@ -72,6 +77,7 @@ final class ChangeRoutes {
         return switch (path) {
             case "/members" ->
                 node.members().change(MemberRequest.parse(words), client).thenApply(ChangeRoutes::replyOf);
+            case "/release" -> confirmRelease(node.node(), words, client);
             case "/leader" -> transfer(node.node(), words, client);
             case "/snapshot" ->
                 snapshot(node.node().configuration().node(), List.of(node.node()), client)
@@ -91,6 +97,7 @@ final class ChangeRoutes {
                 host.layout()
                         .change(LayoutRequest.parseTransaction(words), client)
                         .thenApply(ChangeRoutes::replyOf);
+            case "/release" -> confirmRelease(host.host(), words, client);
             case "/snapshot" -> snapshotAll(host.host(), client).now();
             default -> replyOf(MemberReply.HAS_GROUPS).now();
         };
@@ -172,6 +179,22 @@ final class ChangeRoutes {
                             ? HttpReply.text("200 OK", leader + " leads")
                             : HttpReply.text("409 Conflict", "ERR " + leader + " has taken over instead");
                 });
+    }
+
+    private static CompletableFuture<HttpReply> confirmRelease(PaxosServer server, List<String> words, String client) {
+        if (words.size() != 1 || !words.get(0).matches("[1-9][0-9]{0,8}")) {
+            throw new IllegalArgumentException("name one release of the state machine, such as 2");
+        }
+        int release = Integer.parseInt(words.get(0));
+        LOG.info("{}: {} confirms release {}", server.node(), client, release);
+        return server.confirmRelease(release, CONFIRMATION_TIMEOUT).handle((none, failure) -> {
+            if (failure == null) {
+                return HttpReply.text("200 OK", "the cluster has agreed on release " + release);
+            }
+            return failure instanceof InvalidCommandException
+                    ? HttpReply.text("409 Conflict", "ERR " + failure.getMessage())
+                    : HttpReply.text("504 Gateway Timeout", "UNKNOWN " + failure.getMessage());
+        });
     }
 
     private static HttpReply snapshotAll(PaxosHost<?> host, String client) {

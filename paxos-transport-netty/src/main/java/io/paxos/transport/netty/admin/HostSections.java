@@ -232,18 +232,21 @@ record HostSections(
                             .filter(service -> !service.getKey().startsWith(".")) // only for the other hosts
                             .map(service -> service.getKey() + " " + service.getValue())
                             .collect(Collectors.joining(", "));
-            rows.append("<tr><th scope=row>%s<td>%s<td>%s<td>%s<td>%s\n"
+            rows.append("<tr><th scope=row>%s<td>%s<td>%s<td>%s<td>%s<td>%s\n"
                     .formatted(
                             host.node(),
                             host.zone().isEmpty() ? InfoFields.ABSENT : escape(host.zone()),
                             host.votesOnPlacement() ? "yes" : "no",
+                            escape(info.parts("releases").text(host.node().toString())),
                             escape(info.parts("peer_" + host.node()).text("address")),
                             services.isEmpty() ? InfoFields.ABSENT : escape(services)));
         }
         return section(
                 "full",
                 "Hosts",
-                "<div class=scroll><table><tr><th>Host<th>Zone<th>Votes on the placement<th>Address<th>For clients\n"
-                        + rows + "</table></div>");
+                "<div class=scroll><table><tr><th>Host<th>Zone<th>Votes on the placement<th>Release"
+                        + "<th>Address<th>For clients\n" + rows
+                        + "</table></div><p class=note>The lowest agreed release of the"
+                        + " groups on this host is " + escape(info.text("agreed_release")) + ".</p>");
     }
 }

@@ -171,7 +171,7 @@ final class StatusPage {
         }
         return "Membership version " + text("membership_version")
                 + (info.isYes("membership_complete") ? "" : ", change in progress")
-                + ". Quorums: " + text("quorums") + ". Lag is in slots."
+                + ". Quorums: " + text("quorums") + ". Agreed release: " + text("agreed_release") + ". Lag is in slots."
                 + (info.role().equals("leader") ? "" : " The leader's page shows the lag of every member.");
     }
 

@@ -13,6 +13,7 @@ import io.paxos.ReadResult;
 import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
 import io.paxos.UnknownOutcomeException;
+import io.paxos.internal.facade.ReleaseQuery;
 import io.paxos.internal.facade.TransactionBuilder;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.client.OutcomeQuery;
@@ -528,6 +529,18 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     @Override
     public LogReader reader() {
         return reader.updateAndGet(current -> current.isOutdated() ? newReader() : current);
+    }
+
+    /** Reads the lowest agreed release of all groups. The view of a group or a key reads that of its own group. */
+    @Override
+    public CompletableFuture<Integer> agreedRelease() {
+        return target instanceof CallTarget.OnlyLog ? ReleaseQuery.lowestOf(this) : ReleaseQuery.ofLog(this);
+    }
+
+    @Override
+    public boolean awaitRelease(int release, Duration timeout) throws InterruptedException {
+        prepareToWait();
+        return ReleaseQuery.await(this::agreedRelease, release, timeout);
     }
 
     private RemoteReadException tooManyReads() {

@@ -2,6 +2,7 @@
 package io.paxos.internal.node.driver.command;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.base.admission.ReleaseCodec;
 import io.paxos.internal.base.admission.WitnessGate;
 import io.paxos.internal.node.apply.AppliedReport;
 import io.paxos.internal.node.apply.InstallResult;
@@ -99,6 +100,15 @@ public final class NodeSession {
     /** Like {@link #submitAddress}, for a {@code RANGE_STEP}. */
     public void submitRange(GroupRange range) {
         commands.submitOnce(Command.Kind.RANGE_STEP, range.encode());
+    }
+
+    /** Submits a rise of the agreed release, unless an equal one is pending. */
+    public void submitRelease(int release) {
+        commands.submitOnce(Command.Kind.AGREED_RELEASE, ReleaseCodec.payloadOf(release));
+    }
+
+    public boolean isRaisingTo(int release) {
+        return commands.isPending(Command.Kind.AGREED_RELEASE, ReleaseCodec.payloadOf(release));
     }
 
     /** Submits an {@code EXCHANGE} command, unless one is pending. Returns whether it did. */

@@ -54,6 +54,7 @@ public final class MemberDuties {
     private final LeaderPreference preference;
     private final FutureVoters futureVoters;
     private final ApplyLag applyLag;
+    private final ReleaseAgreement agreement;
 
     private final long reportMillisMax;
 
@@ -103,6 +104,7 @@ public final class MemberDuties {
         this.futureVoters = new FutureVoters(memberStates, feed, clock, timing);
         this.changes = new PendingChanges(parts, members, futureVoters, timing);
         this.applyLag = new ApplyLag(timing);
+        this.agreement = new ReleaseAgreement(parts, members, memberStates, release, options.automaticReleaseMax());
         members.recover(recovered, restored);
     }
 
@@ -112,6 +114,10 @@ public final class MemberDuties {
 
     public PendingChanges changes() {
         return changes;
+    }
+
+    public ReleaseAgreement agreement() {
+        return agreement;
     }
 
     public RivalClusters rivals() {
@@ -211,6 +217,7 @@ public final class MemberDuties {
         if (leaderMonitor.isKnown() && !removed && memberStates.isPollDue(clock.iterationMillis())) {
             pollMemberStates(clock.iterationMillis());
         }
+        agreement.endIteration(isReady());
     }
 
     private long comparisonMillis() {
@@ -220,6 +227,8 @@ public final class MemberDuties {
     /** See {@link TickPort.Timed}. */
     public long dueMillis(Set<NodeId> runningVoters) {
         long pollMillis = leaderMonitor.isKnown() ? memberStates.dueMillis(runningVoters) : Long.MAX_VALUE;
+        pollMillis =
+                agreement.isRiseDue() ? Math.min(pollMillis, clock.iterationMillis() + reportMillisMax) : pollMillis;
         long statusMillis = reportsEndMillis > clock.iterationMillis() ? reportsEndMillis : Long.MAX_VALUE;
         return hasUrgentWork() ? 0 : Math.min(Math.min(pollMillis, statusMillis), comparisonMillis());
     }

@@ -14,11 +14,13 @@ import org.jspecify.annotations.Nullable;
  * @param silent the members with a state machine that have not reported their release
  * @param common the highest release that every member is taken to have
  * @param awaitsReports whether the node has only just begun to ask the silent members
+ * @param agreed the release in the log, which overrides the reports
  */
-public record MemberReleases(Map<NodeId, Integer> byNode, List<NodeId> silent, int common, boolean awaitsReports) {
+public record MemberReleases(
+        Map<NodeId, Integer> byNode, List<NodeId> silent, int common, boolean awaitsReports, AgreedRelease agreed) {
 
     /** The view of a node that does not know its members yet. */
-    public static final MemberReleases NONE = new MemberReleases(Map.of(), List.of(), 0, true);
+    public static final MemberReleases NONE = new MemberReleases(Map.of(), List.of(), 0, true, AgreedRelease.UNUSED);
 
     /** Returns whether a member has reported a higher release than this one. */
     public boolean hasLaterThan(int release) {
@@ -27,6 +29,23 @@ public record MemberReleases(Map<NodeId, Integer> byNode, List<NodeId> silent, i
 
     /** Returns why a command that needs this release must not enter the log now, or null. */
     public @Nullable Objection objectionTo(int required) {
+        if (admits(required)) {
+            return null;
+        }
+        if (required > 1 && !agreed.isCurrent()) {
+            return AgreedRelease.PENDING;
+        }
+        Objection reported = objectionOfReports(required);
+        return reported != null ? reported : agreed.objectionTo(required);
+    }
+
+    /** Returns whether a command that needs this release may enter the log now. Allocates nothing. */
+    public boolean admits(int required) {
+        return agreed.covers(required) || (required <= common && agreed.leavesToReports(required));
+    }
+
+    @Nullable
+    Objection objectionOfReports(int required) {
         if (required <= common) {
             return null;
         }

@@ -52,6 +52,7 @@ final class MemberStates {
     private final int ownRelease;
     private final Consumer<MemberReleases> listener;
     private MemberReleases releases;
+    private AgreedRelease agreed = AgreedRelease.UNUSED;
 
     /** The other members that run a state machine, or null while the members are unknown. */
     private @Nullable List<NodeId> fullMembers;
@@ -77,14 +78,21 @@ final class MemberStates {
         this.outbox = outbox;
         this.intervalMillis = timing.electionTimeoutMinMillis();
         this.listener = listener;
-        this.releases =
-                new MemberReleases(Map.of(self, ownRelease), List.of(), Objection.assumedRelease(ownRelease), true);
+        this.releases = new MemberReleases(
+                Map.of(self, ownRelease), List.of(), Objection.assumedRelease(ownRelease), true, agreed);
     }
 
     /** Records the other members that are no witnesses. */
     void setFullMembers(List<NodeId> members) {
         fullMembers = members;
         publishReleases();
+    }
+
+    void setAgreed(AgreedRelease latest) {
+        if (!latest.equals(agreed)) {
+            agreed = latest;
+            publishReleases();
+        }
     }
 
     /** @param others the other members. The reports of further nodes are answered, but not stored */
@@ -142,6 +150,10 @@ final class MemberStates {
         return ports.isReachable(node) && ports.frameVersion(node) < FrameCodec.versionOf(own.get(false));
     }
 
+    boolean hasCurrentReport(NodeId node) {
+        return reports.containsKey(node) && !hasOtherProcess(node);
+    }
+
     /** A member that was rolled back to an older library sends no report, so only its connection shows the restart. */
     private boolean hasOtherProcess(NodeId node) {
         Report report = reports.get(node);
@@ -165,7 +177,7 @@ final class MemberStates {
         boolean knowsAll = fullMembers != null && silent.isEmpty();
         awaitsReports &= !knowsAll;
         releases = new MemberReleases(
-                latest, silent, knowsAll ? lowest : Math.min(lowest, releases.common()), awaitsReports);
+                latest, silent, knowsAll ? lowest : Math.min(lowest, releases.common()), awaitsReports, agreed);
         listener.accept(releases);
     }
 

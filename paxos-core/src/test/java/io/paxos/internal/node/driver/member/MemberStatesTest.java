@@ -70,13 +70,15 @@ class MemberStatesTest {
         states.setFullMembers(OTHERS);
         states.onReport(new MemberStates.Report(N2, 1, new Message.MemberState(2, 0, true, false), 0), OTHERS);
         states.poll(OTHERS, node -> false, 0);
-        assertEquals(new MemberReleases(Map.of(SELF, 3, N2.node(), 2), List.of(), 2, false), states.releases());
+        assertEquals(
+                new MemberReleases(Map.of(SELF, 3, N2.node(), 2), List.of(), 2, false, AgreedRelease.UNUSED),
+                states.releases());
         assertEquals(List.of(), asked);
 
         connectedBoot = 2;
         states.poll(OTHERS, node -> false, 1_000);
 
-        assertEquals(new MemberReleases(Map.of(SELF, 3), OTHERS, 2, false), states.releases());
+        assertEquals(new MemberReleases(Map.of(SELF, 3), OTHERS, 2, false, AgreedRelease.UNUSED), states.releases());
         assertEquals(OTHERS, asked);
     }
 

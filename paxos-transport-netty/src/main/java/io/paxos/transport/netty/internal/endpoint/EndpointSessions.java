@@ -277,8 +277,15 @@ final class EndpointSessions {
             case TRANSACTION ->
                 node.connection().version() >= ClientCodec.VERSION_WITH_TRANSACTIONS
                         && command.payload().length <= node.gateway().commandBytesMax();
-            case NO_OP, MEMBERSHIP, TICK, FEATURE_LEVEL, MEMBERSHIP_COMPLETE, NODE_ADDRESS, RANGE_STEP, EXCHANGE ->
-                false;
+            case NO_OP,
+                    MEMBERSHIP,
+                    TICK,
+                    FEATURE_LEVEL,
+                    MEMBERSHIP_COMPLETE,
+                    NODE_ADDRESS,
+                    RANGE_STEP,
+                    EXCHANGE,
+                    AGREED_RELEASE -> false;
         };
     }
 

@@ -26,6 +26,8 @@ public final class HostFields {
         HostMetrics metrics = host.metrics();
         InfoWriter page = NodeFields.of(host.placementNode(), health, metrics.counts(), metrics.figures());
         writeGroups(page, LayoutReport.of(host));
+        NodeFields.writeReleases(
+                page, host.groups().stream().map(group -> group.node().status()).toList());
         return page;
     }
 

@@ -50,7 +50,28 @@ public final class NodeFields {
             writePaxos(page, null, health);
             return page;
         }
-        return of(node, health, node.counts(), node.metrics().figures());
+        InfoWriter page = of(node, health, node.counts(), node.metrics().figures());
+        writeReleases(page, List.of(node.status()));
+        return page;
+    }
+
+    /** Writes the lowest agreed release of these logs, and the lowest release that each member has reported. */
+    static void writeReleases(InfoWriter page, List<NodeStatus> logs) {
+        Map<String, Integer> byMember = new TreeMap<>();
+        for (NodeStatus log : logs) {
+            for (MemberStatus member : log.membership().members()) {
+                member.release()
+                        .ifPresent(release -> byMember.merge(member.node().toString(), release, Math::min));
+            }
+        }
+        page.section("Releases");
+        page.field(
+                "agreed_release",
+                logs.stream()
+                        .filter(log -> !log.incarnation().isWitness())
+                        .map(NodeStatus::agreedRelease)
+                        .min(Integer::compare));
+        page.parts("releases", byMember);
     }
 
     static InfoWriter of(PaxosNode node, ServerHealth health, NodeCounts counts, List<Metric> figures) {

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade;
+
+import io.paxos.NodeClosedException;
+import io.paxos.NodeFailedException;
+import io.paxos.PaxosException;
+import io.paxos.ReadLevel;
+import io.paxos.ReplicatedGroups;
+import io.paxos.ReplicatedLog;
+import io.paxos.internal.host.runtime.RelayThread;
+import io.paxos.internal.node.callback.CallbackDispatcher;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** Reads the agreed release with a query that the library answers itself. So it takes the path of every other read. */
+public final class ReleaseQuery {
+    /** Random bytes, which no application uses. The answer repeats them before the release. */
+    private static final byte[] QUERY = HexFormat.of().parseHex("f1505852c47e19a3b05d6e82d9f4371c");
+
+    private static final int GROUPS_AT_ONCE = 64;
+    private static final long PAUSE_MILLIS_MAX = 500;
+
+    private ReleaseQuery() {}
+
+    public static boolean matches(byte[] query) {
+        return query.length == QUERY.length && Arrays.equals(query, QUERY);
+    }
+
+    public static byte[] answerOf(int release) {
+        return ByteBuffer.allocate(QUERY.length + Integer.BYTES)
+                .put(QUERY)
+                .putInt(release)
+                .array();
+    }
+
+    public static CompletableFuture<Integer> ofLog(ReplicatedLog log) {
+        return log.query(ReadLevel.LINEARIZABLE, QUERY.clone()).thenApply(read -> releaseIn(read.value()));
+    }
+
+    /** A node of version 0.4.0 passes the query to its state machine. Its cluster has not agreed on a release. */
+    private static int releaseIn(byte[] answer) {
+        boolean isOfLibrary =
+                answer.length == QUERY.length + Integer.BYTES && matches(Arrays.copyOf(answer, QUERY.length));
+        return isOfLibrary ? ByteBuffer.wrap(answer).getInt(QUERY.length) : 1;
+    }
+
+    public static CompletableFuture<Integer> lowestOf(ReplicatedGroups groups) {
+        return groups.groupNumbers().thenCompose(numbers -> lowestOf(groups, numbers));
+    }
+
+    private static CompletableFuture<Integer> lowestOf(ReplicatedGroups groups, List<Integer> numbers) {
+        CompletableFuture<Integer> lowest =
+                CompletableFuture.completedFuture(numbers.isEmpty() ? 1 : Integer.MAX_VALUE);
+        for (int from = 0; from < numbers.size(); from += GROUPS_AT_ONCE) {
+            List<Integer> some = numbers.subList(from, Math.min(numbers.size(), from + GROUPS_AT_ONCE));
+            lowest = lowest.thenCompose(before -> some.stream()
+                    .map(group -> ofLog(groups.log(group)))
+                    .reduce(
+                            CompletableFuture.completedFuture(before),
+                            (one, other) -> one.thenCombine(other, Math::min)));
+        }
+        return lowest;
+    }
+
+    /** Reads until the release is reached. Reads fail while nodes restart, so it repeats failed ones too. */
+    public static boolean await(Supplier<CompletableFuture<Integer>> reader, int release, Duration timeout)
+            throws InterruptedException {
+        long deadlineMillis = RelayThread.nowMillis() + Timeouts.millisOf(timeout);
+        CallbackDispatcher.beforeBlocking();
+        for (long pauseMillis = 10; ; pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX)) {
+            try {
+                if (reader.get().get(deadlineMillis - RelayThread.nowMillis(), TimeUnit.MILLISECONDS) >= release) {
+                    return true;
+                }
+            } catch (ExecutionException | TimeoutException failed) {
+                if (failed.getCause() instanceof NodeClosedException
+                        || failed.getCause() instanceof NodeFailedException) {
+                    throw (PaxosException) failed.getCause();
+                }
+            }
+            long leftMillis = deadlineMillis - RelayThread.nowMillis();
+            if (leftMillis <= 0) {
+                return false;
+            }
+            Thread.sleep(Math.min(pauseMillis, leftMillis));
+        }
+    }
+}

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.member;
+
+import io.paxos.internal.base.admission.Objection;
+import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.message.FrameCodec;
+import io.paxos.model.NodeId;
+import java.util.List;
+import java.util.function.IntSupplier;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Raises the agreed release, by itself or when the operator confirms. Used only by the driver's thread.
+ *
+ * <p>Three rules keep a command from a replica that does not know it:
+ *
+ * <ol>
+ *   <li>The agreed release never falls.
+ *   <li>A node admits a command only after it has applied a rise to the command's release. So that rise precedes the
+ *       command in the log, and in every snapshot.
+ *   <li>A replica with an older release stops at the rise.
+ * </ol>
+ *
+ * <p>The reports of the members only protect the availability. Suppose C reports release 2, and is rolled back while A
+ * submits the rise. C then stops, and no state differs. A crash loses at most a rise that was not chosen, and no
+ * command depends on such a rise. Any member may submit it, because a second one has no effect.
+ */
+public final class ReleaseAgreement {
+    private final DriverParts parts;
+    private final KnownMembers members;
+    private final MemberStates states;
+    private final int own;
+    private final int automaticMax;
+
+    private IntSupplier applied = () -> 1;
+    private IntUnaryOperator ofHost = IntUnaryOperator.identity();
+
+    /** The release for which the messages of a lone log wait, or 0. */
+    private int awaitedByMessages;
+
+    ReleaseAgreement(DriverParts parts, KnownMembers members, MemberStates states, int own, int automaticMax) {
+        this.parts = parts;
+        this.members = members;
+        this.states = states;
+        this.own = own;
+        this.automaticMax = automaticMax;
+        if (own > 1) {
+            states.setAgreed(new AgreedRelease(1, automaticMax, false, List.of(), List.of()));
+        }
+    }
+
+    /**
+     * Call this before the first iteration.
+     *
+     * @param ofLog returns the agreed release of the applied log
+     * @param highestOfHost takes that release, and returns the highest one among the replicas of this process
+     */
+    public void connect(IntSupplier ofLog, IntUnaryOperator highestOfHost) {
+        applied = ofLog;
+        ofHost = highestOfHost;
+    }
+
+    /** Publishes the agreed release, and raises it if that is allowed and every member is prepared. */
+    void endIteration(boolean isReady) {
+        if (own <= 1) {
+            return;
+        }
+        int agreed = applied.getAsInt();
+        // Once one group has risen, this host cannot be rolled back. So the others follow, and so does a new group.
+        int highest = ofHost.applyAsInt(agreed);
+        int limit = highest > 1 ? Math.max(automaticMax, highest) : automaticMax;
+        int target = Math.min(limit, states.releases().common());
+        boolean isDue = target > agreed;
+        states.setAgreed(new AgreedRelease(
+                agreed, limit, parts.session.isOpen(), isDue ? absent() : List.of(), isDue ? outdated() : List.of()));
+        if (isDue && isReady && obstacleTo(target) == null) {
+            parts.session.submitRelease(target);
+        }
+        if (awaitedByMessages > 0 && states.releases().admits(awaitedByMessages)) {
+            awaitedByMessages = 0;
+            parts.session.submitTick(); // The applying thread offers the messages again after each slot.
+        }
+    }
+
+    /** Returns whether an automatic rise waits for a member. */
+    boolean isRiseDue() {
+        MemberReleases releases = states.releases();
+        return Math.min(releases.agreed().automaticMax(), releases.common())
+                > releases.agreed().number();
+    }
+
+    /**
+     * Raises the agreed release for the operator. Returns null if the log has that release, or will get it.
+     *
+     * @param isTrial whether to return only the objection
+     */
+    public @Nullable Objection confirm(int release, boolean isTrial) {
+        if (release <= applied.getAsInt() || parts.session.isRaisingTo(release)) {
+            return null;
+        }
+        Objection obstacle = parts.session.isOpen() ? obstacleTo(release) : AgreedRelease.PENDING;
+        if (obstacle == null && !isTrial) {
+            parts.session.submitRelease(release);
+        }
+        return obstacle;
+    }
+
+    /** Returns whether a lone log may deliver messages of this release to itself. */
+    public boolean admitsMessages(int required) {
+        boolean admits = states.releases().admits(required);
+        awaitedByMessages = admits ? 0 : required;
+        return admits;
+    }
+
+    /** A witness has no release, but its library must know the command too. */
+    private @Nullable Objection obstacleTo(int release) {
+        Objection obstacle = states.releases().objectionOfReports(release);
+        if (obstacle == null) {
+            obstacle = AgreedRelease.obstacleTo(release, absent(), outdated());
+        }
+        return obstacle != null || members.others().stream().allMatch(states::hasCurrentReport)
+                ? obstacle
+                : AgreedRelease.PENDING;
+    }
+
+    private List<NodeId> absent() {
+        return members.others().stream()
+                .filter(node -> !parts.ports.isReachable(node))
+                .toList();
+    }
+
+    private List<NodeId> outdated() {
+        return members.others().stream()
+                .filter(parts.ports::isReachable)
+                .filter(node -> parts.ports.frameVersion(node) < FrameCodec.RELEASE_VERSION)
+                .toList();
+    }
+}
