@@ -16,6 +16,7 @@ import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.internal.host.placement.PlannedHost;
 import io.paxos.internal.host.relay.RelaySettings;
 import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.journal.JournalOptions;
 import io.paxos.model.ClusterId;
@@ -174,6 +175,7 @@ final class HostSetup implements HostConfiguration.Nodes {
 
     private static NodeBuilder adjustedBuilder(ObjIntConsumer<NodeBuilder> adjustment, int group) {
         NodeBuilder replica = PaxosNode.builder().alpha(REPLICA_ALPHA).snapshotEveryBytes(REPLICA_SNAPSHOT_EVERY_BYTES);
+        replica.failurePolicy = FailurePolicy.WAIT_UNLESS_TEMPORARY;
         adjustment.accept(replica, group);
         boolean setsOwnPart = Stream.of(
                         replica.cluster,

@@ -7,6 +7,7 @@ import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.driver.member.PreferredLeaders;
 import io.paxos.internal.node.driver.state.SnapshotOptions;
+import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.model.ClusterId;
@@ -70,6 +71,7 @@ public final class NodeBuilder {
 
     List<NodeId> preferredLeaders = List.of();
     List<NodeId> localReaders = List.of();
+    FailurePolicy failurePolicy = FailurePolicy.STOP;
     Duration preferredLeaderWait = Duration.ofMillis(PreferredLeaders.NONE.waitMillis());
 
     @Nullable
@@ -495,6 +497,19 @@ public final class NodeBuilder {
      */
     public NodeBuilder witnessDropsLog(boolean drops) {
         this.witnessDropsLog = drops;
+        return this;
+    }
+
+    /**
+     * Sets what the node does when its state machine throws for a command. Set the same on all members, because a skip
+     * needs the answer of every voter. The default is {@code STOP}.
+     *
+     * <p>The replicas of a host wait by default. They stop instead, and the host restarts them, after an
+     * {@link OutOfMemoryError} or the first failure of a store.
+     */
+    public NodeBuilder onFailedCommand(FailedCommand.Policy policy) {
+        this.failurePolicy =
+                FailurePolicy.valueOf(Objects.requireNonNull(policy, "policy").name());
         return this;
     }
 

@@ -106,6 +106,7 @@ public final class NodeConfiguration {
                         timing, limits, applyBacklogBytesMax, journalBacklogBytesMax, diskTimeouts)
                 .with(snapshots(builder, limits))
                 .withAutomaticReleaseMax(builder.automaticReleaseMax)
+                .with(builder.failurePolicy)
                 .with(
                         leases,
                         retention(builder),

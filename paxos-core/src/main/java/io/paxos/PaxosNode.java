@@ -2,6 +2,7 @@
 package io.paxos;
 
 import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.node.CommandSkips;
 import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.facade.node.NodeBackup;
 import io.paxos.internal.facade.node.NodeMBean;
@@ -9,6 +10,7 @@ import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.facade.node.ReleaseConfirmation;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
+import io.paxos.model.Position;
 import io.paxos.transport.RestartHazard;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -392,6 +394,39 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     @Override
     public BackupReport backup(Path file) throws IOException, InterruptedException {
         return NodeBackup.write(local, file);
+    }
+
+    /**
+     * Returns the command at which this node waits, because its state machine has thrown. For a node that has stopped
+     * there, use {@link FailedCommand#readFrom}.
+     */
+    public Optional<FailedCommand> failedCommand() {
+        return Optional.ofNullable(local.runtime().failure()).map(view -> new FailedCommand(view.failure()));
+    }
+
+    /**
+     * Makes all members continue without the {@link #failedCommand}. Each rebuilds its state from before the command.
+     * The sender gets an {@link InvalidCommandException} with the exception's text, and readers of the log never see
+     * the command. Repeating the call is harmless.
+     *
+     * <p>Every voter must have failed at the command. The skip is refused if one has applied it, has not answered, or
+     * may have applied it before a restart. It is also refused for a part of a committed transaction.
+     *
+     * @return completes when the skip is decided, within {@link NodeBuilder#submitTimeout}. The future fails with an
+     *     {@link IllegalStateException} that names the reason for a refusal, or with an {@link UnknownOutcomeException}
+     * @throws IllegalArgumentException if the checksum is malformed
+     */
+    public CompletableFuture<@Nullable Void> skipCommand(Position position, String checksum) {
+        return CommandSkips.skip(local, position, checksum, false);
+    }
+
+    /**
+     * Like {@link #skipCommand}, but refused only if a voter is known to have applied the command, or runs without
+     * having failed. <b>This can remove an acknowledged command, or make a transaction {@code Broken}.</b> A member
+     * that has applied the command stops as diverged when it learns of the skip.
+     */
+    public CompletableFuture<@Nullable Void> forceSkipCommand(Position position, String checksum) {
+        return CommandSkips.skip(local, position, checksum, true);
     }
 
     /** Transfers leadership to the most suitable voter. See {@link #transferLeadership(NodeId)}. */

@@ -13,6 +13,7 @@ import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -90,6 +91,15 @@ interface FieldSink {
         for (MemberAddress each : addresses) {
             putMember(each.member()).putLong(each.boot()).putByte(each.address().length());
             each.address().chars().forEach(this::putByte);
+        }
+        return this;
+    }
+
+    default FieldSink putSkips(List<Skip> skips) {
+        putInt(skips.size());
+        for (Skip skip : skips) {
+            putLong(skip.position().slot()).putInt(skip.position().index()).putInt(skip.check());
+            putValue(Value.of(skip.reason().getBytes(StandardCharsets.UTF_8)));
         }
         return this;
     }

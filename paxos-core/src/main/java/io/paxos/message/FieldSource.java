@@ -13,6 +13,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipCodec;
 import io.paxos.model.NodeId;
+import io.paxos.model.Position;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import io.paxos.model.SnapshotId;
@@ -146,6 +147,16 @@ final class FieldSource {
 
     List<SlotRange> getRanges() {
         return getList("slot ranges", RANGE_BYTES, this::getRange);
+    }
+
+    List<Skip> getSkips() {
+        return getList(
+                "skips",
+                Long.BYTES + 2 * Integer.BYTES,
+                () -> new Skip(
+                        new Position(getLong(), getInt()),
+                        getInt(),
+                        StandardCharsets.UTF_8.decode(getValue().buffer()).toString()));
     }
 
     List<Command> getCommands() {

@@ -778,6 +778,20 @@ public sealed interface Message {
         }
     }
 
+    // ---- failed commands -------------------------------------------------------------------------------------
+
+    /**
+     * Lists decided skips that the sender has stored. A member gets a skipped command only after it has confirmed the
+     * skip, because its state machine may be able to apply that command. Needs frame version 6.
+     *
+     * @param wantsReply whether the receiver should store them, and then return them
+     */
+    record StoredSkips(List<Skip> skips, boolean wantsReply) implements Message {
+        public StoredSkips {
+            skips = List.copyOf(skips);
+        }
+    }
+
     // ---- witnesses -------------------------------------------------------------------------------------------
 
     /** How the log of a witness relates to its limit. */

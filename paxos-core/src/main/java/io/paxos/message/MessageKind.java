@@ -413,7 +413,13 @@ enum MessageKind {
             FrameCodec.HOST_VERSION,
             Message.WitnessState.class,
             (m, out) -> out.putLong(m.floor()).putByte(codeOf(m.level())).putNode(m.awaited()),
-            in -> new Message.WitnessState(in.getLong(), levelOf(in.getByte()), in.getNode()));
+            in -> new Message.WitnessState(in.getLong(), levelOf(in.getByte()), in.getNode())),
+    STORED_SKIPS(
+            160,
+            FrameCodec.RELEASE_VERSION,
+            Message.StoredSkips.class,
+            (m, out) -> out.putSkips(m.skips()).putBoolean(m.wantsReply()),
+            in -> new Message.StoredSkips(in.getSkips(), in.getBoolean()));
 
     private static final MessageKind[] ALL = values();
 

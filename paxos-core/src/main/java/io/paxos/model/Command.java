@@ -43,7 +43,10 @@ public final class Command {
         /** Carries messages, or steps of transactions, from one group to another. */
         EXCHANGE(12),
         /** Raises the agreed release of the state machine. */
-        AGREED_RELEASE(13);
+        AGREED_RELEASE(13),
+
+        /** Decides that all replicas leave out an earlier command, at which their state machines have thrown. */
+        SKIP(14);
 
         private static final Kind[] ALL = values();
 

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
 /** Why a group has declined a command. The command has no effect, and its session continues. */
 @Internal
 public enum Decline {
     LOCKED(1, "a transaction has locked one of the command's keys for too long; try again, and see transaction list"),
-    OUTBOX_FULL(2, "the group's outbox is full, because other groups do not take its messages; try again later");
+    OUTBOX_FULL(2, "the group's outbox is full, because other groups do not take its messages; try again later"),
+    SKIPPED(4, "the cluster has skipped the command, because the state machine threw");
 
     private final byte code;
     private final String description;
@@ -25,8 +29,25 @@ public enum Decline {
         return new byte[] {code};
     }
 
+    /** Returns the bytes of the session's result, with a text that {@link #describe(byte[])} adds. */
+    public byte[] encode(String detail) {
+        byte[] text = detail.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(1 + text.length).put(code).put(text).array();
+    }
+
     /** Reads the output of {@link #encode}. Any other bytes count as {@link #LOCKED}. */
     public static Decline decode(byte[] bytes) {
+        if (bytes.length > 0 && bytes[0] == SKIPPED.code) {
+            return SKIPPED;
+        }
         return bytes.length == 1 && bytes[0] == OUTBOX_FULL.code ? OUTBOX_FULL : LOCKED;
+    }
+
+    /** Returns the explanation of an encoded cause. */
+    public static String describe(byte[] bytes) {
+        Decline cause = decode(bytes);
+        return cause == SKIPPED
+                ? cause.description + " " + new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8)
+                : cause.description;
     }
 }

@@ -109,7 +109,8 @@ public record MembershipHistory(
                     RANGE_STEP,
                     TRANSACTION,
                     EXCHANGE,
-                    AGREED_RELEASE -> this;
+                    AGREED_RELEASE,
+                    SKIP -> this;
         };
     }
 

@@ -221,7 +221,12 @@ public final class SessionTable {
 
     /** Declines the command that was just accepted. Its sequence number is used up, and the session continues. */
     public SessionResult declined(Position position, Decline cause) {
-        var declined = new SessionResult(currentSession.last, Status.DECLINED, position, cause.encode());
+        return declined(position, cause.encode());
+    }
+
+    /** Like {@link #declined(Position, Decline)}, with the encoded cause. */
+    public SessionResult declined(Position position, byte[] cause) {
+        var declined = new SessionResult(currentSession.last, Status.DECLINED, position, cause);
         currentSession.declined = declined;
         cacheAndEvict(declined);
         return declined;

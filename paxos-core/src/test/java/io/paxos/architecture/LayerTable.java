@@ -71,18 +71,22 @@ final class LayerTable {
         row("node.event", "base model storage");
         row("node.client", "base model session");
         row("node.backup", "base model storage journal snapshot");
-        row("node.apply", "base model message session storage snapshot node.event node.time");
-        row("node.driver", "base model message session transport protocol node.apply node.client node.time");
+        row("node.failure", "base model message storage");
+        row("node.apply", "base model message session storage snapshot node.event node.failure node.time");
+        row(
+                "node.driver",
+                "base model message session transport protocol",
+                "node.apply node.client node.failure node.time");
         row(
                 "node.work",
                 "base model message session storage hostlog journal snapshot protocol",
-                "node.apply node.driver node.event node.time");
+                "node.apply node.driver node.event node.failure node.time");
         row("node.callback");
         rowForAllAbove("node.runtime");
 
         row("group.exchange", "base model message node.apply");
         row("group.sender", "base model session transaction node.client node.time group.exchange");
-        row("group", "base model message storage node.apply node.time node.work group.exchange");
+        row("group", "base model message storage node.apply node.failure node.time node.work group.exchange");
 
         row("host.placement", "base model");
         row("host.courier", "base model session node.client group.exchange host.placement");

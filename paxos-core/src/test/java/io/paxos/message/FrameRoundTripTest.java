@@ -14,6 +14,7 @@ import io.paxos.model.MemberAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import io.paxos.model.Position;
 import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
@@ -224,6 +225,17 @@ class FrameRoundTripTest {
                                 Arbitraries.of(Message.WitnessLevel.class),
                                 Arbitraries.integers().between(0, 99).map(NodeId::new))
                         .as(Message.WitnessState::new);
+            case STORED_SKIPS ->
+                Combinators.combine(
+                                Combinators.combine(
+                                                Arbitraries.longs().between(1, 1L << 40),
+                                                Arbitraries.integers().between(0, 99),
+                                                Arbitraries.strings().alpha().ofMaxLength(Skip.REASON_CHARS_MAX))
+                                        .as((slot, n, reason) -> new Skip(new Position(slot, n), n / 2, reason))
+                                        .list()
+                                        .ofMaxSize(3),
+                                Arbitraries.of(true, false))
+                        .as(Message.StoredSkips::new);
             case RECEIVING -> Arbitraries.just(new Message.Receiving());
             case ADDRESSES ->
                 Combinators.combine(addresses().list().ofMaxSize(5), Arbitraries.of(true, false))

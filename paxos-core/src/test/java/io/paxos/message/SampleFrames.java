@@ -12,6 +12,7 @@ import io.paxos.model.MemberAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import io.paxos.model.Position;
 import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
@@ -147,7 +148,8 @@ final class SampleFrames {
                 new Message.ClockReading(69, 70),
                 new Message.ReaderReport(new Ballot(71, N3), new Message.Tenure(72, 73), 74, true, 75),
                 new Message.ReaderGrant(new Ballot(76, N3), new Message.Tenure(77, 78), 79, 80, 81),
-                new Message.WitnessState(82, Message.WitnessLevel.FULL, new NodeId(83)));
+                new Message.WitnessState(82, Message.WitnessLevel.FULL, new NodeId(83)),
+                new Message.StoredSkips(List.of(new Skip(new Position(84, 85), 86, "Overflow: ü")), true));
     }
 
     static Frame frame(Message message) {

@@ -44,6 +44,7 @@ class WireFormatPageTest {
             Map.entry("count", 24),
             Map.entry("tenure", 16),
             Map.entry("claim", 41),
+            Map.entry("skip", 24),
             Map.entry("value", 8)));
 
     @Test

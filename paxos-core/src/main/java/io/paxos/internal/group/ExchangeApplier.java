@@ -13,6 +13,9 @@ import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.CurrentSlot;
 import io.paxos.internal.node.apply.EventOverflowException;
+import io.paxos.internal.node.failure.FailedCall;
+import io.paxos.message.Skip;
+import io.paxos.model.Decline;
 import io.paxos.model.GroupMessage;
 import io.paxos.model.GroupName;
 import io.paxos.model.HashSlots;
@@ -158,21 +161,27 @@ final class ExchangeApplier implements ExchangeMachine {
 
     @Override
     public @Nullable String check(List<byte[]> commands) {
+        int check = openSlot().nextCheck();
+        Skip skip = openSlot().takeSkip(carrier, check);
+        if (skip != null) {
+            return TransactionReply.shorten(Decline.SKIPPED.describe() + " " + skip.reason());
+        }
         return tape.<Optional<String>>answer(
-                        () -> callCheck(commands),
+                        () -> callCheck(check, commands),
                         (out, refusal) -> out.putOptional(refusal.orElse(null), out::putText),
                         in -> Optional.ofNullable(in.getOptional(in::getText)))
                 .orElse(null);
     }
 
-    private Optional<String> callCheck(List<byte[]> commands) {
+    private Optional<String> callCheck(int check, List<byte[]> commands) {
         try {
             Optional<String> refusal = application.check(commands, openSlot().agreedRelease());
             // The hash leaves out the replies, because a repeated one can hold the results of an earlier release.
             openSlot().addToHash(new byte[] {(byte) (refusal.isEmpty() ? 1 : 0)});
             return refusal.map(TransactionReply::shorten);
         } catch (Throwable thrown) {
-            throw new ApplyFailedException(carrier, thrown);
+            throw new ApplyFailedException(
+                    FailedCall.of(carrier, check, FailedCall.Kind.CHECK, commands, thrown), thrown);
         }
     }
 
@@ -181,6 +190,10 @@ final class ExchangeApplier implements ExchangeMachine {
         skipUpTo(entry);
         nextEntry++;
         Position position = openSlot().nextPosition();
+        if (openSlot().takeSkip(position, 0) != null) {
+            openSlot().onSkipped(position);
+            return new Execution(null, null, true);
+        }
         openSlot().onExecuted();
         Execution execution = tape.answer(
                 () -> call(position, command, resultBytesMax),
@@ -197,7 +210,8 @@ final class ExchangeApplier implements ExchangeMachine {
 
     private Execution call(Position position, byte[] command, int resultBytesMax) {
         try {
-            byte[] result = openSlot().apply(position, session, command);
+            FailedCall.Kind kind = resultBytesMax == NO_RESULT ? FailedCall.Kind.MESSAGE : FailedCall.Kind.PART;
+            byte[] result = openSlot().apply(position, session, command, kind);
             return new Execution(
                     result.length <= resultBytesMax ? result : null,
                     null,

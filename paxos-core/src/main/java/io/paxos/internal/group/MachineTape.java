@@ -32,6 +32,7 @@ final class MachineTape {
     void beginLive(boolean hasStore) {
         isRecording = hasStore;
         isReplaying = false;
+        sent.clear(); // A failed slot can leave some.
         answers = null;
     }
 
@@ -39,6 +40,7 @@ final class MachineTape {
     void beginReplay(byte[] stored) {
         isRecording = false;
         isReplaying = true;
+        sent.clear();
         answers = stored.length == 0 ? null : FieldBuffer.wrap(stored);
         FieldBuffer in = answers;
         if (in != null) {

@@ -58,6 +58,7 @@ enum MessageStyle {
     RECEIVING(Message.Receiving.class, "slow links", "#a39b8b"),
     ADDRESSES(Message.Addresses.class, "membership", "#8c7b9e"),
     WITNESS_STATE(Message.WitnessState.class, "membership", "#75688a"),
+    STORED_SKIPS(Message.StoredSkips.class, "membership", "#75688a"),
     CLOCK_READING(Message.ClockReading.class, "membership", "#a597b5"),
     MEMBER_STATE(Message.MemberState.class, "membership", "#a597b5");
 

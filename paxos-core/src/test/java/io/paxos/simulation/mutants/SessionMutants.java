@@ -53,7 +53,11 @@ final class SessionMutants {
                                 TABLE_TEST + "resultsAreKeptUntilAcknowledged",
                                 "the retry still reports correctly that the command took effect"),
                 Mutant.of("thrown-is-skipped", "C1", "a command is skipped if the state machine throws")
-                        .in("CurrentSlot", "throw new ApplyFailedException(position, thrown);", "return new byte[0];")
+                        .in(
+                                "CurrentSlot",
+                                "throw new ApplyFailedException(FailedCall.of(position, 0, kind,"
+                                        + " List.of(command), thrown), thrown);",
+                                "return new byte[0];")
                         .caughtBy(
                                 "LogApplierTest#stateMachineExceptionStopsApplyingAndKeepsTheAppliedSlot",
                                 "the supplied state machines do not throw"),

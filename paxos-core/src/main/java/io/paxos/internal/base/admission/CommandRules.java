@@ -65,7 +65,7 @@ public record CommandRules(Sender sender, Content content, AtFullWitness atFullW
             case SESSION_OPEN, SESSION_CLOSE -> SESSION;
             case EXCHANGE -> EXCHANGE;
             case NO_OP, TICK -> FILLER;
-            case NODE_ADDRESS, RANGE_STEP, AGREED_RELEASE -> OPERATION;
+            case NODE_ADDRESS, RANGE_STEP, AGREED_RELEASE, SKIP -> OPERATION;
             case MEMBERSHIP, MEMBERSHIP_COMPLETE, FEATURE_LEVEL -> MEMBERSHIP;
         };
     }

@@ -15,6 +15,7 @@ import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.base.jvm.Pass;
 import io.paxos.internal.facade.node.CheckedConfiguration;
+import io.paxos.internal.facade.node.InitialState;
 import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.facade.node.StartedLog;
@@ -330,7 +331,10 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
     private LocalNode startNode(HostPorts.ReplicaStart start, NodeBuilder settings, ReplicaParts parts) {
         CheckedConfiguration ofReplica = api().check(settings);
         Storage files = directory.replicas().directory(start.directory(), ofReplica.directWrites());
-        StartedLog started = NodeStarter.startReplica(ofReplica, files, parts, placementNode::diskFreeBytes, threads);
+        InitialState initial =
+                InitialState.from(() -> configuration.stateMachines().apply(start.group()), ofReplica.stateMachine());
+        StartedLog started =
+                NodeStarter.startReplica(ofReplica, files, parts, placementNode::diskFreeBytes, threads, initial);
         LocalNode node = new LocalNode(ofReplica, started, true);
         node.logReader.useOrigin(() -> relay.log(start.group()).reader().origin());
         node.gateway.admitTransactionsIf(

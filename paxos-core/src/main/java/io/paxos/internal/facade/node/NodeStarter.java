@@ -12,6 +12,7 @@ import io.paxos.internal.group.exchange.ExchangeLimits;
 import io.paxos.internal.host.HostPlatform;
 import io.paxos.internal.host.runtime.RelayThread;
 import io.paxos.internal.node.apply.NodeAddress;
+import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.node.runtime.NodeComponents;
 import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.internal.node.runtime.ThreadSource;
@@ -92,13 +93,15 @@ public final class NodeStarter {
             checkMembers(configuration, journal.recovered());
             claimMachine(configuration);
             var freeSpace = new FreeSpaceGauge(DirectoryProbes.freeBytes(measuredDirectory));
+            boolean mayRebuild = configuration.settings().options().failurePolicy() != FailurePolicy.STOP;
             StartedLog started = assemble(
                     configuration,
                     new FileStorage(configuration.directory()),
                     journal,
                     freeSpace,
                     environment,
-                    ThreadSource.OWN);
+                    ThreadSource.OWN,
+                    mayRebuild ? InitialState.of(configuration.stateMachine()) : InitialState.UNKNOWN);
             recordStoreVolume(configuration);
             return started;
         });
@@ -110,12 +113,13 @@ public final class NodeStarter {
             Storage storage,
             HostPlatform.ReplicaParts parts,
             FreeSpace freeSpace,
-            ThreadSource threads) {
+            ThreadSource threads,
+            InitialState initial) {
         Journal journal = openJournal(configuration, storage, parts.journal());
         return run(
                 configuration,
                 journal,
-                () -> assemble(configuration, storage, journal, freeSpace, parts.environment(), threads));
+                () -> assemble(configuration, storage, journal, freeSpace, parts.environment(), threads, initial));
     }
 
     private static StartedLog run(CheckedConfiguration configuration, Journal journal, Supplier<StartedLog> assembly) {
@@ -176,9 +180,11 @@ public final class NodeStarter {
             Journal journal,
             FreeSpace freeSpace,
             NodeEnvironment environment,
-            ThreadSource threads) {
+            ThreadSource threads,
+            InitialState initial) {
         try {
             var machine = StateMachineAdapter.of(configuration.stateMachine(), configuration.directory());
+            machine.use(initial);
             var rules = new GroupRules(machine, configuration.cluster(), ExchangeLimits.STANDARD);
             var runtime = new NodeRuntime(new NodeComponents(
                     configuration.settings(),

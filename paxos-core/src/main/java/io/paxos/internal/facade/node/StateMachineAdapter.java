@@ -18,7 +18,9 @@ import io.paxos.internal.node.apply.CapturedState;
 import io.paxos.internal.node.apply.EventOverflowException;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
+import java.io.ByteArrayInputStream;
 import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,6 +40,7 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
 
     private final StateMachine machine;
     private volatile TaskHealth tasks = new TaskHealth(() -> 0); // Until reportTo, no node reads it.
+    private InitialState initial = InitialState.UNKNOWN;
     private long digestFailures;
     private long eventOverflows;
 
@@ -54,6 +57,11 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
 
     StateMachineAdapter(StateMachine machine) {
         this.machine = machine;
+    }
+
+    /** Call it before the node starts. */
+    void use(InitialState state) {
+        initial = state;
     }
 
     /** Sets where the failures that the node survives are reported. */
@@ -190,6 +198,15 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
     @Override
     public void restore(DataInput in) throws IOException {
         machine.restore(in);
+    }
+
+    @Override
+    public boolean restoreInitial() throws IOException {
+        byte[] snapshot = initial.snapshot();
+        if (snapshot != null) {
+            restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
+        }
+        return snapshot != null;
     }
 
     @Override

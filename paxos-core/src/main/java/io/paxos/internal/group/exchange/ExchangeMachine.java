@@ -8,12 +8,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The state machine and the current slot, as one {@link ExchangeCommand} sees them. */
 public interface ExchangeMachine {
+
+    /** The limit for the result of a message, which no caller awaits. */
+    int NO_RESULT = -1;
     /**
      * The end of one command.
      *
      * @param result null if it was too large, or if there is an overflow
      * @param overflow null unless the library has ended the command, for example for oversized events
-     * @param isRefused whether the command has refused itself, although it had passed its check or needed none
+     * @param isRefused whether the command was skipped or has refused itself, although no check had refused it
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Execution(byte @Nullable [] result, @Nullable EventOverflow overflow, boolean isRefused) {

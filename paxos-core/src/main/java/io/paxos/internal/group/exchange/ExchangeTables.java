@@ -388,7 +388,8 @@ public final class ExchangeTables {
             }
             isRefused = !isServed
                     || (message.type() == Envelope.Type.COMMAND && machine.check(command) != null)
-                    || machine.apply(entry, message.command(), -1).isUndone();
+                    || machine.apply(entry, message.command(), ExchangeMachine.NO_RESULT)
+                            .isUndone();
         }
         if (isRefused) {
             int sender = delivery.route().isSender() ? 0 : delivery.sender().group();

@@ -174,7 +174,8 @@ final class Participant {
             if (execution.overflow() != null) {
                 failure = "a command has no result: " + execution.overflow().describe();
             } else if (execution.isRefused()) {
-                failure = "a command has passed its check, and then refused itself; it must not depend on the time";
+                failure = "a command has passed its check, and then refused itself or was skipped; it must not depend"
+                        + " on the time";
             }
             if (execution.result() != null) {
                 results.add(execution.result());

@@ -68,6 +68,11 @@ public interface Application {
         throw new UnsupportedOperationException("this application takes no snapshots");
     }
 
+    /** Returns to the state before the first command, after a failure. Returns false if that needs a restart. */
+    default boolean restoreInitial() throws IOException {
+        return false;
+    }
+
     /**
      * Builds a new state, and returns the action that makes it the current one. Returns empty if the application needs
      * {@link #restore}. Like {@link #validate}, it can run during other calls.

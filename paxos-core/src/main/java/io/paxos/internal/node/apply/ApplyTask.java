@@ -2,6 +2,7 @@
 package io.paxos.internal.node.apply;
 
 import io.paxos.internal.node.apply.store.StoreFlush;
+import io.paxos.message.Skip;
 import io.paxos.model.Founding;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
@@ -86,6 +87,29 @@ public sealed interface ApplyTask {
      * @param sequence the command's sequence number
      */
     record StatusLookup(long id, SessionId session, long boot, long sequence) implements ApplyTask {}
+
+    /** A step after a failure of the state machine. Unlike most tasks, it runs while there is no valid state. */
+    sealed interface Recovery extends ApplyTask {}
+
+    /**
+     * Stores decided skips.
+     *
+     * @param floor the last slot that is trimmed from the journal
+     */
+    record StoreSkips(List<Skip> skips, long floor) implements Recovery {}
+
+    /** Returns to the last snapshot or commit before the failed call, which is now skipped. */
+    record Rewind() implements Recovery {}
+
+    /**
+     * Applies slots again after a {@link Rewind}.
+     *
+     * @param reportedSlot the last slot that the driver knows as applied
+     */
+    record Repeat(List<Proposal> chosen, long reportedSlot) implements Recovery {}
+
+    /** Stops the node with the exception of its state machine, followed by this advice. */
+    record GiveUp(String advice) implements Recovery {}
 
     /**
      * Runs reads. All slots that they must see were queued before this task.

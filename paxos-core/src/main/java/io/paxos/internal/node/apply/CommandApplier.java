@@ -3,7 +3,10 @@ package io.paxos.internal.node.apply;
 
 import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoredSlot;
+import io.paxos.internal.node.failure.FailedCall;
+import io.paxos.message.Skip;
 import io.paxos.model.Command;
+import io.paxos.model.Decline;
 import io.paxos.model.Membership;
 import io.paxos.model.Position;
 import io.paxos.session.SessionResult;
@@ -71,9 +74,19 @@ final class CommandApplier {
         }
     }
 
+    /** Returns the index of the current command in its batch. */
+    int commandIndex() {
+        return commandIndex;
+    }
+
     private void applyCommand(Position position, Command command) {
         switch (command.kind()) {
             case NO_OP -> {}
+            case SKIP -> {
+                if (commandIndex == 0) {
+                    tables.confirmSkip(position.slot(), command);
+                }
+            }
             case TICK -> {
                 if (!command.session().isNone()) { // A read at a time has asked for this slot.
                     applySessionCommand(position, command);
@@ -110,12 +123,12 @@ final class CommandApplier {
         if (verdict == SessionTable.Verdict.APPLY) {
             AttachedSession owner = local != null && local.boot() == command.boot() ? local : null;
             SessionResult result = execute(position, command, owner);
-            if (owner != null && result != null) {
+            if (owner != null && result != null && !slot.isRebuilding()) {
                 attached.result(owner, result);
             }
             // A later boot means that another process runs on a copy of this directory and has replaced this one.
             superseded |= local == ownAttachment && command.boot() > ownAttachment.boot();
-        } else if (local != null && local.boot() == command.boot()) {
+        } else if (local != null && local.boot() == command.boot() && !slot.isRebuilding()) {
             SessionResult refused = resultOfSkipped(verdict, position, command);
             if (refused != null) {
                 attached.result(local, refused);
@@ -156,6 +169,11 @@ final class CommandApplier {
         if (admission != null) {
             return holdBack(position, admission, owner);
         }
+        Skip skip = slot.takeSkip(position, 0);
+        if (skip != null) {
+            slot.onSkipped(position);
+            return tables.sessions.declined(position, Decline.SKIPPED.encode(skip.reason()));
+        }
         slot.onExecuted();
         if (slot.isReplayed()) {
             byte[] result = StoredSlot.resultOf(command);
@@ -164,7 +182,7 @@ final class CommandApplier {
                     : applied(position, result);
         }
         try {
-            byte[] result = slot.apply(position, command.session(), command.payload());
+            byte[] result = slot.apply(position, command.session(), command.payload(), FailedCall.Kind.COMMAND);
             if (stored != null) {
                 stored.addResult(commandIndex, result);
             }
@@ -194,7 +212,7 @@ final class CommandApplier {
         }
         tables.sessions.postpone();
         hasPostponed = true;
-        if (owner != null) {
+        if (owner != null && !slot.isRebuilding()) {
             attached.onPostponed(owner, (Admission.Waits) admission);
         }
         return null;

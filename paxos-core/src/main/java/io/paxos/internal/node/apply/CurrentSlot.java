@@ -5,13 +5,18 @@ import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoredSlot;
 import io.paxos.internal.node.event.EventRecord;
+import io.paxos.internal.node.failure.FailedCall;
+import io.paxos.internal.node.failure.SkipTable;
+import io.paxos.message.Skip;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.Entry;
 import io.paxos.model.GroupMessage;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import io.paxos.session.SessionTable;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +27,7 @@ public final class CurrentSlot {
     private final Application application;
     private final LogRules rules;
     private final EventRecording events;
+    private final SkipTable skips;
 
     // A restore replaces these objects.
     private StateHashChain chain = new StateHashChain(0, true);
@@ -33,17 +39,20 @@ public final class CurrentSlot {
     private long agreedTimeMillis;
     private Instant commitTime = Instant.EPOCH;
     private byte @Nullable [] tape;
+    private List<Skip> unconfirmedSkips = List.of();
     private int nextIndex;
+    private int checks;
     private boolean hasEntries;
     private boolean wasRefused;
 
     /** The commands that the state machine has applied in this process. */
     private long appliedCommands;
 
-    CurrentSlot(Application application, LogRules rules, EventRecording events) {
+    CurrentSlot(Application application, LogRules rules, EventRecording events, SkipTable skips) {
         this.application = application;
         this.rules = rules;
         this.events = events;
+        this.skips = skips;
     }
 
     /** Sets the objects that the next slot changes. */
@@ -60,7 +69,9 @@ public final class CurrentSlot {
         agreedTimeMillis = timeMillis;
         commitTime = CommitTimes.toInstant(tables.commitMicros);
         tape = replayedTape;
+        unconfirmedSkips = tables.unconfirmedSkips;
         nextIndex = 0;
+        checks = 0;
         hasEntries = false;
     }
 
@@ -103,7 +114,32 @@ public final class CurrentSlot {
 
     /** Hides the entry from readers of the log. */
     public void onSkipped(Position position) {
-        logIndex.onSkipped(position, agreedTimeMillis);
+        if (!skips.isRebuilding()) {
+            logIndex.onSkipped(position, agreedTimeMillis);
+        }
+    }
+
+    /** Numbers the next call of the state machine's {@code check}. See {@link Skip#check}. */
+    public int nextCheck() {
+        return ++checks;
+    }
+
+    /** Precedes each call of {@code apply} and {@code check}, also in a replay. Returns the skip that replaces it. */
+    public @Nullable Skip takeSkip(Position position, int check) {
+        Skip skip = skips.reach(position, check);
+        if (skip != null) {
+            unconfirmedSkips.add(skip);
+            chain.addVerdict(SessionTable.Verdict.GAP);
+            if (stored != null && !isReplayed()) {
+                stored.addSkip(skip);
+            }
+        }
+        return skip;
+    }
+
+    /** Returns whether the replica has passed the current entry before, and has recorded its results then. */
+    boolean isRebuilding() {
+        return skips.isRebuilding();
     }
 
     /** Adds an outcome to the hash that the replicas compare. */
@@ -116,19 +152,17 @@ public final class CurrentSlot {
      *
      * @throws EventOverflowException if the library has ended the command without a result
      */
-    public byte[] apply(Position position, SessionId session, byte[] command) {
+    public byte[] apply(Position position, SessionId session, byte[] command, FailedCall.Kind kind) {
         EmittedEvents emitted = EmittedEvents.at(agreedRelease());
         byte[] result;
         try {
             result = application.apply(new Entry(position, agreedTimeMillis, session, command, emitted, commitTime));
+            Objects.requireNonNull(result, "apply() returned null");
         } catch (EventOverflowException ended) {
             endCommand(position, emitted);
             throw ended;
         } catch (Throwable thrown) {
-            throw new ApplyFailedException(position, thrown);
-        }
-        if (result == null) {
-            throw new IllegalStateException("position " + position + ": the state machine returned null");
+            throw new ApplyFailedException(FailedCall.of(position, 0, kind, List.of(command), thrown), thrown);
         }
         endCommand(position, emitted);
         chain.addResult(result);

@@ -83,6 +83,11 @@ final class DigestRecorder {
         }
     }
 
+    /** Drops the digests that the driver has received already. */
+    void dropUpTo(long slot) {
+        digests.removeIf(digest -> digest.slot() <= slot);
+    }
+
     /** Returns the digests since the last call. The list is never modified again, because another thread reads it. */
     List<StateDigest> take() {
         if (digests.isEmpty()) {

@@ -3,10 +3,13 @@ package io.paxos.internal.node.apply;
 
 import io.paxos.internal.node.event.EventLog;
 import io.paxos.internal.node.event.EventRecord;
+import io.paxos.internal.node.failure.SkipTable;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the events of applied commands to the {@link EventLog}, and counts them. Used by the applying thread. */
 final class EventRecording {
+
+    private final SkipTable skips;
 
     /** Null during the restore at startup, whose slots no reader can get. */
     private @Nullable EventLog log;
@@ -15,13 +18,17 @@ final class EventRecording {
     private long unreportedBytes;
     private boolean hasSeenEvents;
 
+    EventRecording(SkipTable skips) {
+        this.skips = skips;
+    }
+
     void startWith(EventLog opened) {
         log = opened;
     }
 
     void add(EventRecord record) {
         hasSeenEvents = true;
-        if (log != null) {
+        if (log != null && !skips.isRebuilding()) {
             slotBytes += log.append(record);
         }
     }

@@ -93,7 +93,7 @@ public final class InFlightGuard {
     private static boolean reachesApplication(Command.Kind kind) {
         return switch (kind) {
             case COMMAND, RANGE_STEP, TRANSACTION, EXCHANGE, AGREED_RELEASE -> true;
-            case NO_OP, TICK, SESSION_OPEN, SESSION_CLOSE -> false;
+            case NO_OP, TICK, SESSION_OPEN, SESSION_CLOSE, SKIP -> false;
             case MEMBERSHIP, FEATURE_LEVEL, MEMBERSHIP_COMPLETE, NODE_ADDRESS -> false;
         };
     }

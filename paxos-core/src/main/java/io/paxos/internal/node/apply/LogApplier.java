@@ -8,9 +8,12 @@ import io.paxos.internal.node.apply.store.StoreBase;
 import io.paxos.internal.node.apply.store.StoredHashes;
 import io.paxos.internal.node.apply.store.StoredSlot;
 import io.paxos.internal.node.event.EventLog;
+import io.paxos.internal.node.failure.SkipTable;
 import io.paxos.internal.node.time.CommitClock;
+import io.paxos.message.Skip;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
+import io.paxos.model.Command;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -42,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  * <p>With a store, each call of {@link #apply} ends with a commit. Slots that the store includes update only the
  * tables, with the results from {@link ResultBatches}.
  *
- * <p>Only one thread may use this object at a time. Any exception stops the node and leaves the failed slot unapplied.
- * Nothing may be applied afterwards.
+ * <p>Only one thread may use this object at a time. Any exception leaves the failed slot unapplied. Nothing may be
+ * applied afterwards, until {@link #abandonState} has been called and the state is replaced.
  */
 public final class LogApplier {
 
@@ -57,7 +60,8 @@ public final class LogApplier {
     private final int release;
     private final AttachedSession ownAttachment;
     private final AttachedSessions attached;
-    private final EventRecording events = new EventRecording();
+    private final SkipTable skips = new SkipTable();
+    private final EventRecording events = new EventRecording(skips);
     private final CurrentSlot openSlot;
     private final CommandApplier commands;
     private final DigestRecorder digests;
@@ -74,6 +78,7 @@ public final class LogApplier {
 
     private long applied;
     private long agreedTimeMillis;
+    private long previousCommitMicros;
 
     /** Set while the state changes. It stays set after an exception, so that nothing more is applied. */
     private boolean broken;
@@ -98,7 +103,7 @@ public final class LogApplier {
         this.release = application.release();
         this.ownAttachment = new AttachedSession(ownSession, ownBoot, null);
         this.attached = new AttachedSessions(ownAttachment);
-        this.openSlot = new CurrentSlot(application, rules, events);
+        this.openSlot = new CurrentSlot(application, rules, events, skips);
         this.commands = new CommandApplier(rules, openSlot, ownAttachment, attached, release);
         this.digests = new DigestRecorder(application, events, release, digestSlots, isWitness);
     }
@@ -198,6 +203,7 @@ public final class LogApplier {
         // proposes time 500 in slot 11 and crashes. C finds both votes and must propose them unchanged. Every replica
         // takes the same maximum, so the cluster's clock (agreed time) never decreases.
         agreedTimeMillis = Math.max(agreedTimeMillis, batch.agreedTimeMillis());
+        previousCommitMicros = tables.commitMicros;
         tables.commitMicros = CommitTimes.after(tables.commitMicros, proposal.value());
         if (!isInOldLog) {
             clock.observe(tables.commitMicros); // No result may leave this process before it has seen the time.
@@ -209,14 +215,20 @@ public final class LogApplier {
         } else {
             commands.applyAll(batch.commands());
         }
+        if (!skips.isRebuilding()) {
+            indexSlot(proposal, batch);
+        }
+        applied = slot;
+        digests.endSlot(proposal, batch.commands(), tape != null, stored);
+    }
+
+    private void indexSlot(Proposal proposal, Batch batch) {
         logIndex.addBytes(events.endSlot());
         boolean hasEntries = openSlot.hasEntries();
         if (hasEntries && batch.timestampMicros() < tables.commitMicros) {
-            logIndex.noteCommitTime(slot, agreedTimeMillis, tables.commitMicros);
+            logIndex.noteCommitTime(proposal.slot(), agreedTimeMillis, tables.commitMicros);
         }
         logIndex.endSlot(proposal, agreedTimeMillis, hasEntries && batch.agreedTimeMillis() < agreedTimeMillis);
-        applied = slot;
-        digests.endSlot(proposal, batch.commands(), tape != null, stored);
     }
 
     /** Adds a new range to the results of the last applied slot, if there is a store. See {@link LogRules#endSlot}. */
@@ -231,6 +243,54 @@ public final class LogApplier {
         if (stored != null) {
             stored.commit(digests.chain());
         }
+    }
+
+    // ---- failures -------------------------------------------------------------------------------------------
+
+    public SkipTable skips() {
+        return skips;
+    }
+
+    /** Returns the command at which {@link #apply} has thrown, from the slot at which it has. */
+    public Command failedCommandIn(Proposal failed) {
+        return Batch.decode(failed.value()).commands().get(commands.commandIndex());
+    }
+
+    /** Returns the commit time before the slot at which {@link #apply} has thrown. */
+    public long previousCommitMicros() {
+        return previousCommitMicros;
+    }
+
+    /** Returns whether all later slots were chosen after this process had started. */
+    public boolean hasPassedOwnStart() {
+        return ownBoot == 1 || tables.sessions.bootOf(ownSession) == ownBoot;
+    }
+
+    /**
+     * Gives up the state after a failure. The caller must replace it next.
+     *
+     * @param failed the call at which the rebuild ends; null if a snapshot of a later slot follows
+     */
+    public void abandonState(@Nullable Skip failed) {
+        skips.rebuildUpTo(failed);
+        if (failed == null) {
+            ownAttachment.takeResults(); // The snapshot's table has them.
+        }
+        applied = 0;
+        broken = false;
+    }
+
+    /** Returns to the tables before the first slot. Follows {@link Application#restoreInitial}. */
+    public void restoreInitialTables() throws IOException {
+        tables = ReplicatedTables.reset(rules);
+        agreedTimeMillis = 0;
+        continueAfter(0, 0);
+    }
+
+    /** Applies slots before the failed one again. The next report covers those after {@code reportedSlot}. */
+    public void repeat(List<Proposal> chosen, long reportedSlot) {
+        chosen.forEach(this::applySlot);
+        digests.dropUpTo(reportedSlot);
     }
 
     // ---- sessions -------------------------------------------------------------------------------------------
@@ -374,6 +434,7 @@ public final class LogApplier {
         tables = base.slot() == 0 ? ReplicatedTables.reset(rules) : decodeTables(base.tables(), true);
         agreedTimeMillis = base.agreedTimeMillis();
         stored = results;
+        results.passSkipsTo(skips);
         continueAfter(base.slot(), 0); // only snapshots of a state in memory need the chain
     }
 
@@ -392,18 +453,22 @@ public final class LogApplier {
     void replayUnreported(Value value, long slot, byte @Nullable [] tape) {
         applyBatch(new Proposal(slot, ANY_BALLOT, value), Batch.decode(value), tape);
         digests.take();
-        ownAttachment.takeResults();
-        ownAttachment.takeGap();
-        attached.notifyReceivers();
+        if (!skips.isRebuilding()) {
+            ownAttachment.takeResults();
+            ownAttachment.takeGap();
+            attached.notifyReceivers();
+        }
     }
 
     void continueAfter(long slot, long snapshotChain) {
         applied = slot;
         isInOldLog = false;
         digests.continueAfter(slot, snapshotChain);
-        logIndex = new LogIndexBuilder(LogIndex.startingAfter(slot, agreedTimeMillis));
         clock.observe(tables.commitMicros);
-        events.clear();
+        if (!skips.isRebuilding()) {
+            logIndex = new LogIndexBuilder(LogIndex.startingAfter(slot, agreedTimeMillis));
+            events.clear();
+        }
         attached.forgetPostponed();
         rules.onStateReplaced(this, stored == null ? null : stored.rangeAfter(slot));
         digests.continueHashesOf(stored, applied);
@@ -412,7 +477,9 @@ public final class LogApplier {
 
     /** Sends each receiver the state of its session, after the tables were replaced. */
     public void reportSessions() {
-        attached.reportAll(tables.sessions);
+        if (!skips.isRebuilding()) {
+            attached.reportAll(tables.sessions);
+        }
     }
 
     public InstallResult installResult(SnapshotId id, boolean skipped) {

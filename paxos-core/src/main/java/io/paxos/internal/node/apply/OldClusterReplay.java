@@ -53,6 +53,7 @@ public final class OldClusterReplay {
     /** Loads the base of the old cluster's store, and replays all its results. */
     public void replayStore(StoreBase base, ResultBatches results) throws IOException {
         log.beginOldCluster(base.tables(), base.agreedTimeMillis());
+        results.passSkipsTo(log.skips());
         for (long slot = base.slot() + 1; slot <= results.storeSlot(); slot++) {
             log.replayUnreported(withoutMembers(results.read(slot).results()), slot, results.lastTape());
         }
@@ -76,6 +77,7 @@ public final class OldClusterReplay {
         } catch (ApplyFailedException | MissingKeysException failed) {
             throw new IOException("the log of the old cluster cannot be applied: " + failed.getMessage(), failed);
         }
+        tables.unconfirmedSkips.clear(); // The backup can end before the decision.
         if (log.applied() != reader.id().slot() - 1) { // That slot is for the restore's own command to the rules.
             log.rules().leaveOldCluster();
         }

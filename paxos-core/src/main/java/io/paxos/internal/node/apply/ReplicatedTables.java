@@ -3,6 +3,9 @@ package io.paxos.internal.node.apply;
 
 import io.paxos.internal.base.admission.OldReleaseException;
 import io.paxos.internal.base.admission.ReleaseCodec;
+import io.paxos.internal.node.failure.MissedSkipException;
+import io.paxos.internal.node.failure.SkipCodec;
+import io.paxos.message.Skip;
 import io.paxos.model.Command;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
@@ -15,7 +18,9 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +46,9 @@ public final class ReplicatedTables {
     /** The release of the state machine that every member must have. It never falls. Any thread may read it. */
     volatile int agreedRelease = 1;
 
+    /** The calls that this state leaves out, although the slots that decide that are still to come. */
+    final List<Skip> unconfirmedSkips = new ArrayList<>(0);
+
     /** Creates the tables of an empty log. */
     ReplicatedTables() {
         this(new SessionTable(), new NodeProcesses());
@@ -63,12 +71,14 @@ public final class ReplicatedTables {
         rules.readSections(sections);
         long commitMicros = CommitTimeSection.read(sections);
         int agreedRelease = ReleaseCodec.readSection(sections);
+        List<Skip> unconfirmedSkips = SkipCodec.readSection(sections);
         byte[] rest =
                 sections.position() == 0 ? encoded : Arrays.copyOfRange(encoded, sections.position(), encoded.length);
         var in = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(rest)));
         ReplicatedTables tables = new ReplicatedTables(SessionTable.readFrom(in), NodeProcesses.readFrom(in));
         tables.commitMicros = commitMicros;
         tables.agreedRelease = agreedRelease;
+        tables.unconfirmedSkips.addAll(unconfirmedSkips);
         tables.members = withMembers ? MemberTableCodec.read(rest) : null;
         return tables;
     }
@@ -99,6 +109,7 @@ public final class ReplicatedTables {
             out.write(sections);
             CommitTimeSection.write(commitMicros, out);
             ReleaseCodec.writeSection(agreedRelease, out);
+            SkipCodec.writeSection(unconfirmedSkips, out);
             if (members != null) {
                 MemberTableCodec.write(members, out);
             }
@@ -135,6 +146,14 @@ public final class ReplicatedTables {
         int release = ReleaseCodec.releaseOf(command.payload());
         OldReleaseException.requireRelease(ownRelease, release);
         agreedRelease = Math.max(agreedRelease, release);
+    }
+
+    /** Applies a {@code SKIP} that is the first command of its slot. */
+    void confirmSkip(long slot, Command command) {
+        Skip decided = SkipCodec.decidedBy(command, slot);
+        if (decided != null && !unconfirmedSkips.removeIf(decided::isSameCall)) {
+            throw new MissedSkipException(decided);
+        }
     }
 
     /** Applies a command in which a node announces its addresses. */

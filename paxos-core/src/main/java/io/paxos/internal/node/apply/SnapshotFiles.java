@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import io.paxos.internal.node.failure.SkipCodec;
+import io.paxos.message.Skip;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Membership;
@@ -154,6 +156,7 @@ public final class SnapshotFiles {
                         + " use a DiskStateMachine");
             }
             if (meta.isRestored() && id.slot() > logApplier.applied()) {
+                findSkipsInOldLog(id, logApplier);
                 return new OldClusterReplay(logApplier, reader).restore();
             }
             InstallResult report =
@@ -161,6 +164,19 @@ public final class SnapshotFiles {
             long left = report.skipped() ? 0 : reader.readToEnd();
             requireFullyRead(id, left);
             return report;
+        }
+    }
+
+    /** Reads the log in the snapshot of a restored cluster in advance, because a skip follows its command. */
+    public void findSkipsInOldLog(SnapshotId id, LogApplier logApplier) throws IOException {
+        try (SnapshotReader reader = open(id, null)) {
+            var unusedBytes = reader.readToEnd();
+            reader.readLog(old -> {
+                Skip skip = SkipCodec.decidedIn(old);
+                if (skip != null) {
+                    logApplier.skips().add(skip);
+                }
+            });
         }
     }
 

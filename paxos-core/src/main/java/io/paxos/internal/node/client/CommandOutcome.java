@@ -18,8 +18,8 @@ public sealed interface CommandOutcome {
             return new Move(GroupRange.decode(result.result()), true).toRefusal();
         }
         if (result.status() == SessionResult.Status.DECLINED) {
-            return new Refused(
-                    Reason.OVERLOADED, Decline.decode(result.result()).describe());
+            boolean isSkipped = Decline.decode(result.result()) == Decline.SKIPPED;
+            return new Refused(isSkipped ? Reason.INVALID : Reason.OVERLOADED, Decline.describe(result.result()));
         }
         Position position = result.position();
         if (result.status() == SessionResult.Status.APPLIED) {

@@ -65,6 +65,10 @@ public final class ApplyFeed {
     private long backlogBytes;
     private boolean reading;
     private boolean suspended;
+
+    /** Whether a failure of the state machine is open. An installation can begin and end meanwhile. */
+    private boolean held;
+
     private long readAgainAtMillis = Long.MIN_VALUE;
 
     /**
@@ -98,7 +102,7 @@ public final class ApplyFeed {
             }
             knownChosen++;
             chosenBytes += proposal.value().length();
-            if (proposal.slot() == nextMissing() && !reading && !suspended && hasCapacityFor(proposal)) {
+            if (proposal.slot() == nextMissing() && !reading && !suspended && !held && hasCapacityFor(proposal)) {
                 offer(proposal, toApply);
                 forgetTail();
             } else if (readsAtEnd == READS_AT_END_MAX) {
@@ -183,6 +187,7 @@ public final class ApplyFeed {
     JournalRead nextRead(long id, long nowMillis) {
         if (reading
                 || suspended
+                || held
                 || next > knownChosen
                 || !waiting.isEmpty()
                 || backlogBytes > backlogBytesMax / 2
@@ -237,6 +242,26 @@ public final class ApplyFeed {
         waiting.clear();
         waitingBytes = 0;
         forgetTail();
+    }
+
+    /** Stops feeding until {@link #endHold}. Call it before the first slot. */
+    public void hold() {
+        held = true;
+    }
+
+    /** Holds the feed, and takes back the slots from the failed one on. The next report covers the earlier ones. */
+    void onFailed(long slot) {
+        held = true;
+        reading = false; // the caller discards the result of a read in progress
+        next = slot;
+        backlogBytes = 0;
+        waiting.clear();
+        waitingBytes = 0;
+        forgetTail();
+    }
+
+    public void endHold() {
+        held = false;
     }
 
     /** Resumes feeding after a snapshot was skipped because the applied state was at least as new. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.driver.read.LogReads;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.protocol.Notice;
@@ -25,6 +26,7 @@ final class ChosenValueDispatcher {
     private final SnapshotCoordinator snapshots;
     private final LogReads logReads;
     private final LostSlotProbe lostSlot;
+    private final FailureRecovery failures;
     private final FrameSender outbox;
     private final WorkerPorts ports;
     private final PauseAwareClock clock;
@@ -49,12 +51,14 @@ final class ChosenValueDispatcher {
             SnapshotCoordinator snapshots,
             LogReads logReads,
             LostSlotProbe lostSlot,
+            FailureRecovery failures,
             FrameSender outbox) {
         this.feed = feed;
         this.timeline = timeline;
         this.snapshots = snapshots;
         this.logReads = logReads;
         this.lostSlot = lostSlot;
+        this.failures = failures;
         this.outbox = outbox;
         this.ports = ports;
         this.clock = clock;
@@ -66,6 +70,7 @@ final class ChosenValueDispatcher {
     /** Delivers newly chosen slots, which must continue the previous ones. */
     void onChosen(List<Proposal> chosen) {
         apply(feed.onChosen(chosen));
+        failures.onChosen(chosen);
     }
 
     private void apply(List<Proposal> chosen) {
@@ -105,6 +110,11 @@ final class ChosenValueDispatcher {
     /** Reads the next page for a reader of the log, if one waits for the journal. */
     void readForReaders() {
         begin(logReads.nextRead(lastReadId + 1));
+    }
+
+    /** Reads the next page that the way past a failed command needs. */
+    void readForRecovery() {
+        begin(failures.nextRead(lastReadId + 1));
     }
 
     /** Reads a lost slot again, if a read error may have been temporary. */
@@ -156,8 +166,9 @@ final class ChosenValueDispatcher {
         }
         logReads.onPageRead(read, chosen);
         lostSlot.onPageRead(read, chosen);
+        failures.onPageRead(read, chosen);
         Notice.CatchUpRead request = catchUpReads.remove(read.id());
-        if (request != null) {
+        if (request != null && failures.skips().mayReceive(request.to(), chosen)) {
             long first = request.slots().first();
             outbox.send(
                     request.to(),

@@ -17,6 +17,7 @@ import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.command.OutcomeQueries;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
+import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.driver.member.ChangeOutcome;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.member.MembershipEdits;
@@ -31,6 +32,7 @@ import io.paxos.internal.node.driver.state.DivergenceDetector;
 import io.paxos.internal.node.driver.state.HashComparison;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.node.driver.state.SnapshotPorts;
+import io.paxos.internal.node.failure.ApplyFailure;
 import io.paxos.internal.node.time.NodeTime;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Notice;
@@ -91,6 +93,7 @@ public final class Driver {
     private final SnapshotCoordinator snapshots;
     private final ChosenValueDispatcher chosenDispatcher;
     private final MemberDuties duties;
+    private final FailureRecovery failures;
     private final MessageRouter messages;
     private final AppliedProgress progress;
     private final TickPort tickPort;
@@ -152,11 +155,13 @@ public final class Driver {
         divergenceDetector.onRestored(restored.slot());
         var lostSlot = new LostSlotProbe(
                 core::stepAndDrain, lowestLostSlot, clock, options.timing().heartbeatMillis());
-        this.chosenDispatcher = new ChosenValueDispatcher(
-                options, workers, clock, feed, timeline, snapshots, logReads, lostSlot, parts.outbox);
         this.duties =
                 new MemberDuties(parts, recovered, restored, release, options, snapshots, divergenceDetector, reads);
-        this.messages = new MessageRouter(parts, snapshots, divergenceDetector, duties, options.timing());
+        this.failures = new FailureRecovery(parts, duties, boot, options, snapshots::floor);
+        this.chosenDispatcher = new ChosenValueDispatcher(
+                options, workers, clock, feed, timeline, snapshots, logReads, lostSlot, failures, parts.outbox);
+        this.messages =
+                new MessageRouter(parts, snapshots, divergenceDetector, duties, failures.skips(), options.timing());
         this.progress = new AppliedProgress(parts, snapshots, log, load, duties, divergenceDetector);
         this.tickPort = new TickPort(
                 parts,
@@ -251,6 +256,7 @@ public final class Driver {
         outcomeQueries.expire(clock.iterationMillis());
         if (!core.isStopped()) {
             duties.endIteration(tickPort.isCrowded());
+            failures.endIteration();
         }
         parts.commandFeeder.endIteration();
         if (!core.isStopped()) {
@@ -290,6 +296,7 @@ public final class Driver {
         logReads.endIteration(duties.canCatchUp());
         chosenDispatcher.readForReaders();
         chosenDispatcher.readLostSlot();
+        chosenDispatcher.readForRecovery();
     }
 
     private void pollMark() {
@@ -321,6 +328,7 @@ public final class Driver {
 
     private boolean hasUrgentWork() {
         return divergedReason != null
+                || failures.isActive()
                 || !reads.isEmpty()
                 || feed.firstWaiting() != null
                 || !outcomeQueries.isEmpty()
@@ -441,6 +449,24 @@ public final class Driver {
     }
 
     /**
+     * Reports that the state machine has thrown, and that all slots from the failed one on were dropped.
+     *
+     * @param commitMicros the commit time before that slot
+     */
+    public void onApplyFailed(ApplyFailure failure, Throwable thrown, long commitMicros) {
+        feed.onFailed(failure.slot());
+        chosenDispatcher.onStateReplaced();
+        timeline.onRestored(commitMicros);
+        failures.onFailed(failure);
+        parts.ports.onApplyFailed(thrown);
+    }
+
+    /** Returns the receiver of the applying thread's steps after a failure, and of an operator's skip. */
+    public FailureRecovery failures() {
+        return failures;
+    }
+
+    /**
      * Delivers the result of a journal read.
      *
      * @param chosen the first requested slots, as far as they were available and fit the bound; may be empty
@@ -537,6 +563,8 @@ public final class Driver {
         tickPort.onRequest();
         if (parts.self.isWitness()) {
             read.reader().failed(ReadFailure.of(ReadFailure.Kind.CLOSED, NodeOutcomes.WITNESS.detail()));
+        } else if (failures.isActive()) {
+            read.reader().failed(FailureRecovery.READ_REFUSAL);
         } else if (timeline.tryAdmit(read)) {
             reads.add(read, clock.iterationMillis());
         }
@@ -553,6 +581,7 @@ public final class Driver {
         session.close();
         reads.close();
         duties.changes().close();
+        failures.close();
     }
 
     // ---- callbacks ------------------------------------------------------------------------------------------
@@ -568,6 +597,7 @@ public final class Driver {
         chosenDispatcher.onStateReplaced();
         timeline.onRestored(report.restored().commitMicros());
         progress.onSnapshotInstalled(report);
+        failures.onSnapshotInstalled(report.restored().slot());
     }
 
     // ---- status ---------------------------------------------------------------------------------------------

@@ -5,6 +5,7 @@ import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.node.driver.member.PreferredLeaders;
 import io.paxos.internal.node.driver.read.LogRetention;
 import io.paxos.internal.node.driver.state.SnapshotOptions;
+import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Timing;
@@ -25,6 +26,7 @@ import io.paxos.internal.protocol.Timing;
  * @param preferredLeaders the nodes that should lead
  * @param retention the log to keep for readers
  * @param automaticReleaseMax up to which release the agreed release rises by itself, or 0
+ * @param failurePolicy what happens when the state machine throws
  */
 public record DriverOptions(
         Timing timing,
@@ -38,7 +40,8 @@ public record DriverOptions(
         LeaseTerms leases,
         PreferredLeaders preferredLeaders,
         LogRetention retention,
-        int automaticReleaseMax) {
+        int automaticReleaseMax,
+        FailurePolicy failurePolicy) {
 
     public DriverOptions {
         AllowedRange.require("retryMillis", retryMillis, 1, 3_600_000);
@@ -79,7 +82,8 @@ public record DriverOptions(
                 LeaseTerms.OFF,
                 PreferredLeaders.NONE,
                 LogRetention.DEFAULT,
-                0);
+                0,
+                FailurePolicy.STOP);
     }
 
     /** Returns a copy with other snapshot options. */
@@ -96,7 +100,8 @@ public record DriverOptions(
                 leases,
                 preferredLeaders,
                 retention,
-                automaticReleaseMax);
+                automaticReleaseMax,
+                failurePolicy);
     }
 
     public DriverOptions withAutomaticReleaseMax(int release) {
@@ -112,7 +117,8 @@ public record DriverOptions(
                 leases,
                 preferredLeaders,
                 retention,
-                release);
+                release,
+                failurePolicy);
     }
 
     /** Returns a copy with other lease durations, another retention and other preferred leaders. */
@@ -129,6 +135,24 @@ public record DriverOptions(
                 otherLeases,
                 otherLeaders,
                 otherRetention,
-                automaticReleaseMax);
+                automaticReleaseMax,
+                failurePolicy);
+    }
+
+    public DriverOptions with(FailurePolicy other) {
+        return new DriverOptions(
+                timing,
+                limits,
+                retryMillis,
+                retryMillisMax,
+                applyBacklogBytesMax,
+                journalBacklogBytesMax,
+                disk,
+                snapshots,
+                leases,
+                preferredLeaders,
+                retention,
+                automaticReleaseMax,
+                other);
     }
 }

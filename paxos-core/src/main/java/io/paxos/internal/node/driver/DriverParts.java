@@ -34,7 +34,7 @@ public final class DriverParts {
     public final ApplyFeed feed;
     final BriefIterations brief;
     public final NodeSession session;
-    final CommandFeeder commandFeeder;
+    public final CommandFeeder commandFeeder;
 
     DriverParts(
             Replica replica,

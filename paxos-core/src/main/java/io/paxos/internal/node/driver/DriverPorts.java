@@ -5,6 +5,7 @@ import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
+import io.paxos.message.Skip;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
@@ -80,6 +81,12 @@ public interface DriverPorts {
      * while the same difference lasts.
      */
     void onDiverged(Divergence divergence);
+
+    /** Reports that the state machine has thrown, and that this member waits without a state. */
+    default void onApplyFailed(Throwable thrown) {}
+
+    /** Reports that this member has stored a skip. */
+    default void onSkipped(Skip skip) {}
 
     /**
      * Stops the node because continuing would be unsafe. The driver no longer steps the core.

@@ -125,8 +125,8 @@ public final class EffectExecutor {
     }
 
     /** Refuses commands as the core would, without passing them to it. */
-    public void refuseAsOverloaded(List<Command> commands) {
-        Notice.CommandsRefused.ofAll(commands, RefusalReason.OVERLOADED).forEach(owner()::onNotice);
+    public void refuse(List<Command> commands, RefusalReason reason) {
+        Notice.CommandsRefused.ofAll(commands, reason).forEach(owner()::onNotice);
     }
 
     /** Steps the core and executes its effects, except for the notices, which it returns. */

@@ -83,7 +83,7 @@ public final class LeaderMonitor {
     }
 
     /** Whether a leader is known and takes commands. This node takes none while it transfers leadership. */
-    boolean takesCommands() {
+    public boolean takesCommands() {
         return known && (!electedHere || leadsHere);
     }
 

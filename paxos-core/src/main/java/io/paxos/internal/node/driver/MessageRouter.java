@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.node.driver.failure.SkipExchange;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.state.DivergenceDetector;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
@@ -22,6 +23,7 @@ final class MessageRouter {
     private final SnapshotCoordinator snapshots;
     private final DivergenceDetector divergenceDetector;
     private final MemberDuties duties;
+    private final SkipExchange skips;
     private final BacklogMonitor backlogs;
 
     MessageRouter(
@@ -29,11 +31,13 @@ final class MessageRouter {
             SnapshotCoordinator snapshots,
             DivergenceDetector divergenceDetector,
             MemberDuties duties,
+            SkipExchange skips,
             Timing timing) {
         this.parts = parts;
         this.snapshots = snapshots;
         this.divergenceDetector = divergenceDetector;
         this.duties = duties;
+        this.skips = skips;
         this.backlogs =
                 new BacklogMonitor(parts.ports, parts.outbox, parts.clock, timing, this::onBacklog, this::onCongestion);
     }
@@ -53,6 +57,7 @@ final class MessageRouter {
             if (frame.boot() > knownBoot) {
                 divergenceDetector.onPeerStarted(frame.sender());
                 duties.onPeerStarted(frame.sender().node());
+                skips.onPeerStarted(frame.sender().node());
                 if (knownBoot > 0) {
                     parts.core.step(new Event.PeerStarted(frame.sender()));
                 }
@@ -77,6 +82,8 @@ final class MessageRouter {
             snapshots.onPiece(from.node(), piece);
         } else if (message instanceof StateHashes hashes) {
             divergenceDetector.onHashes(from, hashes);
+        } else if (message instanceof Message.StoredSkips stored) {
+            skips.onMessage(from.node(), stored);
         } else if (message instanceof Message.Forward forward) {
             parts.core.stepAndDrain(new Event.MessageArrived(from, parts.time.takeTime(forward)));
         } else if (message instanceof Message.ClockReading reading) {

@@ -58,6 +58,9 @@ public interface WorkerPorts {
     /** Runs the lookup after all earlier tasks of the applying thread, and then calls {@link Driver#completeLookup}. */
     void lookUp(ApplyTask.StatusLookup lookup);
 
+    /** Runs the step after all earlier tasks of the applying thread, and then calls {@link Driver#failures}. */
+    void recover(ApplyTask.Recovery step);
+
     /** Stores the holds durably, and then calls {@link RetainedLog#onHoldsStored}. */
     void storeHolds(SortedMap<HoldName, Long> holds);
 

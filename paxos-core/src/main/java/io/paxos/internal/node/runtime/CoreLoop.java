@@ -7,6 +7,7 @@ import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.DropReason;
 import io.paxos.internal.node.driver.JournalRead;
+import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.driver.member.WitnessLog;
 import io.paxos.internal.node.runtime.report.NodeInstruments;
 import io.paxos.internal.node.runtime.report.StatusPublisher;
@@ -225,5 +226,9 @@ final class CoreLoop implements SerialTask {
 
     WitnessLog witnessLog() {
         return driver.snapshots().witnessLog();
+    }
+
+    FailureRecovery failures() {
+        return core.driver().failures();
     }
 }

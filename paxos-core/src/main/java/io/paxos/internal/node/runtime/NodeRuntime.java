@@ -14,6 +14,8 @@ import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
+import io.paxos.internal.node.driver.failure.FailureRecovery;
+import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.driver.member.WitnessLog;
 import io.paxos.internal.node.driver.read.LogAnswer;
 import io.paxos.internal.node.event.EventLog;
@@ -105,6 +107,7 @@ public final class NodeRuntime {
     private final EventLog events;
     private final InFlightGuard inFlight;
     private final WitnessLog witnessLog;
+    private final FailureRecovery failures;
 
     /**
      * Assembles a node and restores the state machine from the newest snapshot. Starts no thread.
@@ -155,6 +158,8 @@ public final class NodeRuntime {
                 environment.limits().volumeUsage());
         CoreLoop loop = newCoreLoop(workers, volume, tickMillis);
         this.witnessLog = loop.witnessLog();
+        this.failures = loop.failures();
+        tasks().include(MonitoredTask.APPLY, failures::problems);
         this.publisher = loop.publisher();
         this.leaderTasks =
                 new LeaderTasks(node, stop, callbacks::run, instruments::uptimeNanos, Thread::start, tasks());
@@ -409,6 +414,11 @@ public final class NodeRuntime {
     /** See {@link WitnessLog#problems}. */
     public List<String> witnessProblems() {
         return witnessLog.problems();
+    }
+
+    /** Returns null unless the node waits at a failed command. */
+    public @Nullable FailureView failure() {
+        return failures.view();
     }
 
     /** Returns whether this node holds the lease of a local reader. */

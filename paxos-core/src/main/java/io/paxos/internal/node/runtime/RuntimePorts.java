@@ -11,6 +11,7 @@ import io.paxos.internal.node.runtime.request.ClientSessions;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
+import io.paxos.message.Skip;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
@@ -158,6 +159,16 @@ final class RuntimePorts implements DriverPorts {
     @Override
     public void onDiverged(Divergence divergence) {
         reporter.onDivergence(divergence);
+    }
+
+    @Override
+    public void onApplyFailed(Throwable thrown) {
+        reporter.onApplyFailed(thrown);
+    }
+
+    @Override
+    public void onSkipped(Skip skip) {
+        reporter.onSkipped(skip);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.store.StoreFailedException;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
+import io.paxos.internal.node.failure.MissedSkipException;
 import io.paxos.internal.protocol.InvariantViolation;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -80,6 +81,7 @@ public final class StopSignal {
         try {
             boolean isUnsafe = cause instanceof InvariantViolation
                     || cause instanceof OldReleaseException
+                    || cause instanceof MissedSkipException
                     || (cause instanceof StoreFailedException store && store.isDivergence());
             Kind kind = isUnsafe ? Kind.UNSAFE : Kind.FAILED;
             failure = cause instanceof ApplyFailedException thrown

@@ -120,6 +120,11 @@ final class IterationOutput implements WorkerPorts, SnapshotPorts {
     }
 
     @Override
+    public void recover(ApplyTask.Recovery step) {
+        addAfterSlots(step);
+    }
+
+    @Override
     public void storeHolds(SortedMap<HoldName, Long> holds) {
         fileTasks.add(queues -> queues.queueHolds(holds));
     }

@@ -14,6 +14,7 @@ import io.paxos.internal.node.apply.SnapshotFiles;
 import io.paxos.internal.node.apply.StartupState;
 import io.paxos.internal.node.driver.read.LogRetention;
 import io.paxos.internal.node.driver.state.StateKind;
+import io.paxos.internal.node.failure.RestartNeededException;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.MembershipHistory;
@@ -82,6 +83,24 @@ final class MemoryKeeper implements StateKeeper {
     @Override
     public InstallResult install(SnapshotId id, LogApplier logApplier) throws IOException {
         return snapshots.restore(id, null, logApplier);
+    }
+
+    @Override
+    public void rewind(long failedSlot, LogApplier logApplier) throws IOException {
+        SnapshotId newest = SnapshotId.NONE;
+        for (SnapshotId kept : snapshots.store().kept()) {
+            newest = kept.slot() < failedSlot ? kept : newest;
+        }
+        // The first snapshot of a restored cluster can consist of its old log alone.
+        if (newest.isNone() || snapshots.store().metaOf(newest).stateSlot() == 0) {
+            if (!application.restoreInitial()) {
+                throw new RestartNeededException(failedSlot);
+            }
+            logApplier.restoreInitialTables();
+        }
+        if (!newest.isNone()) {
+            var unused = snapshots.restore(newest, null, logApplier);
+        }
     }
 
     @Override

@@ -60,6 +60,8 @@ public final class NodeCore {
                 ports,
                 output,
                 seeds.driver());
+        applier.failures().use(options.failurePolicy());
+        driver.failures().restore(applier.failures().file());
         driver.snapshots().resumeFrom(workers.partialSnapshot());
         driver.snapshots()
                 .restoreCoveredSlot(workers.snapshots().files().store().floor());

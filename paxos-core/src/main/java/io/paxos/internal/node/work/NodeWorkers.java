@@ -69,6 +69,8 @@ public record NodeWorkers(
             keeper = new MemoryKeeper(logApplier.application(), files, retention, inbox, snapshotOwner);
         }
         keeper.files().snapshots().observeRestores(snapshotOwner::onRestoreProgress);
+        SnapshotTasks snapshots = new SnapshotTasks(keeper, inbox, snapshotOwner);
+        TaskApplier applier = new TaskApplier(logApplier, snapshots, inbox, clockMillis);
         StartupState startup;
         RestorePoint restored;
         try {
@@ -76,14 +78,14 @@ public record NodeWorkers(
             startupObserver.accept(startup);
             restored = keeper.restore(startup, recovered, logApplier);
             keeper.files().log().load(recovered, logApplier, snapshotOwner::onLogFileUnusable);
+            applier.failures().load();
         } catch (Throwable thrown) {
             keeper.abortStart();
             throw thrown;
         }
-        SnapshotTasks snapshots = new SnapshotTasks(keeper, inbox, snapshotOwner);
         return new NodeWorkers(
                 new JournalTasks(journal, snapshots.events(), inbox, clockMillis),
-                new TaskApplier(logApplier, snapshots, inbox, clockMillis),
+                applier,
                 snapshots,
                 recovered,
                 restored,

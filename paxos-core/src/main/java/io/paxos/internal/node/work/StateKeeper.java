@@ -60,6 +60,12 @@ interface StateKeeper {
     /** Replaces the state with a received snapshot. */
     InstallResult install(SnapshotId id, LogApplier logApplier) throws IOException;
 
+    /** Follows when the state machine has thrown, and the node continues. */
+    default void onApplyFailed() {}
+
+    /** Replaces an invalid state with the newest saved one before the slot. Throws if only a restart can do that. */
+    void rewind(long failedSlot, LogApplier logApplier) throws IOException;
+
     /** Returns the operator's name for {@link #install}. */
     String installName();
 

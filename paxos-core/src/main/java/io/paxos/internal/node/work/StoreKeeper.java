@@ -49,6 +49,9 @@ final class StoreKeeper implements StateKeeper {
     /** The flush that waits for the journal's mark. */
     private @Nullable StoreFlush postponed;
 
+    /** Whether the state machine has thrown since the capture. Reopening the store can then lose the flush's base. */
+    private volatile boolean isFlushCancelled;
+
     StoreKeeper(
             DiskApplication application,
             LogApplier logApplier,
@@ -116,6 +119,16 @@ final class StoreKeeper implements StateKeeper {
     }
 
     @Override
+    public void onApplyFailed() {
+        isFlushCancelled = true;
+    }
+
+    @Override
+    public void rewind(long failedSlot, LogApplier logApplier) throws IOException {
+        state.reopen();
+    }
+
+    @Override
     public String installName() {
         return "the installation of a store";
     }
@@ -137,6 +150,7 @@ final class StoreKeeper implements StateKeeper {
     }
 
     private void capture(ApplyTask.Flush request) {
+        isFlushCancelled = false;
         StoreFlush flush = state.capture(request);
         if (flush.base().slot() == 0) {
             reportFailure(request, null);
@@ -148,7 +162,9 @@ final class StoreKeeper implements StateKeeper {
     }
 
     private void commitBase(StoreFlush flush) {
-        if (state.commitBase(flush.base())) {
+        if (isFlushCancelled) {
+            reportCancelled(flush);
+        } else if (state.commitBase(flush.base())) {
             if (flush.request().copy() != Copy.NONE) {
                 state.shrinkForCopy();
             }
@@ -215,7 +231,13 @@ final class StoreKeeper implements StateKeeper {
 
     /** @throws StoreFailedException if the flush fails; the node must stop */
     private void flush(StoreFlush flush) {
-        state.flush(flush.base());
+        if (!isFlushCancelled) {
+            state.flush(flush.base());
+        }
+        if (isFlushCancelled) {
+            reportCancelled(flush);
+            return;
+        }
         owner.afterFlush();
         long slot = flush.base().slot();
         try {
@@ -271,6 +293,10 @@ final class StoreKeeper implements StateKeeper {
         } catch (IOException unlisted) {
             return; // the next expiry tries again
         }
+    }
+
+    private void reportCancelled(StoreFlush flush) {
+        reportFailure(flush.request(), new IOException("the state machine has thrown meanwhile"));
     }
 
     private void reportFailure(ApplyTask.Flush request, @Nullable Throwable failure) {

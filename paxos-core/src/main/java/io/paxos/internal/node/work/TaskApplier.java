@@ -2,6 +2,7 @@
 package io.paxos.internal.node.work;
 
 import io.paxos.internal.node.apply.AppliedReport;
+import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.CommandStatus;
 import io.paxos.internal.node.apply.InstallResult;
@@ -11,6 +12,7 @@ import io.paxos.internal.node.apply.ReadBatchResult;
 import io.paxos.internal.node.apply.store.DiskState;
 import io.paxos.internal.node.apply.store.StoreFailedException;
 import io.paxos.internal.node.driver.Driver;
+import io.paxos.internal.node.failure.MissedSkipException;
 import io.paxos.model.Command;
 import io.paxos.model.Founding;
 import io.paxos.model.Proposal;
@@ -64,6 +66,14 @@ public final class TaskApplier {
 
         default void afterCall() {}
 
+        /** Follows when a failed state has returned to an earlier slot. */
+        default void afterRewind() {}
+
+        /** Precedes slots that rebuild a failed state. {@link #afterCall} follows them. */
+        default void beforeRepeat(List<Proposal> slots) {
+            beforeSlots(slots);
+        }
+
         /** Runs a read that is safe to repeat, because it changes nothing until it has opened all its files. */
         default void readFiles(FileTask read) throws IOException {
             read.run();
@@ -79,6 +89,7 @@ public final class TaskApplier {
     private final LogApplier logApplier;
     private final SnapshotTasks snapshots;
     private final StateKeeper keeper;
+    private final FailureKeeper failures;
     private final ReportInbox inbox;
     private final LongSupplier clockMillis;
 
@@ -92,6 +103,7 @@ public final class TaskApplier {
         this.logApplier = logApplier;
         this.snapshots = snapshots;
         this.keeper = snapshots.keeper();
+        this.failures = new FailureKeeper(logApplier, keeper, inbox);
         this.inbox = inbox;
         this.clockMillis = clockMillis;
     }
@@ -104,6 +116,10 @@ public final class TaskApplier {
     /** Returns the state on disk, or null if the state is in memory. */
     public @Nullable DiskState diskState() {
         return keeper.diskState();
+    }
+
+    FailureKeeper failures() {
+        return failures;
     }
 
     /** Sets the cluster. Any thread may call this, before the first slot. */
@@ -144,13 +160,18 @@ public final class TaskApplier {
         apply(slots, owner);
     }
 
-    private void apply(List<Proposal> slots, Owner owner) {
+    private void apply(List<Proposal> slots, Owner owner) throws IOException {
         int from = 0;
-        while (from < slots.size() && !owner.isStopped()) {
+        while (from < slots.size() && !owner.isStopped() && !failures.hasFailed()) {
             int to = endOfReport(slots, from);
             List<Proposal> chunk = to - from == slots.size() ? slots : slots.subList(from, to);
             owner.beforeSlots(chunk);
-            AppliedReport report = applyOrMark(chunk);
+            failures.beforeSlot(chunk.get(chunk.size() - 1).slot());
+            AppliedReport report = applyOrFail(chunk);
+            if (report == null) {
+                owner.afterCall();
+                return;
+            }
             from += (int) (report.slot() - chunk.get(0).slot()) + 1;
             owner.afterSlots(report);
             keeper.onSlotsApplied();
@@ -172,6 +193,14 @@ public final class TaskApplier {
                 deliverAlone();
                 owner.afterCall();
             }
+            runDeferred(owner);
+        }
+    }
+
+    private void runDeferred(Owner owner) throws IOException {
+        List<ApplyTask> deferred = failures.afterSlots();
+        if (!deferred.isEmpty()) {
+            run(deferred, owner);
         }
     }
 
@@ -201,13 +230,22 @@ public final class TaskApplier {
         return Math.min(required, logApplier.release());
     }
 
-    private AppliedReport applyOrMark(List<Proposal> slots) {
+    /** Returns null if the state machine has thrown, and the node continues without a valid state. */
+    private @Nullable AppliedReport applyOrFail(List<Proposal> slots) throws IOException {
         try {
             if (slots.size() == 1) {
                 return logApplier.apply(slots); // The common case needs no clock.
             }
             long dueMillis = clockMillis.getAsLong() + MILLIS_PER_REPORT;
             return logApplier.applyUntil(slots, () -> clockMillis.getAsLong() >= dueMillis);
+        } catch (ApplyFailedException failed) {
+            failures.onThrown(
+                    failed, slots.get((int) (failed.slot() - slots.get(0).slot())));
+            return null;
+        } catch (MissedSkipException missed) {
+            snapshots.markAsDiverged();
+            failures.onMissed(missed.skip());
+            throw missed;
         } catch (StoreFailedException failed) {
             if (failed.isDivergence()) {
                 snapshots.markAsDiverged();
@@ -226,10 +264,17 @@ public final class TaskApplier {
     }
 
     private void runTask(ApplyTask task, Owner owner) throws IOException {
+        if (failures.take(task, owner)) {
+            return;
+        }
         if (task instanceof ApplyTask.Install install) {
             owner.beforeInstall(keeper.installName());
             owner.readFiles(() -> install(install, owner));
             owner.afterCall();
+            if (!owner.isStopped()) {
+                failures.beforeSlot(logApplier.applied());
+                runDeferred(owner);
+            }
         } else if (task instanceof ApplyTask.Reads reads) {
             owner.beforeCall("a query");
             ReadBatchResult report = reads.readAll(logApplier, clockMillis);

@@ -237,7 +237,9 @@ class LogApplierTest {
     @Test
     void aStateMachineThatReturnsNullHasABug() {
         LogApplier broken = Appliers.of(entry -> null, OWN, BOOT);
-        assertThrows(IllegalStateException.class, () -> broken.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2)))));
+        var thrown = assertThrows(
+                ApplyFailedException.class, () -> broken.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2)))));
+        assertEquals("apply() returned null", thrown.getCause().getMessage());
     }
 
     // ---- snapshots ------------------------------------------------------------------------------------------

@@ -161,6 +161,12 @@ public final class DiskState {
         applier.continueAt(loaded.readBase(), results);
     }
 
+    /** Discards the open transaction, and continues at the base. */
+    public void reopen() throws IOException {
+        store.reopen();
+        load();
+    }
+
     // ---- installing -----------------------------------------------------------------------------------------
 
     /**
@@ -210,6 +216,9 @@ public final class DiskState {
             isArchive = reader.meta().isArchive();
             founding = reader.meta().founding();
             baseSlot = 0; // cancels a copy, and protects the snapshot until the store holds its state
+            if (reader.meta().isRestored()) {
+                files.findSkipsInOldLog(id, applier);
+            }
             StoreImport completion = new StoreImport(store, application, applier, reader);
             try {
                 store.replace(isArchive ? reader.state() : null, StoreArchive.withReserve(id.bytes()), completion::run);

@@ -4,6 +4,9 @@ package io.paxos.internal.node.apply.store;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.node.apply.StateHashChain;
 import io.paxos.internal.node.event.EventRecord;
+import io.paxos.internal.node.failure.SkipCodec;
+import io.paxos.internal.node.failure.SkipTable;
+import io.paxos.message.Skip;
 import io.paxos.model.Batch;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Proposal;
@@ -47,6 +50,7 @@ public final class ResultBatches {
 
     private long nextToRead;
     private byte[] lastTape = NO_TAPE;
+    private SkipTable skips = new SkipTable();
 
     // The open transaction.
     private final List<StoredSlot> slots = new ArrayList<>();
@@ -101,6 +105,11 @@ public final class ResultBatches {
 
     // ---- replaying ------------------------------------------------------------------------------------------
 
+    /** Sets the table that gets the skips of each slot that is read. A copy of the store comes without their file. */
+    public void passSkipsTo(SkipTable table) {
+        skips = table;
+    }
+
     /** Returns the next slot to replay, which is at most {@link #storeSlot}. */
     public StoredSlot read(long slot) {
         return read(slot, events -> {});
@@ -125,6 +134,8 @@ public final class ResultBatches {
                     stored.readEvents(events);
                 } else if (stored.holdsTapeOf(slot)) {
                     lastTape = stored.results().bytes();
+                } else if (stored.holdsSkipOf(slot)) {
+                    SkipCodec.decode(stored.results().buffer()).forEach(skips::add);
                 } else if (stored.slot() > slot) {
                     throw new IOException("the result batches continue with slot " + stored.slot());
                 }
@@ -165,6 +176,11 @@ public final class ResultBatches {
     /** Records that a command in the current slot was refused for its keys. A replay has no command to check. */
     public void addRefusal(int index) {
         payloads.put(index, StoredSlot.payloadOfRefusal());
+    }
+
+    /** Records that the current slot leaves out a call. */
+    public void addSkip(Skip skip) {
+        slots.add(StoredSlot.ofSkip(skip));
     }
 
     /** Commits the range with the state. During a replay, reads see this state before the tables have its range. */

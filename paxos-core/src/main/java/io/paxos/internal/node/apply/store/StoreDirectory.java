@@ -86,6 +86,13 @@ final class StoreDirectory {
         }
     }
 
+    /** Discards the open transaction, and possibly the commits since the last flush. */
+    synchronized void reopen() throws IOException {
+        requireNoFailedFlush();
+        close();
+        openCurrent();
+    }
+
     private void open(String directory) throws IOException {
         application.open(directory);
         isOpen = true;

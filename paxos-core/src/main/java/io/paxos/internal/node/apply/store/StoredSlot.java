@@ -3,6 +3,8 @@ package io.paxos.internal.node.apply.store;
 
 import io.paxos.internal.node.apply.LogRules;
 import io.paxos.internal.node.event.EventRecord;
+import io.paxos.internal.node.failure.SkipCodec;
+import io.paxos.message.Skip;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.Proposal;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If a slot has events, another record precedes it. That has the negated slot, which older releases skip, the
  * checksum 0, and {@link EventRecord}s instead of a batch. The tape of the {@link LogRules} precedes it in the same
- * way, with the checksum 1.
+ * way, with the checksum 1, and each skip of a call with the checksum 2.
  *
  * @param valueChecksum the checksum of the chosen value
  */
@@ -39,7 +41,9 @@ public record StoredSlot(long slot, int valueChecksum, Value results) {
     private static final byte RESULT = 1;
     private static final byte CAUSE = 2;
     private static final byte REFUSAL = 3;
+    private static final int EVENTS = 0;
     private static final int TAPE = 1;
+    private static final int SKIP = 2;
 
     /** @param payloads the output of {@link #payloadOf}, by the index of the command */
     static StoredSlot of(Proposal chosen, Batch batch, Map<Integer, byte[]> payloads) {
@@ -73,15 +77,23 @@ public record StoredSlot(long slot, int valueChecksum, Value results) {
         long length = records.stream().mapToLong(EventRecord::encodedLength).sum();
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(length));
         records.forEach(record -> record.encode(bytes));
-        return new StoredSlot(-slot, 0, Value.of(bytes.array()));
+        return new StoredSlot(-slot, EVENTS, Value.of(bytes.array()));
     }
 
     static StoredSlot ofTape(long slot, byte[] tape) {
         return new StoredSlot(-slot, TAPE, Value.of(tape));
     }
 
+    static StoredSlot ofSkip(Skip skip) {
+        return new StoredSlot(-skip.position().slot(), SKIP, Value.of(SkipCodec.encode(List.of(skip))));
+    }
+
+    boolean holdsSkipOf(long otherSlot) {
+        return slot == -otherSlot && valueChecksum == SKIP;
+    }
+
     boolean holdsEventsOf(long otherSlot) {
-        return slot == -otherSlot && valueChecksum != TAPE;
+        return slot == -otherSlot && valueChecksum == EVENTS;
     }
 
     boolean holdsTapeOf(long otherSlot) {

@@ -33,6 +33,7 @@ public final class CommandFeeder {
     private final ForwardedCommands forwarded;
     private final ForwardThrottle throttle;
     private NodeId leader = NodeId.NONE;
+    private boolean isPaused;
 
     /** Client commands that arrived in this iteration. */
     private final List<Command> clientCommands = new ArrayList<>();
@@ -91,7 +92,17 @@ public final class CommandFeeder {
         }
     }
 
+    /** While the state machine has failed, local commands wait, and clients are sent elsewhere. */
+    public void setPaused(boolean paused) {
+        isPaused = paused;
+    }
+
     public void endIteration() {
+        if (isPaused) {
+            core.refuse(clientCommands, RefusalReason.NO_LEADER);
+            clientCommands.clear();
+            return;
+        }
         feedOwnCommands();
         feedClientCommands();
     }
@@ -129,7 +140,7 @@ public final class CommandFeeder {
             if (throttle.admit(chunk, clock.iterationMillis())) {
                 core.stepAndDrain(new Event.CommandsSubmitted(chunk));
             } else {
-                core.refuseAsOverloaded(chunk);
+                core.refuse(chunk, RefusalReason.OVERLOADED);
             }
             from = to;
         }

@@ -22,7 +22,10 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -262,6 +265,22 @@ public final class MemberDuties {
                 fetchingMembers.poll(parts.replica.memberProgress(), learners, snapshots.floor(), nowMillis)) {
             parts.outbox.send(member, new Message.ProgressRequest(feed.knownChosen()));
         }
+    }
+
+    /** Asks all reachable members for their states now. */
+    public void askMembers() {
+        members.others().stream().filter(parts.ports::isReachable).forEach(memberStates::ask);
+    }
+
+    /** Returns the last applied slot of each member that has reported it recently. */
+    public Map<NodeId, Long> recentlyApplied() {
+        Map<NodeId, Long> applied = new TreeMap<>();
+        for (NodeId node : memberStates.recentSenders(clock.iterationMillis())) {
+            applied.put(
+                    node,
+                    Objects.requireNonNull(memberStates.reportOf(node)).state().applied());
+        }
+        return applied;
     }
 
     private Message.MemberState ownState(boolean wantsReply) {

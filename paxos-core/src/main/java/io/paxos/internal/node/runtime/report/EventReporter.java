@@ -11,6 +11,7 @@ import io.paxos.internal.node.work.SharedLimits;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.PlanMismatch;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.message.Skip;
 import io.paxos.model.Ballot;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
@@ -163,6 +164,18 @@ public final class EventReporter {
 
     public void onPreferredLeaderReady(NodeId successor) {
         LOG.info("{}: the preferred leader {} is healthy and caught up", node, successor);
+    }
+
+    public void onApplyFailed(Throwable thrown) {
+        LOG.error(
+                "{}: {}. The node keeps voting, but serves nothing. Its health shows what to do",
+                node,
+                thrown.getMessage(),
+                thrown.getCause());
+    }
+
+    public void onSkipped(Skip skip) {
+        LOG.warn("{}: the cluster has skipped the command at position {}: {}", node, skip.position(), skip.reason());
     }
 
     public void onDivergence(Divergence divergence) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.request;
 
+import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.member.ChangeOutcome;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.node.runtime.CoreInbox;
@@ -9,14 +10,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
- * Tracks the callers that wait for a membership change. The shutdown completes their futures, even if the
+ * Tracks the callers that wait for a membership change or a skip. The shutdown completes their futures, even if the
  * {@code CoreLoop} is stuck. Thread-safe.
  */
 public final class OpenChanges {
 
-    private final Set<CompletableFuture<Optional<ChangeOutcome>>> open = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> endings = ConcurrentHashMap.newKeySet();
     private final CoreInbox inbox;
     private final CallbackExecutor callbacks;
     private final StopSignal stop;
@@ -32,15 +35,25 @@ public final class OpenChanges {
      * first, the result is an empty {@code Optional}.
      */
     public CompletableFuture<Optional<ChangeOutcome>> request(MembershipEdits request, long timeoutMillis) {
-        CompletableFuture<Optional<ChangeOutcome>> future = new CompletableFuture<>();
-        open.add(future);
+        return request((driver, completion) -> driver.changeMembership(request, timeoutMillis, completion));
+    }
+
+    /** Like {@link #request(MembershipEdits, long)}, for any request that passes one outcome to its completion. */
+    public <T> CompletableFuture<Optional<T>> request(BiConsumer<Driver, Consumer<T>> request) {
+        CompletableFuture<Optional<T>> future = new CompletableFuture<>();
+        Runnable ending = () -> future.complete(Optional.empty());
+        endings.add(ending);
         if (stop.isRequested()) {
-            complete(future, Optional.empty());
+            endings.remove(ending);
+            ending.run();
             return future;
         }
-        inbox.put(driver -> driver.changeMembership(request, timeoutMillis, outcome -> {
+        inbox.put(driver -> request.accept(driver, outcome -> {
             if (!stop.isRequested()) {
-                callbacks.runAfterStatus(() -> complete(future, Optional.of(outcome)));
+                callbacks.runAfterStatus(() -> {
+                    endings.remove(ending);
+                    future.complete(Optional.of(outcome));
+                });
             }
         }));
         return future;
@@ -48,12 +61,6 @@ public final class OpenChanges {
 
     /** Completes all open requests, because the node stops. */
     public void end() {
-        open.forEach(future -> callbacks.run(() -> complete(future, Optional.empty())));
-    }
-
-    @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
-    private void complete(CompletableFuture<Optional<ChangeOutcome>> future, Optional<ChangeOutcome> outcome) {
-        open.remove(future);
-        future.complete(outcome);
+        endings.forEach(callbacks::run);
     }
 }

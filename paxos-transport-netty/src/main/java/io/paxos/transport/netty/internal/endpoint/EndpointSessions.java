@@ -285,7 +285,8 @@ final class EndpointSessions {
                     NODE_ADDRESS,
                     RANGE_STEP,
                     EXCHANGE,
-                    AGREED_RELEASE -> false;
+                    AGREED_RELEASE,
+                    SKIP -> false;
         };
     }
 

@@ -46,6 +46,7 @@ class FramePriorityTest {
                         Message.ReaderReport.class,
                         Message.ReaderGrant.class,
                         Message.WitnessState.class,
+                        Message.StoredSkips.class,
                         Message.FoundingOffer.class,
                         Message.FoundingAdopted.class,
                         Message.FoundingActivation.class,

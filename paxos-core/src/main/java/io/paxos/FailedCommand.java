@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.internal.node.failure.ApplyFailure;
+import io.paxos.internal.node.failure.FailedCall;
+import io.paxos.internal.node.failure.FailureFile;
+import io.paxos.journal.SegmentedJournal;
+import io.paxos.model.Position;
+import io.paxos.storage.FileStorage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A command at which the state machine has thrown. Decode {@link #commands} with your codec to see it, and pass its
+ * position and checksum to {@link PaxosNode#skipCommand}. See {@code docs/failed-commands.md}. Immutable.
+ */
+public final class FailedCommand {
+
+    /** What a node does when {@link StateMachine#apply} throws. See {@link NodeBuilder#onFailedCommand}. */
+    public enum Policy {
+        /** The node stops, and applies the command again after a restart. */
+        STOP,
+        /**
+         * The node keeps voting, but serves nothing until the command is skipped or the node restarts. It stops if a
+         * majority of the voters has applied the command, because the fault is then local.
+         */
+        WAIT,
+        /**
+         * Like {@link #WAIT}, and the node skips the command itself unless that needs force. It does so at most ten
+         * times in a minute, because each skip rebuilds the state.
+         */
+        SKIP
+    }
+
+    private final ApplyFailure failure;
+
+    FailedCommand(ApplyFailure failure) {
+        this.failure = failure;
+    }
+
+    /**
+     * Reads the last failure from the directory of a node or of a host's replica. The node may run or be stopped.
+     *
+     * @return empty if the state machine has not thrown, or the node has tried the command again since
+     * @throws IOException if the directory holds no log, or the record is damaged
+     */
+    public static Optional<FailedCommand> readFrom(Path directory) throws IOException {
+        var storage = new FileStorage(directory);
+        if (!SegmentedJournal.isFormatted(storage)) {
+            throw new IOException("directory " + directory + " holds no log of a node");
+        }
+        return Optional.ofNullable(FailureFile.readFrom(storage).failure()).map(FailedCommand::new);
+    }
+
+    public Position position() {
+        return failure.position();
+    }
+
+    /** Returns eight hexadecimal digits, which are equal on all members. They confirm which command a skip means. */
+    public String checksum() {
+        return failure.checksumText();
+    }
+
+    /**
+     * Returns a copy of the command's bytes. There are several commands only if
+     * {@link TransactionalStateMachine#check} has thrown for a part of a transaction.
+     */
+    public List<byte[]> commands() {
+        return failure.call().commands().stream().map(byte[]::clone).toList();
+    }
+
+    /** Returns the exception's class and message, with at most 200 characters. */
+    public String exception() {
+        return failure.skip().reason();
+    }
+
+    /** Returns whether the command belongs to a committed transaction. A skip then needs force, and breaks it. */
+    public boolean isPartOfTransaction() {
+        return failure.call().kind() == FailedCall.Kind.PART;
+    }
+
+    @Override
+    public String toString() {
+        return "position " + position() + ", checksum " + checksum() + ": " + exception();
+    }
+}

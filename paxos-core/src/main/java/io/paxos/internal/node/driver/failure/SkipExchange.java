@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.failure;
+
+import io.paxos.internal.node.apply.ApplyTask;
+import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.message.Message.StoredSkips;
+import io.paxos.message.Skip;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Passes the decided skips to the members that catch up. Suppose A and B skip slot 40 in slot 42, and their code is
+ * then corrected. A new member C would apply slot 40 before it reads slot 42. So C gets slot 40 only after it has
+ * stored the skip.
+ *
+ * <p>Used only by the driver's thread.
+ */
+public final class SkipExchange {
+
+    private static final int SKIPS_PER_MESSAGE_MAX = 32;
+
+    private final DriverParts parts;
+    private final LongSupplier floor;
+
+    /** What each member's current process has confirmed, of the skips that this node has. */
+    private final Map<NodeId, List<Skip>> confirmed = new TreeMap<>();
+
+    /** The last message of each member that waits until this node has stored its skips. */
+    private final Map<NodeId, List<Skip>> unanswered = new TreeMap<>();
+
+    private List<Skip> stored = List.of();
+
+    SkipExchange(DriverParts parts, LongSupplier floor) {
+        this.parts = parts;
+        this.floor = floor;
+    }
+
+    List<Skip> stored() {
+        return stored;
+    }
+
+    boolean isStored(Skip skip) {
+        return stored.stream().anyMatch(skip::isSameCall);
+    }
+
+    void store(List<Skip> skips) {
+        parts.workers.recover(new ApplyTask.StoreSkips(skips, floor.getAsLong()));
+    }
+
+    void onStored(List<Skip> all) {
+        stored = all;
+        confirmed.values().forEach(skips -> skips.retainAll(all));
+        unanswered.forEach((node, skips) -> {
+            List<Skip> durable = skips.stream().filter(this::isStored).toList();
+            parts.outbox.send(node, new StoredSkips(durable, false));
+        });
+        unanswered.clear();
+    }
+
+    /**
+     * A member that was down during a forced skip may have the command already, so it gets the latest skips at once.
+     */
+    public void onPeerStarted(NodeId node) {
+        if (!stored.isEmpty()) {
+            confirmed.remove(node);
+            announce(node, stored.subList(Math.max(0, stored.size() - SKIPS_PER_MESSAGE_MAX), stored.size()));
+        }
+    }
+
+    /** Returns whether the member may get the page. If not, sends it the skips that it lacks, and it asks again. */
+    public boolean mayReceive(NodeId node, List<Proposal> page) {
+        if (stored.isEmpty() || page.isEmpty()) {
+            return true;
+        }
+        long first = page.get(0).slot();
+        List<Skip> missing = stored.stream()
+                .filter(skip ->
+                        skip.position().slot() >= first && skip.position().slot() < first + page.size())
+                .filter(skip -> !confirmed.getOrDefault(node, List.of()).contains(skip))
+                .limit(SKIPS_PER_MESSAGE_MAX)
+                .toList();
+        if (!missing.isEmpty()) {
+            announce(node, missing);
+        }
+        return missing.isEmpty();
+    }
+
+    private void announce(NodeId node, List<Skip> skips) {
+        parts.outbox.send(node, new StoredSkips(skips, true));
+    }
+
+    public void onMessage(NodeId from, StoredSkips message) {
+        if (!message.wantsReply()) {
+            List<Skip> known = confirmed.computeIfAbsent(from, node -> new ArrayList<>());
+            message.skips().stream()
+                    .filter(skip -> stored.contains(skip) && !known.contains(skip))
+                    .forEach(known::add);
+        } else if (message.skips().stream().allMatch(this::isStored)) {
+            parts.outbox.send(from, new StoredSkips(message.skips(), false));
+        } else if (unanswered.put(from, message.skips()) == null) {
+            store(message.skips());
+        }
+    }
+}

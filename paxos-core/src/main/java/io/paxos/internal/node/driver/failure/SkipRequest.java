@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.failure;
+
+import io.paxos.model.Position;
+import java.util.function.Consumer;
+
+/**
+ * An operator's request to skip a failed command.
+ *
+ * @param checksum as the failure shows it
+ * @param force whether to accept the risks that {@link Incident#risks} names
+ * @param completion gets one outcome, and must return at once
+ */
+public record SkipRequest(
+        Position position, String checksum, boolean force, long timeoutMillis, Consumer<Outcome> completion) {
+
+    /** The end of a request. */
+    public enum Result {
+        SKIPPED,
+        /** The request has no effect, and never will. */
+        REFUSED,
+        UNKNOWN
+    }
+
+    /** The result with its reason, which is empty if the command is skipped. */
+    public record Outcome(Result result, String detail) {
+        public static final Outcome STOPPED = new Outcome(Result.UNKNOWN, "the node has stopped");
+    }
+
+    void complete(Result result, String detail) {
+        completion.accept(new Outcome(result, detail));
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.failure;
+
+import io.paxos.message.Skip;
+import io.paxos.model.Command;
+import io.paxos.model.Position;
+import java.util.Locale;
+
+/**
+ * The failure of a replica, as it stores it.
+ *
+ * @param checksum the checksum of the slot's value, by which an operator confirms the command
+ * @param origin the command of the log that is the failed entry or carries it, without its payload
+ * @param isNew whether it is certain that no earlier process of this member has applied the entry
+ * @param isReported whether the log may hold this member's promise not to try the call again
+ */
+public record ApplyFailure(FailedCall call, int checksum, Command origin, boolean isNew, boolean isReported) {
+
+    public Skip skip() {
+        return call.skip();
+    }
+
+    public Position position() {
+        return call.skip().position();
+    }
+
+    public long slot() {
+        return position().slot();
+    }
+
+    /** Returns the checksum as an operator reads and types it. */
+    public String checksumText() {
+        return String.format(Locale.ROOT, "%08x", checksum);
+    }
+
+    /** Returns whether the sender of the failed command has received its result, as this later command shows. */
+    public boolean isAcknowledgedBy(Command later) {
+        return !origin.session().isNone()
+                && later.session().equals(origin.session())
+                && later.boot() == origin.boot()
+                && later.acknowledgedBelow() > origin.sequence();
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.failure;
+
+import io.paxos.message.Skip;
+import io.paxos.model.Position;
+import java.util.List;
+
+/**
+ * A call in which the state machine has thrown.
+ *
+ * @param skip names the call
+ * @param commands the arguments; only a check can have several
+ * @param exceptionType the name of the exception's class. Unlike its text, it holds no data of the application
+ */
+public record FailedCall(Skip skip, Kind kind, List<byte[]> commands, String exceptionType) {
+
+    /** What the state machine was asked to do. The order is part of the format. */
+    public enum Kind {
+        COMMAND,
+        MESSAGE,
+        /** Apply a command of a transaction that is committed. */
+        PART,
+        /** Check a message, or a part of a transaction. */
+        CHECK
+    }
+
+    public FailedCall {
+        commands = List.copyOf(commands);
+    }
+
+    /** Describes the call that the position and the {@link Skip#check} name. */
+    public static FailedCall of(Position position, int check, Kind kind, List<byte[]> commands, Throwable thrown) {
+        String text = thrown.toString();
+        // The text can quote the command, and reaches logs and terminals. A cut can also split a surrogate pair.
+        String reason = text.substring(0, Math.min(text.length(), Skip.REASON_CHARS_MAX))
+                .replaceAll("[\\p{Cc}\\p{Cs}]", " ");
+        return new FailedCall(
+                new Skip(position, check, reason),
+                kind,
+                commands,
+                thrown.getClass().getName());
+    }
+}

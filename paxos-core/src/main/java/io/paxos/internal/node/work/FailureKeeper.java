@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.work;
+
+import io.paxos.internal.node.apply.ApplyFailedException;
+import io.paxos.internal.node.apply.ApplyTask;
+import io.paxos.internal.node.apply.LogApplier;
+import io.paxos.internal.node.apply.ReadBatchResult;
+import io.paxos.internal.node.driver.failure.FailureRecovery;
+import io.paxos.internal.node.failure.ApplyFailure;
+import io.paxos.internal.node.failure.FailedCall;
+import io.paxos.internal.node.failure.FailureFile;
+import io.paxos.internal.node.failure.FailurePolicy;
+import io.paxos.message.Skip;
+import io.paxos.model.Command;
+import io.paxos.model.Position;
+import io.paxos.model.Proposal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The applying thread's part of the way past a failed command. Stores the failure and the skips, keeps all tasks away
+ * from the invalid state, and rebuilds it. {@link FailureRecovery} decides when.
+ *
+ * <pre>
+ *   VALID ── the state machine throws ──▶ FAILED ── Rewind ──▶ REBUILDING ── the failed slot is applied ──▶ VALID
+ *   FAILED, REBUILDING ── a snapshot includes that slot ──▶ VALID
+ * </pre>
+ */
+final class FailureKeeper {
+
+    private enum Stage {
+        VALID,
+        FAILED,
+        REBUILDING
+    }
+
+    private final LogApplier log;
+    private final StateKeeper keeper;
+    private final ReportInbox inbox;
+
+    /** A step of a save, and the attachments of connected clients. */
+    private final List<ApplyTask> deferred = new ArrayList<>(0);
+
+    private FailurePolicy policy = FailurePolicy.STOP;
+    private Stage stage = Stage.VALID;
+
+    /** The failure in the file. It is deleted before this replica tries the slot again, because that may succeed. */
+    private @Nullable ApplyFailure stored;
+
+    /** The failure that has made the state invalid. */
+    private @Nullable ApplyFailedException thrown;
+
+    private @Nullable Position failedBeforeStart;
+
+    /** No earlier process has applied an entry from this position on. Null if that is unknown. */
+    private @Nullable Position firstNew;
+
+    FailureKeeper(LogApplier log, StateKeeper keeper, ReportInbox inbox) {
+        this.log = log;
+        this.keeper = keeper;
+        this.inbox = inbox;
+    }
+
+    /** Reads the file, after the restore at startup. */
+    void load() throws IOException {
+        FailureFile file = FailureFile.readFrom(keeper.files().directory());
+        file.skips().forEach(log.skips()::add);
+        stored = file.failure();
+        beforeSlot(log.stateSlot());
+        failedBeforeStart = stored == null ? null : stored.position();
+        firstNew = stored != null && stored.isNew() ? failedBeforeStart : null;
+    }
+
+    /** Call it before the first slot. */
+    void use(FailurePolicy configured) {
+        policy = configured;
+    }
+
+    FailureFile file() {
+        return new FailureFile(stored, log.skips().all());
+    }
+
+    /** Returns whether the driver's slots must be dropped. It sends them again after the rebuild. */
+    boolean hasFailed() {
+        return stage == Stage.FAILED;
+    }
+
+    // ---- slots ----------------------------------------------------------------------------------------------
+
+    /** Precedes the slots up to this one, or follows a snapshot of it. */
+    void beforeSlot(long slot) throws IOException {
+        if (stored != null && slot >= stored.slot()) {
+            store(null);
+        }
+    }
+
+    /** Follows slots or a snapshot. Returns the tasks that have waited for a valid state. */
+    List<ApplyTask> afterSlots() {
+        if (stage == Stage.VALID) {
+            return List.of();
+        }
+        stage = Stage.VALID;
+        thrown = null;
+        log.reportSessions();
+        List<ApplyTask> due = List.copyOf(deferred);
+        deferred.clear();
+        return due;
+    }
+
+    /** Stores the failure, and reports it. Throws if the node must stop instead. */
+    void onThrown(ApplyFailedException exception, Proposal slot) throws IOException {
+        FailedCall call = exception.call();
+        if (call == null || log.skips().isRebuilding()) { // In a rebuild, this process has passed the call before.
+            throw exception;
+        }
+        Position position = call.skip().position();
+        boolean isNew = log.hasPassedOwnStart() || (firstNew != null && position.compareTo(firstNew) >= 0);
+        boolean waits = policy != FailurePolicy.STOP && !mayBeTemporary(exception, position);
+        Command command = log.failedCommandIn(slot);
+        var origin = new Command(command.kind(), command.session(), command.boot(), command.sequence(), 0, new byte[0]);
+        var failure = new ApplyFailure(call, slot.value().checksum(), origin, isNew, waits);
+        try {
+            store(failure);
+        } catch (IOException unstored) { // The disk is the likely cause of both.
+            exception.addSuppressed(unstored);
+            throw exception;
+        }
+        if (!waits) {
+            throw exception.withAdvice(adviceAfterStop(failure));
+        }
+        firstNew = isNew ? position : firstNew;
+        keeper.onApplyFailed();
+        stage = Stage.FAILED;
+        thrown = exception;
+        long commitMicros = log.previousCommitMicros();
+        inbox.put(driver -> driver.onApplyFailed(failure, exception, commitMicros));
+    }
+
+    private boolean mayBeTemporary(ApplyFailedException exception, Position position) {
+        return policy == FailurePolicy.WAIT_UNLESS_TEMPORARY
+                && (exception.getCause() instanceof OutOfMemoryError
+                        || (keeper.diskState() != null && !position.equals(failedBeforeStart)));
+    }
+
+    private String adviceAfterStop(ApplyFailure failure) {
+        return policy == FailurePolicy.WAIT_UNLESS_TEMPORARY
+                ? "Keep the directory if other hosts fail there too"
+                : "If the other members stop there too, keep all directories. Start a corrected build, or restart all"
+                        + " members with onFailedCommand(WAIT) or --on-failed-command wait, and then run `command skip "
+                        + failure.position() + " " + failure.checksumText() + "`. See docs/failed-commands.md";
+    }
+
+    private void store(@Nullable ApplyFailure failure) throws IOException {
+        new FailureFile(failure, log.skips().all()).writeTo(keeper.files().directory());
+        stored = failure;
+    }
+
+    /** Stores the skip, so that the state that replaces the diverged one respects it. */
+    void onMissed(Skip skip) throws IOException {
+        log.skips().add(skip);
+        store(stored);
+    }
+
+    // ---- other tasks ----------------------------------------------------------------------------------------
+
+    /** Returns false if the caller must run the task. */
+    boolean take(ApplyTask task, TaskApplier.Owner calls) throws IOException {
+        if (task instanceof ApplyTask.Recovery step) {
+            run(step, calls);
+            return true;
+        }
+        if (task instanceof ApplyTask.Install install) {
+            return ignores(install);
+        }
+        if (stage == Stage.VALID) {
+            return false;
+        }
+        if (task instanceof ApplyTask.Detach detach) {
+            deferred.removeIf(each -> each instanceof ApplyTask.Attach attach
+                    && attach.receiver() == detach.receiver()
+                    && attach.session().equals(detach.session()));
+            return false;
+        }
+        if (task instanceof ApplyTask.Reads reads) {
+            reads.ready().forEach(each -> each.read().reader().failed(FailureRecovery.READ_REFUSAL));
+            inbox.put(driver -> driver.onReadsDone(new ReadBatchResult(reads.id(), List.of(), List.of())));
+        } else if (!(task instanceof ApplyTask.StatusLookup)) { // A lookup ends at its deadline.
+            deferred.add(task);
+        }
+        return true;
+    }
+
+    /** A snapshot ends a failure only if it includes the failed slot. */
+    private boolean ignores(ApplyTask.Install install) throws IOException {
+        if (thrown != null && install.id().slot() < thrown.slot()) {
+            if (install.prepared() != null) {
+                install.prepared().cancel();
+            }
+            var skipped = log.installResult(install.id(), true);
+            inbox.put(driver -> driver.snapshots().onInstallFinished(skipped));
+            return true;
+        }
+        if (thrown != null) {
+            log.abandonState(null);
+        }
+        return false;
+    }
+
+    private void run(ApplyTask.Recovery step, TaskApplier.Owner calls) throws IOException {
+        if (step instanceof ApplyTask.StoreSkips learned) {
+            log.skips().trim(learned.floor());
+            learned.skips().forEach(log.skips()::add);
+            store(stored);
+            List<Skip> all = log.skips().all();
+            inbox.put(driver -> driver.failures().onSkipsStored(all));
+            return;
+        }
+        ApplyFailedException failure = thrown;
+        if (failure == null) {
+            return; // A snapshot has replaced the state meanwhile.
+        }
+        if (step instanceof ApplyTask.GiveUp giveUp) {
+            throw failure.withAdvice(giveUp.advice());
+        } else if (step instanceof ApplyTask.Repeat repeat) {
+            calls.beforeRepeat(repeat.chosen());
+            log.repeat(repeat.chosen(), repeat.reportedSlot());
+        } else {
+            calls.beforeInstall(keeper.installName());
+            stage = Stage.REBUILDING;
+            log.abandonState(Objects.requireNonNull(failure.call()).skip());
+            keeper.rewind(failure.slot(), log);
+            calls.afterRewind();
+        }
+        calls.afterCall();
+        long slot = log.applied();
+        inbox.put(driver -> driver.failures().onRebuiltUpTo(slot));
+    }
+}

@@ -1,0 +1,307 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.CommandCounter.MEMORY;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.FailedCommand.Policy;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Entry;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.testing.TestCluster;
+import io.paxos.testing.TestHostCluster;
+import io.paxos.transaction.TransactionOutcome;
+import io.paxos.transport.InProcessNetwork;
+import io.paxos.typed.Codec;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The way past a command that throws, with real threads and files. The simulator covers its schedules. */
+class FailedCommandTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @TempDir
+    Path temporary;
+
+    private static TestCluster<StateMachine> start(int voters, Policy policy, Supplier<StateMachine> machines) {
+        return TestCluster.builder(machines)
+                .voters(voters)
+                .configure(node -> node.onFailedCommand(policy).logRetainedBytes(1 << 20))
+                .start();
+    }
+
+    private static CompletableFuture<Outcome> send(ReplicatedLog log, String command) {
+        return log.execute(Codec.STRING.encode(command), TIMEOUT);
+    }
+
+    private static long add(ReplicatedLog log, String command) {
+        return Codec.LONG.decode(log.submitAndWait(Codec.STRING.encode(command), TIMEOUT));
+    }
+
+    private static long countOf(ReplicatedLog log) {
+        return Codec.LONG.decode(log.query(ReadLevel.LINEARIZABLE, Codec.STRING.encode("count"), TIMEOUT)
+                .join()
+                .value());
+    }
+
+    private static FailedCommand awaitFailure(TestCluster<?> cluster, List<PaxosNode> nodes) {
+        cluster.await("the nodes fail", () -> nodes.stream()
+                .allMatch(node -> node.failedCommand().isPresent()));
+        return nodes.get(0).failedCommand().orElseThrow();
+    }
+
+    private static void awaitReason(TestCluster<?> cluster, PaxosNode node, String text) {
+        cluster.await(text, () -> node.health().reasons().toString().contains(text));
+    }
+
+    private static void awaitCount(TestCluster<?> cluster, long count) {
+        for (PaxosNode node : cluster.nodes()) {
+            node.awaitReady(TIMEOUT);
+            assertEquals(count, countOf(node), node::toString);
+        }
+    }
+
+    private static String refusalOf(CompletableFuture<?> skip) {
+        Throwable cause = assertThrows(CompletionException.class, skip::join).getCause();
+        return assertInstanceOf(IllegalStateException.class, cause).getMessage();
+    }
+
+    /** Returns each entry's command, followed by its events. */
+    private static List<String> readLog(PaxosNode node) {
+        List<String> texts = new ArrayList<>();
+        for (Position from = Position.FIRST; from.compareTo(node.reader().end().join()) < 0; ) {
+            LogPage page = node.reader().read(from, Duration.ZERO).join();
+            for (Entry entry : page.entries()) {
+                texts.add(Codec.STRING.decode(entry.command()));
+                entry.events().forEach(event -> texts.add(Codec.STRING.decode(event)));
+            }
+            from = page.next();
+        }
+        return texts;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSkipKeepsEveryOtherCommandOfItsSlotAndSurvivesACorrectedBuild(CommandCounter kind) {
+        try (var cluster = start(3, Policy.WAIT, kind::faulty)) {
+            PaxosNode node = cluster.followers().get(0);
+            add(node, "a");
+            var results = node.submitAll(
+                    Stream.of("b", "bad", "c").map(Codec.STRING::encode).toList(), TIMEOUT);
+
+            FailedCommand failed = awaitFailure(cluster, cluster.nodes());
+            awaitReason(cluster, node, "All voters have failed there");
+            assertTrue(node.health().isLive());
+            assertFalse(node.health().isReady());
+            assertFalse(node.health().reasons().toString().contains("cannot handle"), "the health is public");
+            assertEquals("bad", Codec.STRING.decode(failed.commands().get(0)));
+            assertTrue(
+                    refusalOf(node.skipCommand(failed.position(), "00000000")).endsWith(failed.checksum()));
+            node.skipCommand(failed.position(), failed.checksum()).join();
+            node.skipCommand(failed.position(), failed.checksum()).join();
+
+            assertEquals(2, Codec.LONG.decode(results.get(0).join()));
+            assertEquals(3, Codec.LONG.decode(results.get(2).join()));
+            Throwable refusal = assertThrows(CompletionException.class, results.get(1)::join)
+                    .getCause();
+            assertEquals(
+                    "the cluster has skipped the command, because the state machine threw"
+                            + " java.lang.ArithmeticException: cannot handle bad",
+                    assertInstanceOf(InvalidCommandException.class, refusal).getMessage());
+            awaitCount(cluster, 3);
+            assertEquals(List.of("a", "a", "b", "b", "c", "c"), readLog(node));
+
+            cluster.restart(node, kind::corrected);
+            awaitCount(cluster, 3);
+            for (PaxosNode each : cluster.nodes()) {
+                assertEquals(List.of("a", "a", "b", "b", "c", "c"), readLog(each));
+            }
+        }
+    }
+
+    @Test
+    void aNewMemberWithCorrectedCodeLeavesOutTheCommandToo() {
+        List<Supplier<StateMachine>> build = new ArrayList<>(List.of(MEMORY::faulty));
+        try (var cluster = start(1, Policy.SKIP, () -> build.get(0).get())) {
+            assertInstanceOf(Outcome.Refused.class, send(cluster.node(1), "bad").join());
+            add(cluster.node(1), "a");
+
+            build.set(0, MEMORY::corrected);
+            cluster.add();
+
+            awaitCount(cluster, 1);
+        }
+    }
+
+    @Test
+    void nodesThatHaveStoppedPrintTheCommandAndSkipItAfterARestartThatWaits() throws Exception {
+        try (var cluster = start(1, Policy.STOP, MEMORY::faulty)) {
+            add(cluster.node(1), "a");
+            cluster.node(1).snapshot().join();
+            add(cluster.node(1), "b");
+            var unused = send(cluster.node(1), "bad");
+            String reason = cluster.node(1).awaitEnd().reason();
+            cluster.stop(cluster.node(1));
+
+            FailedCommand failed = FailedCommand.readFrom(cluster.directory(1)).orElseThrow();
+            assertEquals("java.lang.ArithmeticException: cannot handle bad", failed.exception());
+            assertTrue(reason.contains("`command skip " + failed.position() + " " + failed.checksum() + "`"), reason);
+            PaxosNode node = cluster.start(1, builder -> builder.onFailedCommand(Policy.WAIT));
+            awaitFailure(cluster, List.of(node));
+            node.skipCommand(failed.position(), failed.checksum()).join();
+
+            awaitCount(cluster, 2);
+            assertTrue(FailedCommand.readFrom(cluster.directory(1)).isEmpty());
+        }
+    }
+
+    @Test
+    void aCorrectedBuildAppliesTheCommandInstead() {
+        try (var cluster = start(3, Policy.WAIT, MEMORY::faulty)) {
+            var unused = send(cluster.node(1), "bad");
+            FailedCommand failed = awaitFailure(cluster, cluster.nodes());
+            awaitReason(cluster, cluster.node(1), "All voters have failed there");
+
+            cluster.restart(cluster.node(3), MEMORY::corrected).awaitReady(TIMEOUT);
+
+            assertEquals(
+                    "the command is not skipped: [n3] has applied the command, so the fault is local or not"
+                            + " deterministic",
+                    refusalOf(cluster.node(1).forceSkipCommand(failed.position(), failed.checksum())));
+            cluster.restart(cluster.node(2), MEMORY::corrected);
+            cluster.await("n1 stops", () -> !cluster.node(1).health().isLive());
+            cluster.restart(cluster.node(1), MEMORY::corrected);
+            awaitCount(cluster, 1);
+        }
+    }
+
+    @Test
+    void aVoterThatIsDownNeedsForceAndLearnsOfTheSkipLater() {
+        try (var cluster = start(3, Policy.WAIT, MEMORY::faulty)) {
+            cluster.stop(cluster.node(3));
+            PaxosNode node = cluster.leader();
+            var unused = send(node, "bad");
+            FailedCommand failed = awaitFailure(cluster, cluster.nodes());
+
+            assertEquals(
+                    "the command is not skipped: [n3] has not answered, and may have applied the command. Force accepts"
+                            + " that",
+                    refusalOf(node.skipCommand(failed.position(), failed.checksum())));
+            node.forceSkipCommand(failed.position(), failed.checksum()).join();
+
+            cluster.start(3, MEMORY.corrected(), builder -> {});
+            awaitCount(cluster, 0);
+        }
+    }
+
+    @Test
+    void aCommandThatAnEarlierBuildHasAcknowledgedIsNeverSkipped() {
+        try (var cluster = start(1, Policy.SKIP, MEMORY::corrected)) {
+            add(cluster.node(1), "bad");
+            add(cluster.node(1), "a");
+
+            PaxosNode node = cluster.restart(cluster.node(1), MEMORY::faulty);
+            FailedCommand failed = awaitFailure(cluster, List.of(node));
+
+            assertEquals(
+                    "the command is not skipped: the sender has received the command's result, so start the build that"
+                            + " has applied it",
+                    refusalOf(node.forceSkipCommand(failed.position(), failed.checksum())));
+            cluster.restart(node, MEMORY::corrected);
+            awaitCount(cluster, 2);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRestoreOfTheLogRespectsTheSkip(CommandCounter kind) throws Exception {
+        try (var cluster = start(1, Policy.SKIP, kind::faulty)) {
+            add(cluster.node(1), "a");
+            assertInstanceOf(Outcome.Refused.class, send(cluster.node(1), "bad").join());
+            add(cluster.node(1), "b");
+            cluster.stop(cluster.node(1));
+            Backup.restore(cluster.directory(1), temporary.resolve("new"), new ClusterId("new"), new NodeId(1));
+        }
+        for (int start = 0; start < 2; start++) {
+            try (PaxosNode restored = PaxosNode.builder()
+                    .cluster("new")
+                    .node("n1")
+                    .voters("n1")
+                    .directory(temporary.resolve("new"))
+                    .transport(new InProcessNetwork().transport(new NodeId(1)))
+                    .stateMachine(kind.create(command -> command.equals("bad again")))
+                    .onFailedCommand(Policy.SKIP)
+                    .start()) {
+                restored.awaitReady(TIMEOUT);
+                assertInstanceOf(
+                        Outcome.Refused.class, send(restored, "bad again").join());
+                assertEquals(2, countOf(restored));
+            }
+        }
+    }
+
+    @Test
+    void hostsSkipCommandsMessagesAndChecksButBreakATransactionOnlyByForce() {
+        try (var cluster = TestHostCluster.<StateMachine>builder(group -> MEMORY.faulty())
+                .groups(2)
+                .configure(host -> host.eachReplica(replica -> replica.onFailedCommand(Policy.SKIP)))
+                .start()) {
+            PaxosHost<StateMachine> host = cluster.host(1);
+            assertInstanceOf(Outcome.Refused.class, send(host.log(2), "bad").join());
+            add(host.log(1), "to 2 bad message");
+            add(host.log(1), "to 2 good message");
+            cluster.await("the good message arrives", () -> countsOne(host.log(2)));
+            assertInstanceOf(
+                    TransactionOutcome.Refused.class,
+                    transact(host, "unchecked").join());
+
+            CompletableFuture<TransactionOutcome> broken = transact(host, "bad part");
+            cluster.await("the part fails", () -> failureOf(host)
+                    .filter(FailedCommand::isPartOfTransaction)
+                    .isPresent());
+            FailedCommand failed = failureOf(host).orElseThrow();
+            PaxosNode replica = host.group(2).orElseThrow().node();
+            assertTrue(refusalOf(replica.skipCommand(failed.position(), failed.checksum()))
+                    .contains("Broken"));
+            replica.forceSkipCommand(failed.position(), failed.checksum()).join();
+
+            assertInstanceOf(TransactionOutcome.Broken.class, broken.join());
+            assertEquals(4, add(host.log(1), "a"));
+            assertEquals(2, add(host.log(2), "a"));
+        }
+    }
+
+    private static boolean countsOne(ReplicatedLog log) {
+        return log.query(ReadLevel.LINEARIZABLE, new byte[0], TIMEOUT)
+                .handle((count, failure) -> failure == null && Codec.LONG.decode(count.value()) == 1)
+                .join();
+    }
+
+    private static Optional<FailedCommand> failureOf(PaxosHost<?> host) {
+        return host.group(2).flatMap(replica -> replica.node().failedCommand());
+    }
+
+    private static CompletableFuture<TransactionOutcome> transact(PaxosHost<?> host, String second) {
+        return host.transaction()
+                .add(1, Codec.STRING.encode("first"))
+                .add(2, Codec.STRING.encode(second))
+                .commit(TIMEOUT);
+    }
+}
