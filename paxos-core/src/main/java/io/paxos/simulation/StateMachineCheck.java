@@ -15,9 +15,12 @@ import io.paxos.internal.simulation.machine.ExpectedOutputs;
 import io.paxos.internal.simulation.machine.GeneratedWorkload;
 import io.paxos.internal.simulation.machine.MachineCallException;
 import io.paxos.internal.simulation.machine.QueryCheck;
+import io.paxos.internal.simulation.machine.Recording;
+import io.paxos.internal.simulation.machine.RecordingFile;
 import io.paxos.internal.simulation.machine.RecoveryCheck;
 import io.paxos.internal.simulation.machine.RestoreCheck;
 import io.paxos.internal.simulation.machine.SplitCheck;
+import io.paxos.internal.simulation.machine.UpgradeCheck;
 import io.paxos.internal.simulation.machine.ValidationCheck;
 import io.paxos.internal.simulation.machine.VerdictCheck;
 import io.paxos.internal.simulation.machine.jvm.OtherJvmCheck;
@@ -56,6 +59,8 @@ import java.util.function.Supplier;
  * @param <M> the state machine
  */
 public final class StateMachineCheck<M extends StateMachine> {
+
+    private static final int UPGRADE_SEEDS_MAX = 5;
 
     private final Workload<?, ?, ?> workload;
     private final CheckSettings<M> settings;
@@ -190,7 +195,7 @@ public final class StateMachineCheck<M extends StateMachine> {
     }
 
     /**
-     * Runs the other {@code assert} methods of this class, with one difference. If the machine does not override
+     * Runs the other {@code assert} methods of this class, except those for upgrades. If the machine does not override
      * {@link StateMachine#validate}, a malformed command that breaks {@code apply} causes only a warning. Such a
      * machine is correct if only trusted code submits commands.
      *
@@ -280,8 +285,9 @@ public final class StateMachineCheck<M extends StateMachine> {
 
     /**
      * Sends empty, shortened, altered and random commands. It also replaces numbers by 0, -1 and their limits, and
-     * strings by empty ones and {@code null}. It extends quoted strings by an unpaired surrogate, NUL and 70,000
-     * letters. {@link StateMachine#validate} must refuse each such command, or {@code apply} must return a result.
+     * strings by empty ones and {@code null}. It gives strings an unpaired surrogate, NUL and 70,000 more letters.
+     * {@link StateMachine#validate} must refuse each such command, or {@code apply} must return a result. The check
+     * warns if snapshots fail afterwards.
      *
      * @throws AssertionError if a command would stop the nodes, or if {@code validate} reads or changes the state
      */
@@ -328,15 +334,76 @@ public final class StateMachineCheck<M extends StateMachine> {
         checkClusters(newSubject());
     }
 
+    /**
+     * Plays a rolling upgrade from the previous code, and its rollback. {@link #assertGood} does not include this.
+     *
+     * <p>While the {@linkplain io.paxos.model.Entry#agreedRelease agreed release} is the old one, both versions get the
+     * old commands, and the new ones that need no later release. They must return the same results, events, messages,
+     * keys, verdicts and answers. Each must continue correctly from the other's snapshots or stores. Then the agreed
+     * release rises, and all commands follow. Nodes that have restored an old state must equal one that has applied the
+     * whole log. The check uses the first five seeds at most.
+     *
+     * <p>If the old code ignores unknown JSON properties in commands, a result may gain properties with default values.
+     * That causes only a warning.
+     *
+     * @param previous the check of the deployed code. It supplies the state machine, the commands and the digest
+     * @throws AssertionError that names the broken rule and its remedy; see {@code docs/changing.md}
+     */
+    public void assertUpgradesFrom(StateMachineCheck<?> previous) {
+        for (int i = 0; i < Math.min(settings.seedCount, UPGRADE_SEEDS_MAX); i++) {
+            CheckSubject<M> subject = newSubject(settings.firstSeed + i);
+            CheckSubject<?> old = previous.newSubject(subject.seed());
+            previous.run(old, "running the previous code", unused -> {
+                Recording recording = Recording.of(old, previous.workload);
+                run(subject, "upgrading", script -> new UpgradeCheck(subject, script, recording, old).run(workload));
+            });
+        }
+    }
+
+    /**
+     * Like {@link #assertUpgradesFrom(StateMachineCheck)}, with a file that the previous code has
+     * {@linkplain #recordTo recorded}. It uses the first seed.
+     *
+     * <p>A file cannot run the old code, so two rules replace the rollback. The new code must write the recorded
+     * snapshots again, unless you call {@link #withSnapshotBytesUnequal}. And a command needs the new release if it has
+     * a type, a field or a constant that no recorded command has. The check recognizes those by their names, or by the
+     * first byte of a binary command. So it misses a new field whose name another command already has.
+     *
+     * @throws AssertionError that names the broken rule and its remedy; see {@code docs/changing.md}
+     * @throws java.io.UncheckedIOException if the file is missing or damaged, or is no recording
+     */
+    public void assertUpgradesFrom(Path recording) {
+        Recording old = RecordingFile.read(recording);
+        CheckSubject<M> subject = newSubject();
+        run(subject, "upgrading", script -> new UpgradeCheck(subject, script, old, null).run(workload));
+    }
+
+    /**
+     * Writes about 600 commands with their outputs, and three snapshots or stores, into a new text file. Commit it when
+     * you deploy this release. Later releases pass it to {@link #assertUpgradesFrom(Path)}. The workload should
+     * generate every kind of command.
+     *
+     * @throws java.io.UncheckedIOException if the file exists, because new code must not replace it by accident
+     * @throws AssertionError if the state machine throws
+     */
+    public void recordTo(Path file) {
+        CheckSubject<M> subject = newSubject();
+        run(subject, "recording", unused -> RecordingFile.write(Recording.of(subject, workload), file));
+    }
+
     private CheckSubject<M> newSubject() {
+        return newSubject(settings.firstSeed);
+    }
+
+    private CheckSubject<M> newSubject(long seed) {
         return new CheckSubject<>(
                 stateMachines,
                 settings.digest,
-                settings.firstSeed,
+                seed,
                 settings.requiresEqualSnapshots,
                 settings.warnings,
                 new CheckProgress(settings.clock, settings.progress),
-                new TemporaryStores(settings.firstSeed, null));
+                new TemporaryStores(seed, null));
     }
 
     private void checkDeterminism(CheckSubject<M> subject) {
@@ -389,7 +456,7 @@ public final class StateMachineCheck<M extends StateMachine> {
                 .run(settings.firstSeed, settings.seedCount);
     }
 
-    private void run(CheckSubject<M> subject, String activity, Consumer<CommandScript<?>> check) {
+    private void run(CheckSubject<?> subject, String activity, Consumer<CommandScript<?>> check) {
         subject.progress().begin(activity);
         TemporaryStores stores = subject.stores();
         try (stores) {

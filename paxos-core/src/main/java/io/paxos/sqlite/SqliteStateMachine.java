@@ -229,6 +229,7 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
     protected final R execute(C command, Entry entry) {
         SqliteDatabase open = database();
         try {
+            long earlierErrors = suspectErrors;
             SqliteDataException migrationError = migrateFor(command);
             open.control("SAVEPOINT paxos_command");
             Runnable checkRows = beginCommand(command);
@@ -243,6 +244,9 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
                 checkRows.run();
             }
             open.control("RELEASE paxos_command");
+            if (migrationError != null || suspectErrors > earlierErrors) {
+                EmittedEvents.markSqlError(entry.events());
+            }
             return result;
         } catch (RuntimeException | Error failed) {
             EmittedEvents.LimitException oversized = EmittedEvents.LimitException.causing(failed);

@@ -3,14 +3,18 @@ package io.paxos.simulation;
 
 import static io.paxos.simulation.CheckFindingsTest.assertFails;
 
+import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
+import java.io.DataInput;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -101,6 +105,55 @@ class ExtremeValuesTest {
 
         assertFails(check(() -> new Validating(form, needsName), commands), "a string of length 0");
         assertFails(check(() -> new Validating(form, negates), commands), "the int -2147483648 at byte 5");
+    }
+
+    @Test
+    void oddTextIsAlsoSentWithoutQuotes() {
+        assertTextFails("add 5", text -> !text.contains("1e999"), "an infinite number");
+        assertTextFails("greet bob", text -> !text.endsWith("bo\0"), "NUL in the word");
+        assertTextFails("greet bob", text -> text.length() < 65_536, "70,000 more letters");
+        assertTextFails("\0\5alice", text -> !text.endsWith("\u00ed\u00a0\u00bd"), "an unpaired surrogate");
+        assertTextFails(
+                "\0\0\0\3bob",
+                text -> !text.startsWith("\0\1\21sxx") || text.length() != 70_007,
+                "70,000 more letters");
+    }
+
+    private static void assertTextFails(String command, Predicate<String> isHarmless, String finding) {
+        Consumer<byte[]> effect = bytes -> require(isHarmless.test(new String(bytes, StandardCharsets.ISO_8859_1)));
+        assertFails(check(() -> new Validating(bytes -> {}, effect), List.of(command)), finding);
+    }
+
+    @Test
+    void aSnapshotThatCannotHoldALongTextCausesAWarning() {
+        class LongestText implements StateMachine {
+            private String longest = "";
+
+            @Override
+            public byte[] apply(Entry entry) {
+                String text = new String(entry.command(), StandardCharsets.UTF_8);
+                longest = text.length() > longest.length() ? text : longest;
+                return new byte[0];
+            }
+
+            @Override
+            public Snapshot snapshot() {
+                String captured = longest;
+                return out -> out.writeUTF(captured);
+            }
+
+            @Override
+            public void restore(DataInput in) throws IOException {
+                longest = in.readUTF();
+            }
+        }
+
+        assertFails(
+                StateMachineCheck.of(LongestText::new, new FixedCommands(List.of("bob")))
+                        .withClock(new VirtualRealTime())
+                        .strict()::assertSurvivesMalformedCommands,
+                "snapshots fail after commands with 70,000 more letters",
+                "UTFDataFormatException");
     }
 
     private static void assertOrderFails(Consumer<Order> effect, String finding) {

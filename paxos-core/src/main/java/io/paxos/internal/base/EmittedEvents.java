@@ -110,6 +110,7 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
     private int bytes;
     private boolean isSealed;
     private boolean isRefused;
+    private boolean hasSqlError;
 
     /** Returns an empty list for a command that is applied at this agreed release. */
     public static EmittedEvents at(int agreedRelease) {
@@ -186,6 +187,17 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
 
     public boolean isRefused() {
         return isRefused;
+    }
+
+    /** Records, for a check, that a migration has failed, or a statement for another reason than a constraint. */
+    public static void markSqlError(List<byte[]> eventsOfEntry) {
+        if (eventsOfEntry instanceof EmittedEvents emitted) {
+            emitted.hasSqlError = true;
+        }
+    }
+
+    public boolean hasSqlError() {
+        return hasSqlError;
     }
 
     /** Refuses all later changes, which no reader would see. */

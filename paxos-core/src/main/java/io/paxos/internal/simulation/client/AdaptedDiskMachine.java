@@ -10,8 +10,14 @@ import io.paxos.internal.simulation.machine.GuardedStore;
 import io.paxos.internal.simulation.machine.MachineCallException;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
+import io.paxos.snapshot.StoreArchive;
+import io.paxos.storage.FileTree;
 import io.paxos.typed.Codec;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -110,9 +116,9 @@ public final class AdaptedDiskMachine implements StateMachine {
     }
 
     /** Counts as a write, so that the next commit reveals anything that the check has left. */
-    public Optional<String> check(List<byte[]> commands) {
+    public Optional<String> check(List<byte[]> commands, int agreedRelease) {
         beginWrite();
-        return ((TransactionalStateMachine) machine).check(commands);
+        return ((TransactionalStateMachine) machine).check(commands, agreedRelease);
     }
 
     private void beginWrite() {
@@ -163,6 +169,22 @@ public final class AdaptedDiskMachine implements StateMachine {
         isSuspended = false;
         uncommitted = 0;
         checkpoint = number;
+    }
+
+    /** Returns the files of a checkpoint as a {@link StoreArchive}. */
+    public byte[] pack() throws IOException {
+        snapshot();
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        StoreArchive.pack(new FileTree(stores.checkpoint(checkpoint)), ".", new DataOutputStream(archive));
+        return archive.toByteArray();
+    }
+
+    /** Opens the output of {@link #pack}, and returns its directory. This must be the first use of the machine. */
+    public Path unpack(byte[] archive) throws IOException {
+        Path directory = stores.newDirectory();
+        StoreArchive.unpack(new DataInputStream(new ByteArrayInputStream(archive)), new FileTree(directory), ".");
+        store.open(directory, "a checkpoint");
+        return directory;
     }
 
     @Override

@@ -157,14 +157,19 @@ public final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
         public byte[] apply(Entry entry) {
             subject.progress().reportIfDue();
             byte[] command = entry.command().clone();
+            Entry atOwnRelease = entry.withAgreedRelease(agreedRelease());
             byte[] result = guard(
-                    "apply", () -> describe(ByteSummary.of(command), entry.position()), () -> machine.apply(entry));
-            if (!entry.messages().isEmpty()) { // The run delivers none. Other parts of the check compare them.
-                List<byte[]> events = List.copyOf(entry.events());
-                entry.events().clear();
-                events.forEach(entry::emit);
-            }
+                    "apply",
+                    () -> describe(ByteSummary.of(command), entry.position()),
+                    () -> machine.apply(atOwnRelease));
+            // The run delivers no messages. Other parts of the check compare them.
+            atOwnRelease.events().forEach(entry::emit);
             return result;
+        }
+
+        /** All nodes of a run have the same code, so it behaves as after the upgrade. */
+        private int agreedRelease() {
+            return Math.max(1, machine.release());
         }
 
         private String describe(ByteSummary command, Position position) {
@@ -173,10 +178,16 @@ public final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
         }
 
         @Override
+        public Snapshot snapshot(int ofRun) {
+            return snapshot();
+        }
+
+        @Override
         public Snapshot snapshot() {
             Snapshot captured;
             try {
-                captured = MachineCallException.guard("snapshot", () -> "on a simulated node", machine::snapshot);
+                captured = MachineCallException.guard(
+                        "snapshot", () -> "on a simulated node", () -> machine.snapshot(agreedRelease()));
             } catch (MachineCallException failure) {
                 if (failure.getCause() instanceof UnsupportedOperationException unsupported) {
                     throw unsupported;

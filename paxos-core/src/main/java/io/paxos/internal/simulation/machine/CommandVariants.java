@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.machine;
 
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -29,11 +29,12 @@ public final class CommandVariants {
     private static final Pattern QUOTED = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"");
     private static final Pattern ARRAY = Pattern.compile("\\[[^\\[\\]]++]");
     private static final Pattern WORD = Pattern.compile("[A-Za-z][A-Za-z0-9]*+");
+    private static final Pattern COUNTED_WORD = Pattern.compile("(?s)\\x00{3}.(?=[A-Za-z])");
     private static final Pattern LETTERS = Pattern.compile("[A-Za-z]{2,}+");
     private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x08\\x0e-\\x1f]");
 
     /** The letter e with an acute accent, in UTF-8. */
-    private static final String ACCENTED_LETTER = textOf(HexFormat.of().parseHex("c3a9"));
+    private static final String ACCENTED_LETTER = JsonText.of(HexFormat.of().parseHex("c3a9"));
 
     private record Edit(int start, int end, String text) {}
 
@@ -49,7 +50,7 @@ public final class CommandVariants {
 
         /** Returns one variant per place. A long command has variants only for its first and last places. */
         List<ScriptedCommand> variantsOf(ScriptedCommand sample) {
-            String text = textOf(sample.bytes());
+            String text = JsonText.of(sample.bytes());
             List<Edit> places = new ArrayList<>(edits.apply(text).toList());
             if (places.size() > PLACES_MAX) {
                 places.subList(PLACES_MAX / 2, places.size() - PLACES_MAX / 2).clear();
@@ -60,7 +61,7 @@ public final class CommandVariants {
                 variants.add(new ScriptedCommand(
                         sample.number(),
                         sample.input() + " with " + description + " at byte " + edit.start,
-                        changed.getBytes(StandardCharsets.ISO_8859_1),
+                        JsonText.bytesOf(changed),
                         true,
                         sample.isRead()));
             }
@@ -79,11 +80,11 @@ public final class CommandVariants {
     static List<Substitution> extremeValues() {
         List<Substitution> all = new ArrayList<>();
         for (long number : new long[] {0, -1, Integer.MAX_VALUE, Integer.MIN_VALUE, Long.MAX_VALUE, Long.MIN_VALUE}) {
-            all.add(replacing(NUMBER, "the number " + number, digits -> Long.toString(number)));
+            all.add(withNumber(number));
             byte[] bytes = HexFormat.of().parseHex(HexFormat.of().toHexDigits(number));
-            all.add(overwriting("the long " + number, textOf(bytes)));
+            all.add(overwriting("the long " + number, JsonText.of(bytes)));
             if (number == (int) number) {
-                all.add(overwriting("the int " + number, textOf(bytes).substring(Integer.BYTES)));
+                all.add(overwriting("the int " + number, JsonText.of(bytes).substring(Integer.BYTES)));
             }
         }
         all.add(replacing(NUMBER, "a number of 20 digits", digits -> "9".repeat(20)));
@@ -97,7 +98,22 @@ public final class CommandVariants {
         all.add(replacing(ARRAY, "null for an array", array -> "null"));
         all.add(replacing(WORD, "a word removed", word -> ""));
         all.add(new Substitution("a string of length 0", CommandVariants::emptiedStrings));
+        all.add(replacing(NUMBER, "an infinite number", digits -> "1e999"));
+        all.add(endingWords("NUL in the word", "\0"));
+        all.add(endingWords("an unpaired surrogate in the word", "\u00ed\u00a0\u00bd")); // as writeUTF encodes it
+        all.add(new Substitution("70,000 more letters in the word", CommandVariants::longWords));
         return all;
+    }
+
+    /** Returns variants of text commands with 0 or -1 in one place. Later releases tend to refuse such values. */
+    static Stream<ScriptedCommand> withZeroAndMinusOne(List<ScriptedCommand> commands) {
+        return samplesOf(commands).stream()
+                .filter(sample -> sample.isValid() && !isBinary(JsonText.of(sample.bytes())))
+                .flatMap(sample -> Stream.of(0, -1).flatMap(number -> withNumber(number).variantsOf(sample).stream()));
+    }
+
+    private static Substitution withNumber(long number) {
+        return replacing(NUMBER, "the number " + number, digits -> Long.toString(number));
     }
 
     /**
@@ -129,7 +145,8 @@ public final class CommandVariants {
         Set<String> seenTraits = new HashSet<>();
         int novelSamples = 0;
         for (int i = 0; i < commands.size(); i++) {
-            boolean isNovel = seenTraits.addAll(traitsOf(textOf(commands.get(i).bytes())));
+            boolean isNovel =
+                    seenTraits.addAll(traitsOf(JsonText.of(commands.get(i).bytes())));
             if (i < FIRST_SAMPLES || i % SAMPLE_INTERVAL == 0 || (isNovel && ++novelSamples <= NOVEL_SAMPLES_MAX)) {
                 samples.add(commands.get(i));
             }
@@ -181,11 +198,25 @@ public final class CommandVariants {
                 .filter(edit -> !isBinary(text.substring(edit.start + 1, edit.end)));
     }
 
-    private static boolean isBinary(String text) {
-        return CONTROL.matcher(text).find();
+    /** Extends the words of a text without quotes, or the binary strings that follow an int with their length. */
+    private static Stream<Edit> longWords(String text) {
+        return (isBinary(text) ? COUNTED_WORD : WORD)
+                .matcher(text.contains("\"") ? "" : text)
+                .results()
+                .map(word -> new Edit(word.start(), word.end(), lengthened(word.group())));
     }
 
-    private static String textOf(byte[] bytes) {
-        return new String(bytes, StandardCharsets.ISO_8859_1);
+    private static String lengthened(String word) {
+        String letters = "x".repeat(70_000);
+        return isBinary(word)
+                ? JsonText.of(ByteBuffer.allocate(4)
+                                .putInt(word.charAt(3) + letters.length())
+                                .array())
+                        + letters
+                : word + letters;
+    }
+
+    static boolean isBinary(String text) {
+        return CONTROL.matcher(text).find();
     }
 }

@@ -42,6 +42,19 @@ public final class GeneratedWorkload<C>
         this.generator = Objects.requireNonNull(generator, "commands");
     }
 
+    /** Decodes a command and encodes it again. Returns it unchanged if the workload has no codec, or if that fails. */
+    static byte[] reencode(Workload<?, ?, ?> workload, byte[] command) {
+        try {
+            return workload instanceof GeneratedWorkload<?> generated ? reencode(generated.codec, command) : command;
+        } catch (IllegalArgumentException undecodable) {
+            return command;
+        }
+    }
+
+    private static <T> byte[] reencode(Codec<T> codec, byte[] command) {
+        return codec.encode(codec.decode(command.clone()));
+    }
+
     @Override
     public StateMachine newStateMachine() {
         return machines.get();

@@ -14,6 +14,7 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.simulation.StateMachineCheck;
+import io.paxos.typed.Codec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -24,7 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ public final class GuardedMachine {
     private final StateMachine machine;
     private final Supplier<byte[]> stateBytes;
     private final Runnable beforeApply;
+    private int agreedRelease;
     private int lastCommandNumber;
     private List<byte[]> lastEvents = List.of();
     private List<GroupMessage> lastMessages = List.of();
@@ -49,6 +51,21 @@ public final class GuardedMachine {
         this.beforeApply = beforeApply;
         this.machine = machine;
         this.stateBytes = stateBytes;
+        agreeOn(release());
+    }
+
+    int release() {
+        return guard("release", machine::release);
+    }
+
+    int requiredRelease(ScriptedCommand command) {
+        return guard(
+                "requiredRelease", () -> machine.requiredRelease(command.bytes().clone()));
+    }
+
+    /** Sets the agreed release for later calls. At first it is the machine's own. */
+    void agreeOn(int release) {
+        agreedRelease = Math.max(1, release);
     }
 
     /** Returns the exception with which {@code validate} refuses the command, or null if it accepts it. */
@@ -60,6 +77,10 @@ public final class GuardedMachine {
         } catch (Exception | Error refusal) { // a real node also treats everything thrown as a refusal
             return refusal;
         }
+    }
+
+    boolean accepts(byte[] command) {
+        return refusalOf(command) == null;
     }
 
     /** Returns whether the machine overrides {@code validate}. */
@@ -83,11 +104,27 @@ public final class GuardedMachine {
                         1_000L * lastCommandNumber,
                         SESSION,
                         command.bytes().clone())
+                .withAgreedRelease(agreedRelease)
                 .withCommitTime(FIRST_COMMIT_TIME.plusSeconds(lastCommandNumber));
         lastEvents = entry.events();
         byte[] result = MachineCallException.guard("apply", () -> "for " + command, () -> machine.apply(entry));
         lastMessages = entry.messages();
         return result;
+    }
+
+    /** Returns whether {@link EmittedEvents#markSqlError} was called for the last command. */
+    boolean hasSqlError() {
+        return lastEvents instanceof EmittedEvents emitted && emitted.hasSqlError();
+    }
+
+    /** Returns the distinct keys in sorted order. Returns empty if the machine has none. */
+    Optional<byte[]> keysOf(ScriptedCommand command) {
+        if (!(AdaptedDiskMachine.unwrap(machine) instanceof KeyedStateMachine keyed)) {
+            return Optional.empty();
+        }
+        List<byte[]> keys = guard("keys", () -> keyed.keys(command.bytes().clone()));
+        return Optional.of(
+                JsonText.bytesOf(new TreeSet<>(keys.stream().map(JsonText::of).toList()).toString()));
     }
 
     /** Returns whether {@link #apply} has failed only to refuse a command whose text cannot be encoded. */
@@ -112,8 +149,8 @@ public final class GuardedMachine {
                 "check",
                 () -> "for " + commands,
                 () -> machine instanceof AdaptedDiskMachine adapter
-                        ? adapter.check(copies)
-                        : ((TransactionalStateMachine) machine).check(copies));
+                        ? adapter.check(copies, agreedRelease)
+                        : ((TransactionalStateMachine) machine).check(copies, agreedRelease));
         return refusal.map(reason -> "refuses with '" + reason + "'").orElse("accepts");
     }
 
@@ -155,10 +192,15 @@ public final class GuardedMachine {
 
     /** Returns the answer, or a fixed text if the query fails. {@link QueryCheck} reports such failures. */
     byte[] queryOrPlaceholder(ScriptedCommand read) {
+        return answerTo(read).orElseGet(() -> "<no answer>".getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Returns empty if the query fails. */
+    Optional<byte[]> answerTo(ScriptedCommand read) {
         try {
-            return query(read).clone();
+            return Optional.of(query(read).clone());
         } catch (MachineCallException failure) {
-            return "<no answer>".getBytes(StandardCharsets.US_ASCII);
+            return Optional.empty();
         }
     }
 
@@ -167,12 +209,18 @@ public final class GuardedMachine {
      * {@link StateMachine#digest()} if the machine has one.
      */
     byte[] digest() {
-        OptionalLong machineDigest = guard("digest", machine::digest); // first, because it opens an adapter's store
+        byte[] own = ownDigest().orElse(new byte[0]); // first, because it opens an adapter's store
         byte[] state = guard("the function of withDigest", stateBytes::get);
-        ByteBuffer both = ByteBuffer.allocate(state.length + (machineDigest.isPresent() ? Long.BYTES : 0))
-                .put(state);
-        machineDigest.ifPresent(both::putLong);
-        return both.array();
+        return ByteBuffer.allocate(state.length + own.length)
+                .put(state)
+                .put(own)
+                .array();
+    }
+
+    Optional<byte[]> ownDigest() {
+        return guard("digest", machine::digest).stream()
+                .mapToObj(Codec.LONG::encode)
+                .findAny();
     }
 
     /** Returns false for a machine on disk, whose snapshots are only numbers. {@link CheckpointCheck} covers it. */
@@ -192,7 +240,7 @@ public final class GuardedMachine {
     }
 
     Snapshot capture() {
-        return guard("snapshot", machine::snapshot);
+        return guard("snapshot", () -> machine.snapshot(agreedRelease));
     }
 
     /** Writes a capture and releases it. */
@@ -214,6 +262,24 @@ public final class GuardedMachine {
     /** Captures a snapshot and writes it at once. */
     byte[] snapshotBytes() {
         return write(capture());
+    }
+
+    boolean canSave() {
+        return machine instanceof AdaptedDiskMachine || takesSnapshots();
+    }
+
+    /** Returns a snapshot, or an archive with the files of a store. Another check can {@link #load} it. */
+    byte[] save() {
+        return machine instanceof AdaptedDiskMachine adapter ? guard("checkpoint", adapter::pack) : snapshotBytes();
+    }
+
+    /** Replaces the state of a fresh instance with the output of {@link #save}. */
+    void load(byte[] saved, String circumstances) {
+        if (machine instanceof AdaptedDiskMachine adapter) {
+            MachineCallException.guard("open", () -> circumstances, () -> adapter.unpack(saved));
+        } else {
+            restore(saved, circumstances);
+        }
     }
 
     /** Restores a snapshot and returns the number of bytes that the machine left unread. */

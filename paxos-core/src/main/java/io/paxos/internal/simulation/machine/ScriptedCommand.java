@@ -15,6 +15,11 @@ import java.io.Serializable;
 public record ScriptedCommand(int number, String input, byte[] bytes, boolean isValid, boolean isRead)
         implements Serializable {
 
+    /** Returns the same command in another slot. */
+    ScriptedCommand at(int slot) {
+        return new ScriptedCommand(slot, input, bytes, isValid, isRead);
+    }
+
     @Override
     public String toString() {
         return "command " + number + ", " + input + ", encoded as " + ByteSummary.of(bytes);

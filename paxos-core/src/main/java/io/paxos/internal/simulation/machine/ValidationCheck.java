@@ -129,6 +129,19 @@ public final class ValidationCheck {
                 }
                 send(command.input() + (hasVariants ? " after commands with " + substitution : ""), command.bytes());
             }
+            warnOfFailingSnapshot(substitution);
+        }
+    }
+
+    private void warnOfFailingSnapshot(Substitution substitution) {
+        try {
+            if (machine.takesSnapshots()) {
+                subject.newMachine().restore(machine.snapshotBytes(), "for its own snapshot");
+            }
+        } catch (MachineCallException failure) {
+            subject.warn(
+                    "snapshots fail after commands with " + substitution + ": " + failure.getMessage(),
+                    "refuse such commands in validate, or let the snapshot hold their values");
         }
     }
 

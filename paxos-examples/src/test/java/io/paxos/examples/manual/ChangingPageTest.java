@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.paxos.InvalidCommandException;
+import io.paxos.PaxosHost;
+import io.paxos.PaxosNode;
+import io.paxos.ReplicatedLog;
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.model.Entry;
+import io.paxos.simulation.StateMachineCheck;
+import io.paxos.sqlite.SqliteDataException;
+import io.paxos.sqlite.SqliteStateMachine;
+import io.paxos.testing.TestCluster;
+import io.paxos.testing.TestHostCluster;
+import io.paxos.typed.Codec;
+import io.paxos.typed.Codecs;
+import io.paxos.typed.TypedStateMachine;
+import java.io.DataInput;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Runs the Java code of {@code docs/changing.md}, which is quoted from this file. */
+class ChangingPageTest {
+
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .build();
+    private static final Codecs<OldOrder, Long, OldOrder, Long> OLD_CODECS = codecsOf(OldOrder.class);
+    private static final Codecs<Command, Long, Command, Long> CODECS = codecsOf(Command.class);
+
+    record OldOrder(String type, long cents) {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "type")
+    @JsonSubTypes({@JsonSubTypes.Type(Order.class), @JsonSubTypes.Type(Refund.class), @JsonSubTypes.Type(Migrate.class)
+    })
+    sealed interface Command {}
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Order(long cents, Long discount) implements Command {}
+
+    record Refund() implements Command {}
+
+    record Migrate() implements Command {}
+
+    private static final class OldShop extends TypedStateMachine<OldOrder, Long, OldOrder, Long> {
+        private long fees;
+
+        OldShop() {
+            super(OLD_CODECS);
+        }
+
+        @Override
+        protected Long execute(OldOrder order, Entry entry) {
+            fees += order.cents() * 3 / 100;
+            return fees;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            long savedFees = fees;
+            return out -> {
+                out.writeByte(1);
+                out.writeLong(savedFees);
+            };
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            if (in.readByte() != 1) {
+                throw new IOException("unknown format");
+            }
+            fees = in.readLong();
+        }
+    }
+
+    private static final class NewShop extends TypedStateMachine<Command, Long, Command, Long> {
+        private long fees;
+        private long refunds;
+
+        NewShop() {
+            super(CODECS);
+        }
+
+        @Override
+        public int release() {
+            return 2;
+        }
+
+        @Override
+        protected int releaseFor(Command command) {
+            boolean hasDiscount = command instanceof Order order && order.discount() != null;
+            return hasDiscount || command instanceof Refund ? 2 : 1;
+        }
+
+        @Override
+        protected Long execute(Command command, Entry entry) {
+            if (!(command instanceof Order order)) {
+                return ++refunds;
+            }
+            long cents = order.cents() - (order.discount() == null ? 0 : order.discount());
+            long fee = entry.agreedRelease() >= 2 ? (cents * 3 + 50) / 100 : cents * 3 / 100;
+            fees += fee;
+            return fees;
+        }
+
+        @Override
+        public Snapshot snapshot(int agreedRelease) {
+            long savedFees = fees;
+            long savedRefunds = refunds;
+            return out -> {
+                out.writeByte(agreedRelease >= 2 ? 2 : 1); // the format
+                out.writeLong(savedFees);
+                if (agreedRelease >= 2) {
+                    out.writeLong(savedRefunds);
+                }
+            };
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            int format = in.readByte();
+            fees = in.readLong();
+            refunds = format >= 2 ? in.readLong() : 0;
+        }
+    }
+
+    /** Returns the version of its schema for each command. */
+    private static final class SqliteShop extends SqliteStateMachine<Command, Long, Command, Long> {
+        SqliteShop() {
+            super(CODECS, "CREATE TABLE sale (id INTEGER PRIMARY KEY)", "ALTER TABLE sale ADD COLUMN discount INTEGER");
+        }
+
+        @Override
+        protected int releaseFor(Command command) {
+            return command instanceof Migrate ? 2 : 1;
+        }
+
+        @Override
+        protected Long transact(Command command, Entry entry) {
+            return (long) schemaVersion();
+        }
+
+        @Override
+        protected Long onDataError(Command command, SqliteDataException error) {
+            return -1L;
+        }
+    }
+
+    private static <C> Codecs<C, Long, C, Long> codecsOf(Class<C> type) {
+        return Codecs.of(Codec.of(JSON::writeValueAsBytes, bytes -> JSON.readValue(bytes, type)), Codec.LONG);
+    }
+
+    @Test
+    void everySnippetIsPartOfThisTest() {
+        String source = MarkdownPage.contentOf(Path.of("src/test/java/io/paxos/examples/manual/ChangingPageTest.java"))
+                .replaceAll("\\s", "");
+        List<String> snippets = MarkdownPage.read("docs/changing.md").codeBlocks("java");
+
+        assertFalse(snippets.isEmpty());
+        assertEquals(
+                List.of(),
+                snippets.stream()
+                        .filter(snippet -> !source.contains(snippet.replaceAll("\\s", "")))
+                        .toList());
+    }
+
+    @Test
+    void theChangesPassTheCheck(@TempDir Path resources) {
+        StateMachineCheck<?> old = StateMachineCheck.of(
+                OldShop::new, OLD_CODECS.commands(), random -> new OldOrder("Order", random.nextInt(999)));
+        StateMachineCheck<?> check = old;
+        check.recordTo(resources.resolve("shop-1.txt"));
+
+        check = StateMachineCheck.of(
+                        NewShop::new,
+                        CODECS.commands(),
+                        random -> random.nextInt(9) == 0
+                                ? new Refund()
+                                : new Order(random.nextInt(999), random.nextBoolean() ? 5L : null))
+                .withSeeds(1, 1)
+                .strict();
+        check.assertUpgradesFrom(resources.resolve("shop-1.txt"));
+        check.assertUpgradesFrom(old);
+        check.assertRestorable();
+        check.assertGoodInClusters();
+    }
+
+    @Test
+    void aReleaseIsRolledBackAndThenConfirmed() throws InterruptedException {
+        try (TestCluster<StateMachine> cluster = TestCluster.<StateMachine>builder(OldShop::new)
+                .voters(1)
+                .configure(builder -> builder.automaticReleaseMax(1))
+                .start()) {
+            PaxosNode held = restart(cluster, NewShop::new);
+            assertEquals(2, CODECS.on(held).submit(new Order(99, null)).join());
+            Throwable refusal = assertThrows(
+                            CompletionException.class,
+                            () -> CODECS.on(held).submit(new Refund()).join())
+                    .getCause();
+            assertTrue(assertInstanceOf(InvalidCommandException.class, refusal).isTransient());
+            held.snapshot().join();
+
+            assertEquals(
+                    4,
+                    CODECS.on(restart(cluster, OldShop::new))
+                            .submit(new Order(99, null))
+                            .join());
+
+            PaxosNode node = restart(cluster, NewShop::new);
+            node.confirmRelease(2, Duration.ofSeconds(30)).join();
+            ReplicatedLog log = node;
+            boolean offersRefunds = log.awaitRelease(2, Duration.ofMinutes(1));
+            assertTrue(offersRefunds);
+            assertEquals(7, CODECS.on(node).submit(new Order(99, null)).join());
+            assertEquals(1, CODECS.on(node).submit(new Refund()).join());
+        }
+    }
+
+    private static PaxosNode restart(TestCluster<StateMachine> cluster, Supplier<StateMachine> release) {
+        cluster.restart(cluster.node(1), release);
+        return cluster.startAll().node(1);
+    }
+
+    @Test
+    void allGroupsAreMigrated() throws InterruptedException {
+        try (TestHostCluster<SqliteShop> cluster = TestHostCluster.<SqliteShop>builder(group -> new SqliteShop())
+                .hosts(1)
+                .groups(2)
+                .configure(builder -> builder.eachReplica(replica -> replica.automaticReleaseMax(Integer.MAX_VALUE)))
+                .start()) {
+            PaxosHost<?> host = cluster.host(1);
+            Codecs<Command, Long, Command, Long> codecs = CODECS;
+            assertEquals(List.of(1L, 1L), schemasOf(host));
+
+            if (!host.awaitRelease(2, Duration.ofMinutes(10))) {
+                throw new IllegalStateException("some groups still have release 1");
+            }
+            for (int group : host.groupNumbers().join()) {
+                codecs.on(host.log(group)).submit(new Migrate()).join();
+            }
+
+            assertEquals(List.of(2L, 2L), schemasOf(host));
+        }
+    }
+
+    private static List<Long> schemasOf(PaxosHost<?> host) {
+        return host.groupNumbers().join().stream()
+                .map(group ->
+                        CODECS.on(host.log(group)).submit(new Order(1, null)).join())
+                .toList();
+    }
+}
