@@ -14,6 +14,7 @@ import io.paxos.model.Position;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,40 +28,58 @@ public sealed interface TraceEvent {
     long atMicros();
 
     /** Returns the kind of this event. The simulator's checks subscribe to events by kind. */
-    Kind kind();
+    default Kind kind() {
+        return Kind.BY_TYPE.get(getClass());
+    }
 
     /** One constant per event type. */
     enum Kind {
-        RUN_BEGAN,
-        STARTED,
-        START_REFUSED,
-        STOPPED,
-        CRASHED,
-        PAUSED,
-        CLOCK_JUMPED,
-        DISK_FAULT,
-        LOST_FOR_GOOD,
-        MESSAGE_SENT,
-        MESSAGE_DELIVERED,
-        MESSAGE_DROPPED,
-        PARTITION_BEGAN,
-        PARTITION_ENDED,
-        LEADER_CHANGED,
-        FORCED,
-        CHOSEN,
-        APPLIED,
-        EXECUTED,
-        RESTORED,
-        CLIENT_INVOKED,
-        CLIENT_ANSWERED,
-        SESSION_COMMANDED,
-        SESSION_ANSWERED,
-        MEASURED,
-        FAULTS_ENDED,
-        RUN_ENDED,
-        MEMBERSHIP_CHANGED,
-        CHANGE_REQUESTED,
-        CHANGE_ANSWERED
+        RUN_BEGAN(RunBegan.class),
+        STARTED(Started.class),
+        START_REFUSED(StartRefused.class),
+        STOPPED(Stopped.class),
+        CRASHED(Crashed.class),
+        PAUSED(Paused.class),
+        CLOCK_JUMPED(ClockJumped.class),
+        DISK_FAULT(DiskFault.class),
+        LOST_FOR_GOOD(LostForGood.class),
+        MESSAGE_SENT(MessageSent.class),
+        MESSAGE_DELIVERED(MessageDelivered.class),
+        MESSAGE_DROPPED(MessageDropped.class),
+        PARTITION_BEGAN(PartitionBegan.class),
+        PARTITION_ENDED(PartitionEnded.class),
+        LEADER_CHANGED(LeaderChanged.class),
+        FORCED(Forced.class),
+        CHOSEN(Chosen.class),
+        APPLIED(Applied.class),
+        EXECUTED(Executed.class),
+        RESTORED(Restored.class),
+        CLIENT_INVOKED(ClientInvoked.class),
+        CLIENT_ANSWERED(ClientAnswered.class),
+        SESSION_COMMANDED(SessionCommanded.class),
+        SESSION_ANSWERED(SessionAnswered.class),
+        MEASURED(Measured.class),
+        FAULTS_ENDED(FaultsEnded.class),
+        RUN_ENDED(RunEnded.class),
+        MEMBERSHIP_CHANGED(MembershipChanged.class),
+        CHANGE_REQUESTED(ChangeRequested.class),
+        CHANGE_ANSWERED(ChangeAnswered.class);
+
+        private static final ClassValue<Kind> BY_TYPE = new ClassValue<>() {
+            @Override
+            protected Kind computeValue(Class<?> type) {
+                return Stream.of(values())
+                        .filter(kind -> kind.type == type)
+                        .findAny()
+                        .orElseThrow();
+            }
+        };
+
+        private final Class<? extends TraceEvent> type;
+
+        Kind(Class<? extends TraceEvent> type) {
+            this.type = type;
+        }
     }
 
     // ---- the run --------------------------------------------------------------------------------------------
@@ -73,12 +92,7 @@ public sealed interface TraceEvent {
      * @param bounds the configured limits of the nodes
      */
     record RunBegan(long atMicros, Membership membership, long electionTimeoutMaxMillis, Bounds bounds)
-            implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.RUN_BEGAN;
-        }
-    }
+            implements TraceEvent {}
 
     /**
      * The limits of each node.
@@ -101,12 +115,7 @@ public sealed interface TraceEvent {
             long snapshotBytesMax) {}
 
     /** Fault injection ended. All links work. Every node is running or starting, unless it is {@link LostForGood}. */
-    record FaultsEnded(long atMicros) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.FAULTS_ENDED;
-        }
-    }
+    record FaultsEnded(long atMicros) implements TraceEvent {}
 
     /**
      * The run ended. If all nodes restart at the end, this event occurs before and after the restart.
@@ -116,11 +125,6 @@ public sealed interface TraceEvent {
     record RunEnded(long atMicros, List<NodeId> live) implements TraceEvent {
         public RunEnded {
             live = List.copyOf(live);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.RUN_ENDED;
         }
     }
 
@@ -135,68 +139,33 @@ public sealed interface TraceEvent {
         public MemberId member() {
             return remembered.self();
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.STARTED;
-        }
     }
 
     /** A node refused to start. */
-    record StartRefused(long atMicros, NodeId node, String reason) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.START_REFUSED;
-        }
-    }
+    record StartRefused(long atMicros, NodeId node, String reason) implements TraceEvent {}
 
     /**
      * A node stopped itself.
      *
      * @param hasCause whether an injected fault explains the stop; false indicates a bug
      */
-    record Stopped(long atMicros, NodeId node, String reason, boolean hasCause) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.STOPPED;
-        }
-    }
+    record Stopped(long atMicros, NodeId node, String reason, boolean hasCause) implements TraceEvent {}
 
     /**
      * A node was killed.
      *
      * @param powerLost whether the power failed too, so that bytes without an fsync may be lost
      */
-    record Crashed(long atMicros, NodeId node, boolean powerLost) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.CRASHED;
-        }
-    }
+    record Crashed(long atMicros, NodeId node, boolean powerLost) implements TraceEvent {}
 
     /** A process was suspended until the given time. */
-    record Paused(long atMicros, NodeId node, long untilMicros) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.PAUSED;
-        }
-    }
+    record Paused(long atMicros, NodeId node, long untilMicros) implements TraceEvent {}
 
     /** A node's clock jumped forward. */
-    record ClockJumped(long atMicros, NodeId node, long byMillis) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.CLOCK_JUMPED;
-        }
-    }
+    record ClockJumped(long atMicros, NodeId node, long byMillis) implements TraceEvent {}
 
     /** The simulator injected a fault into a node's disk. */
-    record DiskFault(long atMicros, NodeId node, Harm harm, String detail) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.DISK_FAULT;
-        }
-    }
+    record DiskFault(long atMicros, NodeId node, Harm harm, String detail) implements TraceEvent {}
 
     /** The kinds of disk faults. */
     enum Harm {
@@ -213,12 +182,7 @@ public sealed interface TraceEvent {
     }
 
     /** A node left the run, because its directory is unusable. An operator may bring it back with a new directory. */
-    record LostForGood(long atMicros, NodeId node) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.LOST_FOR_GOOD;
-        }
-    }
+    record LostForGood(long atMicros, NodeId node) implements TraceEvent {}
 
     // ---- the network ----------------------------------------------------------------------------------------
 
@@ -229,29 +193,14 @@ public sealed interface TraceEvent {
      * @param bytes the size of its frame
      */
     record MessageSent(long atMicros, long id, NodeId from, NodeId to, Message message, int bytes)
-            implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.MESSAGE_SENT;
-        }
-    }
+            implements TraceEvent {}
 
     /** A message reached a running node. */
-    record MessageDelivered(long atMicros, long id, NodeId from, NodeId to, Message message) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.MESSAGE_DELIVERED;
-        }
-    }
+    record MessageDelivered(long atMicros, long id, NodeId from, NodeId to, Message message) implements TraceEvent {}
 
     /** One copy of a message was dropped. */
     record MessageDropped(long atMicros, long id, NodeId from, NodeId to, Message message, Loss loss)
-            implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.MESSAGE_DROPPED;
-        }
-    }
+            implements TraceEvent {}
 
     /** The reasons for dropping a message. */
     enum Loss {
@@ -290,46 +239,21 @@ public sealed interface TraceEvent {
         public PartitionBegan {
             cut = List.copyOf(cut);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.PARTITION_BEGAN;
-        }
     }
 
     /** A partition ended. Its links work again unless another partition cuts them. */
-    record PartitionEnded(long atMicros, long id) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.PARTITION_ENDED;
-        }
-    }
+    record PartitionEnded(long atMicros, long id) implements TraceEvent {}
 
     // ---- consensus ------------------------------------------------------------------------------------------
 
     /** A node's view of the leader changed. {@link Ballot#NONE} means that it knows no leader. */
-    record LeaderChanged(long atMicros, NodeId node, Ballot leader, boolean leadsHere) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.LEADER_CHANGED;
-        }
-    }
+    record LeaderChanged(long atMicros, NodeId node, Ballot leader, boolean leadsHere) implements TraceEvent {}
 
     /** These journal records of a node became durable, after all its earlier records. */
-    record Forced(long atMicros, MemberId member, List<DurableRecord> records) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.FORCED;
-        }
-    }
+    record Forced(long atMicros, MemberId member, List<DurableRecord> records) implements TraceEvent {}
 
     /** The durable votes for a proposal reached a phase-2 quorum, so it is chosen (committed). */
-    record Chosen(long atMicros, Proposal proposal) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.CHOSEN;
-        }
-    }
+    record Chosen(long atMicros, Proposal proposal) implements TraceEvent {}
 
     /**
      * A node passed a chosen slot to its state machine.
@@ -337,12 +261,7 @@ public sealed interface TraceEvent {
      * @param boot counts the starts of the node with its current directory
      * @param chain a hash of all slots up to this one
      */
-    record Applied(long atMicros, NodeId node, long boot, Proposal proposal, long chain) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.APPLIED;
-        }
-    }
+    record Applied(long atMicros, NodeId node, long boot, Proposal proposal, long chain) implements TraceEvent {}
 
     /**
      * A client's operation took effect in a node's state machine.
@@ -353,12 +272,7 @@ public sealed interface TraceEvent {
      * @param resultChecksum the checksum of the operation's result
      */
     record Executed(long atMicros, NodeId node, long boot, long operation, Position position, int resultChecksum)
-            implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.EXECUTED;
-        }
-    }
+            implements TraceEvent {}
 
     /**
      * A node restored a snapshot, at its start or to catch up.
@@ -367,12 +281,7 @@ public sealed interface TraceEvent {
      * @param slot the last slot in the snapshot
      * @param chain the value of {@link Applied#chain} at that slot
      */
-    record Restored(long atMicros, NodeId node, long boot, long slot, long chain) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.RESTORED;
-        }
-    }
+    record Restored(long atMicros, NodeId node, long boot, long slot, long chain) implements TraceEvent {}
 
     /** A sample of a node's queue sizes. */
     record Measured(
@@ -384,12 +293,7 @@ public sealed interface TraceEvent {
             long submittedBytes,
             long inboxBytes,
             long snapshotBytes)
-            implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.MEASURED;
-        }
-    }
+            implements TraceEvent {}
 
     // ---- clients --------------------------------------------------------------------------------------------
 
@@ -399,12 +303,7 @@ public sealed interface TraceEvent {
      * @param operation the operation's number in the run, from 1
      * @param input the operation, in the form that the linearizability check uses
      */
-    record ClientInvoked(long atMicros, long operation, int client, NodeId node, Object input) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.CLIENT_INVOKED;
-        }
-    }
+    record ClientInvoked(long atMicros, long operation, int client, NodeId node, Object input) implements TraceEvent {}
 
     /**
      * A client received the outcome of an operation.
@@ -413,12 +312,7 @@ public sealed interface TraceEvent {
      * @param output the decoded result, or the reason why there is none
      */
     record ClientAnswered(long atMicros, long operation, int client, NodeId node, Answer answer, Object output)
-            implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.CLIENT_ANSWERED;
-        }
-    }
+            implements TraceEvent {}
 
     /**
      * A node forwarded a remote client's operation for the first time. All retries carry the same sequence number.
@@ -427,12 +321,7 @@ public sealed interface TraceEvent {
      * @param sequence the command's number in the session; at least 2, because command 1 opens the session
      * @param operation the operation's number in the run
      */
-    record SessionCommanded(long atMicros, SessionId session, long sequence, long operation) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.SESSION_COMMANDED;
-        }
-    }
+    record SessionCommanded(long atMicros, SessionId session, long sequence, long operation) implements TraceEvent {}
 
     /**
      * A node reported the result of an applied command, for the first time or after a retry.
@@ -449,12 +338,7 @@ public sealed interface TraceEvent {
             long sequence,
             @Nullable Position position,
             @Nullable Integer resultChecksum)
-            implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.SESSION_ANSWERED;
-        }
-    }
+            implements TraceEvent {}
 
     /** The outcomes of an operation, as its client sees them. */
     enum Answer {
@@ -472,12 +356,7 @@ public sealed interface TraceEvent {
      * A chosen command enabled membership changes, changed the membership or completed a change. All earlier slots are
      * chosen too. The simulator derives this event from the nodes' durable votes.
      */
-    record MembershipChanged(long atMicros, MembershipHistory history) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.MEMBERSHIP_CHANGED;
-        }
-    }
+    record MembershipChanged(long atMicros, MembershipHistory history) implements TraceEvent {}
 
     /**
      * An operator asked a node for a membership change.
@@ -490,10 +369,6 @@ public sealed interface TraceEvent {
      */
     record ChangeRequested(long atMicros, long change, NodeId node, Membership base, Membership wanted, boolean forced)
             implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.CHANGE_REQUESTED;
-        }
 
         /** Returns whether the membership is the intended result, whatever the incarnations of the new voters. */
         public boolean isMetBy(Membership result) {
@@ -512,10 +387,6 @@ public sealed interface TraceEvent {
      *
      * @param detail a human-readable description of the outcome
      */
-    record ChangeAnswered(long atMicros, long change, NodeId node, Answer answer, String detail) implements TraceEvent {
-        @Override
-        public Kind kind() {
-            return Kind.CHANGE_ANSWERED;
-        }
-    }
+    record ChangeAnswered(long atMicros, long change, NodeId node, Answer answer, String detail)
+            implements TraceEvent {}
 }
