@@ -13,29 +13,58 @@ public final class Markup {
     private final StringBuilder out = new StringBuilder(1 << 16);
     private final Deque<String> open = new ArrayDeque<>();
 
-    /** Opens an element. {@code attributes} alternates names and values. */
-    public Markup open(String tag, String... attributes) {
+    /** Begins a page, and leaves its head open. */
+    public static Markup page() {
+        Markup out = new Markup().raw("<!DOCTYPE html>\n");
+        out.open("html", "xmlns", "http://www.w3.org/1999/xhtml", "lang", "en");
+        return out.open("head").leaf("meta", "charset", "utf-8");
+    }
+
+    /** Opens an element. {@code attributes} alternates names and values. A {@code double} becomes a {@link #number}. */
+    public Markup open(String tag, Object... attributes) {
         begin(tag, attributes).append('>');
         open.push(tag);
         return this;
     }
 
     /** Writes an element without content. */
-    public Markup leaf(String tag, String... attributes) {
+    public Markup leaf(String tag, Object... attributes) {
         begin(tag, attributes).append("/>");
         return this;
     }
 
     /** Writes an element that contains only text. */
-    public Markup element(String tag, String text, String... attributes) {
+    public Markup element(String tag, String text, Object... attributes) {
         return open(tag, attributes).text(text).close();
     }
 
-    private StringBuilder begin(String tag, String... attributes) {
+    /** Opens a picture. */
+    public Markup openSvg(Object... attributes) {
+        out.append("<svg xmlns=\"http://www.w3.org/2000/svg\"");
+        writeAttributes(attributes).append('>');
+        open.push("svg");
+        return this;
+    }
+
+    /** Writes a path of a picture, with the drawing commands of SVG. */
+    public Markup path(String cssClass, String commands) {
+        return leaf("path", "class", cssClass, "d", commands);
+    }
+
+    /** Writes a text of a picture. The anchor names its part that lies at x: start, middle or end. */
+    public Markup label(String text, double x, double y, String anchor) {
+        return element("text", text, "x", x, "y", y, "text-anchor", anchor);
+    }
+
+    private StringBuilder begin(String tag, Object... attributes) {
         out.append('<').append(tag);
+        return writeAttributes(attributes);
+    }
+
+    private StringBuilder writeAttributes(Object... attributes) {
         for (int i = 0; i < attributes.length; i += 2) {
             out.append(' ').append(attributes[i]).append("=\"");
-            escape(attributes[i + 1]);
+            escape(attributes[i + 1] instanceof Double value ? number(value) : attributes[i + 1].toString());
             out.append('"');
         }
         return out;
@@ -90,6 +119,11 @@ public final class Markup {
         } else {
             out.appendCodePoint(codePoint);
         }
+    }
+
+    /** Formats two coordinates for a path. */
+    public static String point(double x, double y) {
+        return number(x) + " " + number(y);
     }
 
     /** Formats a number with at most one decimal, independently of the locale. */

@@ -74,7 +74,7 @@ final class ClientColumns {
                 "class",
                 "col",
                 "x",
-                px(page.columnX(column) + 5.5),
+                page.columnX(column) + 5.5,
                 "y",
                 "17",
                 "text-anchor",
@@ -89,7 +89,7 @@ final class ClientColumns {
         }
         if (omittedCount > 0) {
             String notice = omittedCount + " operations do not fit";
-            out.element("text", notice, "class", "notice", "x", px(page.columnX(0)), "y", "10");
+            out.element("text", notice, "class", "notice", "x", page.columnX(0), "y", "10");
         }
     }
 
@@ -115,14 +115,10 @@ final class ClientColumns {
                 "operations " + outcome,
                 "data-h",
                 Tooltips.of(request));
-        out.leaf("rect", "x", px(x), "y", px(top), "width", "11", "height", px(Math.max(2, bottom - top)), "rx", "2");
+        out.leaf("rect", "x", x, "y", top, "width", "11", "height", Math.max(2, bottom - top), "rx", "2");
         if (execution != null) {
-            out.leaf("circle", "cx", px(x + 5.5), "cy", px(scale.y(execution.atMicros())), "r", "2.2");
+            out.leaf("circle", "cx", x + 5.5, "cy", scale.y(execution.atMicros()), "r", "2.2");
         }
         out.close().newLine();
-    }
-
-    private static String px(double value) {
-        return Markup.number(value);
     }
 }

@@ -158,9 +158,7 @@ public final class ComparisonReport {
 
     /** Returns the whole page. */
     public String html() {
-        Markup out = new Markup();
-        out.raw("<!DOCTYPE html>\n").open("html", "xmlns", "http://www.w3.org/1999/xhtml", "lang", "en");
-        out.open("head").leaf("meta", "charset", "utf-8").element("title", "Protocol comparison");
+        Markup out = Markup.page().element("title", "Protocol comparison");
         out.open("style").raw(RunReport.resource("report.css") + RunReport.resource("comparison.css"));
         out.close().close().newLine();
         out.open("body").open("h1").text("Protocol comparison ");

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.report;
 
+import static io.paxos.internal.base.Markup.number;
+import static io.paxos.internal.base.Markup.point;
+
 import io.paxos.internal.base.Markup;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
@@ -96,28 +99,20 @@ final class EventMarks {
                 + " is chosen: durable votes of a quorum at ballot "
                 + chosen.proposal().ballot() + "\n  " + chosen.proposal().value();
         openGroup(chosen, "chosen", "slots chosen", tooltip);
-        out.leaf("path", "d", "M" + px(page.chosenX() - 10) + " " + px(y) + " h20");
+        out.leaf("path", "d", "M" + point(page.chosenX() - 10, y) + " h20");
         double width = LabelLayout.widthOf(Long.toString(chosen.proposal().slot()), FONT_SIZE);
         if (labels.tryPlace(page.chosenX() - 13 - width, width, y + 3)) {
-            out.element(
-                    "text",
-                    Long.toString(chosen.proposal().slot()),
-                    "x",
-                    px(page.chosenX() - 13),
-                    "y",
-                    px(y + 3),
-                    "text-anchor",
-                    "end");
+            out.label(Long.toString(chosen.proposal().slot()), page.chosenX() - 13, y + 3, "end");
         }
         out.close();
     }
 
     /** Draws a short line next to the lane: on the right for an applied slot, on the left for a force (fsync). */
     private void drawTick(TraceEvent event, NodeId node, String cssClass, int side) {
-        String y = px(scale.y(event.atMicros()));
+        String y = number(scale.y(event.atMicros()));
         String filterKey = cssClass.equals("applied") ? "slots applied" : "forced to disk";
         openGroup(event, cssClass, filterKey, Tooltips.of(event));
-        out.leaf("path", "d", "M" + px(page.laneX(node) + side * 6) + " " + y + " h" + side * 7);
+        out.leaf("path", "d", "M" + number(page.laneX(node) + side * 6) + " " + y + " h" + side * 7);
         out.close();
     }
 
@@ -128,17 +123,17 @@ final class EventMarks {
         out.leaf(
                 "rect",
                 "x",
-                px(page.laneX(paused.node()) - 8),
+                page.laneX(paused.node()) - 8,
                 "y",
-                px(top),
+                top,
                 "width",
                 "16",
                 "height",
-                px(Math.max(3, bottom - top)));
+                Math.max(3, bottom - top));
         double right = page.laneX(paused.node()) - 11;
         double width = LabelLayout.widthOf("paused", FONT_SIZE);
         double baseline = labels.place(right - width, width, top + 8);
-        out.element("text", "paused", "x", px(right), "y", px(baseline), "text-anchor", "end");
+        out.label("paused", right, baseline, "end");
         out.close();
     }
 
@@ -147,25 +142,21 @@ final class EventMarks {
         double x = page.laneX(node);
         double y = labels.place(x - 7, 16 + LabelLayout.widthOf(text, FONT_SIZE), scale.y(event.atMicros()) + 4);
         openGroup(event, "sign " + severity, "processes", Tooltips.of(event));
-        out.element("text", symbol, "class", "glyph", "x", px(x), "y", px(y), "text-anchor", "middle");
-        out.element("text", text, "x", px(x + 9), "y", px(y));
+        out.element("text", symbol, "class", "glyph", "x", x, "y", y, "text-anchor", "middle");
+        out.element("text", text, "x", x + 9, "y", y);
         out.close();
     }
 
     private void drawHorizontalLine(TraceEvent event, String text) {
         double y = scale.y(event.atMicros());
         openGroup(event, "across", "the run", Tooltips.of(event));
-        out.leaf("path", "d", "M" + px(PageLayout.AXIS_X) + " " + px(y) + " H" + px(page.width()));
+        out.leaf("path", "d", "M" + point(PageLayout.AXIS_X, y) + " H" + number(page.width()));
         double baseline = labels.place(PageLayout.AXIS_X + 4, LabelLayout.widthOf(text, FONT_SIZE), y - 3);
-        out.element("text", text, "x", px(PageLayout.AXIS_X + 4), "y", px(baseline));
+        out.element("text", text, "x", PageLayout.AXIS_X + 4, "y", baseline);
         out.close();
     }
 
     private void openGroup(TraceEvent event, String cssClass, String filterKey, String tooltip) {
         out.open("g", "class", cssClass + " e-" + event.kind(), "data-k", filterKey, "data-h", tooltip);
-    }
-
-    private static String px(double value) {
-        return Markup.number(value);
     }
 }

@@ -24,20 +24,12 @@ final class Legend {
     static String colourRules() {
         StringBuilder style = new StringBuilder();
         for (MessageStyle kind : MessageStyle.values()) {
-            String selector = ".k-" + kind.title();
-            style.append(selector)
-                    .append(" path { stroke: ")
-                    .append(kind.colour())
-                    .append("; fill: none; }\n");
-            style.append(selector)
-                    .append(" text { fill: ")
-                    .append(kind.colour())
-                    .append("; }\n");
-            style.append(selector)
-                    .append(" .head { marker-end: url(#h-")
-                    .append(kind.title())
-                    .append("); }\n");
-            style.append(selector).append(" .cross { stroke: #e00020; }\n");
+            style.append("""
+                    .k-%1$s path { stroke: %2$s; fill: none; }
+                    .k-%1$s text { fill: %2$s; }
+                    .k-%1$s .head { marker-end: url(#h-%1$s); }
+                    .k-%1$s .cross { stroke: #e00020; }
+                    """.formatted(kind.title(), kind.colour()));
         }
         return style.toString();
     }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.report;
 
+import static io.paxos.internal.base.Markup.number;
+import static io.paxos.internal.base.Markup.point;
+
 import io.paxos.internal.base.Markup;
 import io.paxos.message.Message;
 import io.paxos.model.NodeId;
@@ -57,7 +60,7 @@ final class MessageArrows {
             out.leaf(
                     "path",
                     "d",
-                    "M" + px(toX) + " " + px(sentY) + " q 22 " + px((toY - sentY) / 2) + " 0 " + px(toY - sentY));
+                    "M" + point(toX, sentY) + " q 22 " + number((toY - sentY) / 2) + " 0 " + number(toY - sentY));
         } else if (flight.sent() == null || toY - sentY > ARROW_HEIGHT_MAX) {
             drawLine(toX - direction(arrival.from(), arrival.to()) * 40, toY - 8, toX, toY, true);
         } else {
@@ -85,13 +88,10 @@ final class MessageArrows {
             sentY = toY - 8;
         }
         drawLine(fromX, sentY, toX, toY, false);
-        out.leaf(
-                "path",
-                "class",
+        out.path(
                 "cross",
-                "d",
-                "M" + px(toX - CROSS_RADIUS) + " " + px(toY - CROSS_RADIUS) + " l 7 7 M" + px(toX + CROSS_RADIUS) + " "
-                        + px(toY - CROSS_RADIUS) + " l -7 7");
+                "M" + point(toX - CROSS_RADIUS, toY - CROSS_RADIUS) + " l 7 7 M"
+                        + point(toX + CROSS_RADIUS, toY - CROSS_RADIUS) + " l -7 7");
         out.close();
     }
 
@@ -110,12 +110,7 @@ final class MessageArrows {
     }
 
     private void drawLine(double x1, double y1, double x2, double y2, boolean hasHead) {
-        out.leaf(
-                "path",
-                "class",
-                hasHead ? "line head" : "line",
-                "d",
-                "M" + px(x1) + " " + px(y1) + " L" + px(x2) + " " + px(y2));
+        out.path(hasHead ? "line head" : "line", "M" + point(x1, y1) + " L" + point(x2, y2));
     }
 
     private void drawLabel(Message message, NodeId from, NodeId to, double fromY, double toY) {
@@ -131,7 +126,7 @@ final class MessageArrows {
         if (!labels.tryPlace(direction > 0 ? x : x - width, width, y)) {
             return; // the tooltip has the same information
         }
-        out.element("text", text, "x", px(x), "y", px(y), "text-anchor", direction > 0 ? "start" : "end");
+        out.label(text, x, y, direction > 0 ? "start" : "end");
     }
 
     private double sentY(TraceEvent.@Nullable MessageSent sent, long fallbackMicros) {
@@ -144,9 +139,5 @@ final class MessageArrows {
 
     private double direction(NodeId from, NodeId to) {
         return page.laneX(to) >= page.laneX(from) ? 1 : -1;
-    }
-
-    private static String px(double value) {
-        return Markup.number(value);
     }
 }

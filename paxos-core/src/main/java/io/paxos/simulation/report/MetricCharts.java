@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.report;
 
+import static io.paxos.internal.base.Markup.number;
+import static io.paxos.internal.base.Markup.point;
+
 import io.paxos.internal.base.Markup;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,28 +68,17 @@ final class MetricCharts {
             }
             axisMax = roundUp(axisMax);
         }
-        String box = "0 0 " + px(WIDTH) + " " + px(HEIGHT);
-        out.open(
-                "svg",
-                "xmlns",
-                "http://www.w3.org/2000/svg",
-                "class",
-                "curve",
-                "width",
-                px(WIDTH),
-                "height",
-                px(HEIGHT),
-                "viewBox",
-                box);
-        out.element("text", title, "class", "title", "x", px(LEFT), "y", "13");
+        String box = "0 0 " + point(WIDTH, HEIGHT);
+        out.openSvg("class", "curve", "width", WIDTH, "height", HEIGHT, "viewBox", box);
+        out.element("text", title, "class", "title", "x", LEFT, "y", "13");
         drawBackground(out, axisMax);
         double legendX = RIGHT;
         for (Line line : lines) {
             out.open("g", "stroke", line.colour, "fill", line.colour);
             for (String path : paths(line, axisMax)) {
-                out.leaf("path", "class", "plot", "d", path);
+                out.path("plot", path);
             }
-            out.element("text", line.name, "x", px(legendX), "y", "13", "text-anchor", "end", "stroke", "none");
+            out.element("text", line.name, "x", legendX, "y", "13", "text-anchor", "end", "stroke", "none");
             legendX -= 30;
             out.close();
         }
@@ -101,22 +93,22 @@ final class MetricCharts {
                 "class",
                 "drawn",
                 "x",
-                px(from),
+                from,
                 "y",
-                px(TOP),
+                TOP,
                 "width",
-                px(Math.max(1, until - from)),
+                Math.max(1, until - from),
                 "height",
-                px(BOTTOM - TOP));
+                BOTTOM - TOP);
         for (int i = 0; i <= 2; i++) {
             double y = BOTTOM - i * (BOTTOM - TOP) / 2;
-            out.leaf("path", "class", "grid", "d", "M" + px(LEFT) + " " + px(y) + " H" + px(RIGHT));
-            out.element("text", label(axisMax * i / 2), "class", "axis", "x", px(LEFT - 5), "y", px(y + 3.5));
+            out.path("grid", "M" + point(LEFT, y) + " H" + number(RIGHT));
+            out.element("text", label(axisMax * i / 2), "class", "axis", "x", LEFT - 5, "y", y + 3.5);
         }
         long step = Math.max(1, Math.round(roundUp(lastMicros / 6.5e6) * 1e6));
         for (long micros = 0; micros <= lastMicros; micros += step) {
             String text = label(micros / 1e6) + " s";
-            out.element("text", text, "x", px(x(micros)), "y", px(HEIGHT - 6), "text-anchor", "middle");
+            out.label(text, x(micros), HEIGHT - 6, "middle");
         }
     }
 
@@ -131,13 +123,10 @@ final class MetricCharts {
                 path = new StringBuilder();
                 continue;
             }
-            String y = px(BOTTOM - (BOTTOM - TOP) * Math.min(1, value / axisMax));
+            double y = BOTTOM - (BOTTOM - TOP) * Math.min(1, value / axisMax);
             long until = Math.min(point.untilMicros(), lastMicros);
-            path.append(path.isEmpty() ? "M" : " L")
-                    .append(px(x(point.fromMicros())))
-                    .append(' ')
-                    .append(y);
-            path.append(" H").append(px(x(until)));
+            path.append(path.isEmpty() ? "M" : " L").append(point(x(point.fromMicros()), y));
+            path.append(" H").append(number(x(until)));
         }
         addUnlessEmpty(paths, path);
         return paths;
@@ -172,9 +161,5 @@ final class MetricCharts {
             text = text.substring(0, text.length() - 1);
         }
         return text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
-    }
-
-    private static String px(double value) {
-        return Markup.number(value);
     }
 }

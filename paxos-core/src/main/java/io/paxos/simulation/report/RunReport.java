@@ -125,17 +125,11 @@ public final class RunReport {
         Recording.Window window = part == Part.END ? recording.ending() : recording.beginning();
         EventTimeline timeline = new EventTimeline(window);
         SpaceTimeDiagram diagram = new SpaceTimeDiagram(timeline, result.violation());
-        Markup out = new Markup();
-        out.raw("<!DOCTYPE html>\n").open("html", "xmlns", "http://www.w3.org/1999/xhtml", "lang", "en");
-        out.open("head").leaf("meta", "charset", "utf-8");
-        out.element(
-                "title",
-                "seed " + result.seed()
-                        + (result.isGood()
-                                ? ""
-                                : result.isUndecided()
-                                        ? ": undecided"
-                                        : ": " + requireViolation().property()));
+        Markup out = Markup.page();
+        String failure = result.isGood()
+                ? ""
+                : result.isUndecided() ? "undecided" : requireViolation().property();
+        out.element("title", "seed " + result.seed() + (failure.isEmpty() ? "" : ": " + failure));
         out.open("style").raw(resource("report.css")).raw(Legend.colourRules()).close();
         out.close().newLine();
         out.open("body");
@@ -190,15 +184,10 @@ public final class RunReport {
                     .newLine();
         }
         if (original != null) {
-            out.element(
-                    "p",
-                    "Seed " + original.seed
-                            + " failed first. The simulator then looked for the same violation with fewer nodes,"
-                            + " operations and faults, and tried other seeds too. This page shows the smallest run that"
-                            + " it found: seed "
-                            + result.seed() + ".",
-                    "class",
-                    "reduced");
+            String note = "Seed " + original.seed + " failed first. The simulator then looked for the same violation"
+                    + " with fewer nodes, operations and faults, and tried other seeds too. This page shows the"
+                    + " smallest run that it found: seed " + result.seed() + ".";
+            writeNote(out, "reduced", note);
         }
         out.open("dl");
         writeEntry(out, "replay", replay, true);
@@ -263,28 +252,19 @@ public final class RunReport {
     private static void writeNotices(Markup out, Recording.Window window, EventTimeline timeline) {
         String period = Markup.millis(timeline.firstMicros()) + " to " + Markup.millis(timeline.lastMicros()) + " ms";
         long total = window.events().size() + window.leftOutBefore() + window.leftOutAfter();
+        String drawn = window.events().size() + " of " + total + " events are drawn (" + period + "); ";
         if (window.leftOutBefore() > 0) {
-            out.element(
-                    "p",
-                    "Only the last " + window.events().size() + " of " + total + " events are drawn (" + period + "); "
-                            + window.leftOutBefore() + " earlier ones are left out.",
-                    "class",
-                    "cap");
+            writeNote(out, "cap", "Only the last " + drawn + window.leftOutBefore() + " earlier ones are left out.");
         } else if (window.leftOutAfter() > 0) {
-            out.element(
-                    "p",
-                    "Only the first " + window.events().size() + " of " + total + " events are drawn (" + period + "); "
-                            + window.leftOutAfter() + " later ones are left out.",
-                    "class",
-                    "cap");
+            writeNote(out, "cap", "Only the first " + drawn + window.leftOutAfter() + " later ones are left out.");
         }
-        out.element(
-                        "p",
-                        "Time runs downwards and is not to scale. Point at a mark for details. The diagram covers"
-                                + " the shaded part of the curves.",
-                        "class",
-                        "hint")
-                .newLine();
+        String hint = "Time runs downwards and is not to scale. Point at a mark for details. The diagram covers"
+                + " the shaded part of the curves.";
+        writeNote(out, "hint", hint).newLine();
+    }
+
+    private static Markup writeNote(Markup out, String cssClass, String text) {
+        return out.element("p", text, "class", cssClass);
     }
 
     static String resource(String name) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.report;
 
+import static io.paxos.internal.base.Markup.number;
+import static io.paxos.internal.base.Markup.point;
+
 import io.paxos.internal.base.Markup;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
@@ -22,6 +25,10 @@ final class SpaceTimeDiagram {
     private static final String[] BALLOT_COLOURS = {
         "#3d7edb", "#e8893c", "#3aa655", "#b05cc6", "#d9b310", "#2aa5a5", "#d85a7f", "#7a6ad8", "#8b6d4b", "#6f8a1e"
     };
+
+    private static final String ARROW_HEAD = """
+            <marker id="h-%s" viewBox="0 0 8 8" refX="7" refY="4" markerUnits="userSpaceOnUse" markerWidth="7" \
+            markerHeight="7" orient="auto"><path d="M0 1 L8 4 L0 7 z" fill="%s"/></marker>""";
 
     private final EventTimeline timeline;
     private final Judges.@Nullable Violation violation;
@@ -52,10 +59,9 @@ final class SpaceTimeDiagram {
     /** Returns the column headings, which stay visible during scrolling. */
     String header() {
         Markup head = new Markup();
-        head.open("svg", "xmlns", "http://www.w3.org/2000/svg", "width", px(page.width()), "height", "26");
-        head.element(
-                "text", "virtual ms", "class", "col", "x", px(PageLayout.AXIS_X - 8), "y", "17", "text-anchor", "end");
-        head.element("text", "chosen", "class", "col", "x", px(page.chosenX()), "y", "17", "text-anchor", "middle");
+        head.openSvg("width", page.width(), "height", "26");
+        head.element("text", "virtual ms", "class", "col", "x", PageLayout.AXIS_X - 8, "y", "17", "text-anchor", "end");
+        head.element("text", "chosen", "class", "col", "x", page.chosenX(), "y", "17", "text-anchor", "middle");
         for (NodeId node : timeline.nodes()) {
             head.element(
                     "text",
@@ -63,7 +69,7 @@ final class SpaceTimeDiagram {
                     "class",
                     "node",
                     "x",
-                    px(page.laneX(node)),
+                    page.laneX(node),
                     "y",
                     "18",
                     "text-anchor",
@@ -81,18 +87,15 @@ final class SpaceTimeDiagram {
         timeline.leaderships().forEach(leadership -> leaderLabel(leadership, foreground));
         violation(foreground);
         double height = Math.max(scale.bottom(), labels.lowestBaseline()) + 40;
-        out.open(
-                "svg",
-                "xmlns",
-                "http://www.w3.org/2000/svg",
+        out.openSvg(
                 "id",
                 "diagram",
                 "width",
-                px(page.width()),
+                page.width(),
                 "height",
-                px(height),
+                height,
                 "viewBox",
-                "0 0 " + px(page.width()) + " " + px(height));
+                "0 0 " + point(page.width(), height));
         arrowHeads();
         axis();
         timeline.partitions().forEach(this::partition);
@@ -127,26 +130,7 @@ final class SpaceTimeDiagram {
     private void arrowHeads() {
         out.open("defs");
         for (MessageStyle style : MessageStyle.values()) {
-            out.open(
-                            "marker",
-                            "id",
-                            "h-" + style.title(),
-                            "viewBox",
-                            "0 0 8 8",
-                            "refX",
-                            "7",
-                            "refY",
-                            "4",
-                            "markerUnits",
-                            "userSpaceOnUse",
-                            "markerWidth",
-                            "7",
-                            "markerHeight",
-                            "7",
-                            "orient",
-                            "auto")
-                    .raw("<path d=\"M0 1 L8 4 L0 7 z\" fill=\"" + style.colour() + "\"/>")
-                    .close();
+            out.raw(ARROW_HEAD.formatted(style.title(), style.colour()));
         }
         out.raw("<pattern id=\"hatch\" width=\"6\" height=\"6\" patternUnits=\"userSpaceOnUse\">"
                 + "<path d=\"M0 6 L6 0\" stroke=\"#888\" stroke-width=\"1\"/></pattern>");
@@ -155,17 +139,10 @@ final class SpaceTimeDiagram {
 
     private void axis() {
         for (long tick : scale.ticks(46)) {
-            String y = px(scale.y(tick));
-            out.leaf("path", "class", "grid", "d", "M" + px(PageLayout.AXIS_X) + " " + y + " H" + px(page.width()));
+            String y = number(scale.y(tick));
+            out.path("grid", "M" + number(PageLayout.AXIS_X) + " " + y + " H" + number(page.width()));
             out.element(
-                    "text",
-                    Markup.millis(tick),
-                    "class",
-                    "axis",
-                    "x",
-                    px(PageLayout.AXIS_X - 6),
-                    "y",
-                    px(scale.y(tick) + 3.5));
+                    "text", Markup.millis(tick), "class", "axis", "x", PageLayout.AXIS_X - 6, "y", scale.y(tick) + 3.5);
         }
         out.newLine();
     }
@@ -190,17 +167,17 @@ final class SpaceTimeDiagram {
         out.leaf(
                 "rect",
                 "x",
-                px(left + 8),
+                left + 8,
                 "y",
-                px(top),
+                top,
                 "width",
-                px(Math.max(4, right - left - 16)),
+                Math.max(4, right - left - 16),
                 "height",
-                px(Math.max(2, bottom - top)));
+                Math.max(2, bottom - top));
         String text = "✂ " + partition.began().shape();
         double width = LabelLayout.widthOf(text, 9);
         if (bottom - top > 12 && labels.tryPlace((left + right - width) / 2, width, top + 9)) {
-            out.element("text", text, "x", px((left + right) / 2), "y", px(top + 9), "text-anchor", "middle");
+            out.label(text, (left + right) / 2, top + 9, "middle");
         }
         out.close().newLine();
     }
@@ -210,14 +187,14 @@ final class SpaceTimeDiagram {
         double x = page.laneX(process.node());
         double top = scale.y(process.fromMicros());
         double bottom = scale.y(process.untilMicros());
-        out.leaf("path", "class", "lane", "d", "M" + px(x) + " " + px(top) + " V" + px(bottom));
+        out.path("lane", "M" + point(x, top) + " V" + number(bottom));
     }
 
     /** Draws dotted lanes, which remain visible while a node is down. */
     private void dottedLanes() {
         for (NodeId node : timeline.nodes()) {
-            String x = px(page.laneX(node));
-            out.leaf("path", "class", "gap", "d", "M" + x + " " + px(PageLayout.TOP) + " V" + px(scale.bottom()));
+            String x = number(page.laneX(node));
+            out.path("gap", "M" + x + " " + number(PageLayout.TOP) + " V" + number(scale.bottom()));
         }
         out.newLine();
     }
@@ -236,13 +213,13 @@ final class SpaceTimeDiagram {
         out.leaf(
                 "rect",
                 "x",
-                px(x - half),
+                x - half,
                 "y",
-                px(top),
+                top,
                 "width",
-                px(2 * half),
+                2 * half,
                 "height",
-                px(Math.max(1.5, bottom - top)),
+                Math.max(1.5, bottom - top),
                 "fill",
                 colour);
         out.close().newLine();
@@ -251,14 +228,13 @@ final class SpaceTimeDiagram {
     /** Labels the start of a leadership. */
     private void leaderLabel(EventTimeline.LeadershipSpan leadership, Markup foreground) {
         if (leadership.leadsHere()) {
-            String x = px(page.laneX(leadership.node()));
+            double x = page.laneX(leadership.node());
             String text = "leads " + leadership.ballot();
             String colour = colours.getOrDefault(leadership.ballot(), "#999");
             double width = LabelLayout.widthOf(text, 10);
-            double baseline = labels.place(
-                    page.laneX(leadership.node()) - width / 2, width, scale.y(leadership.fromMicros()) - 3);
+            double baseline = labels.place(x - width / 2, width, scale.y(leadership.fromMicros()) - 3);
             foreground.open("g", "class", "leads", "data-k", "leadership", "fill", colour);
-            foreground.element("text", text, "x", x, "y", px(baseline), "text-anchor", "middle");
+            foreground.label(text, x, baseline, "middle");
             foreground.close();
         }
     }
@@ -277,12 +253,8 @@ final class SpaceTimeDiagram {
         double baseline =
                 labels.place(PageLayout.AXIS_X + 4, LabelLayout.widthOf(text, 12), y + LabelLayout.LINE_HEIGHT);
         foreground.open("g", "class", "violation", "data-h", violation.toString());
-        foreground.leaf("path", "d", "M" + px(PageLayout.AXIS_X) + " " + px(y) + " H" + px(page.width()));
-        foreground.element("text", text, "x", px(PageLayout.AXIS_X + 4), "y", px(baseline));
+        foreground.leaf("path", "d", "M" + point(PageLayout.AXIS_X, y) + " H" + number(page.width()));
+        foreground.element("text", text, "x", PageLayout.AXIS_X + 4, "y", baseline);
         foreground.close();
-    }
-
-    private static String px(double value) {
-        return Markup.number(value);
     }
 }

@@ -4,7 +4,9 @@ package io.paxos.simulation.report;
 import io.paxos.internal.base.Markup;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
+import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
+import java.util.Locale;
 
 /** Writes the tooltips for the symbols and arrows of the {@link SpaceTimeDiagram}. */
 final class Tooltips {
@@ -65,76 +67,46 @@ final class Tooltips {
     }
 
     static String of(EventTimeline.Flight flight) {
-        StringBuilder text = new StringBuilder();
         TraceEvent.MessageSent sent = flight.sent();
-        TraceEvent end = flight.end();
-        if (end instanceof TraceEvent.MessageDelivered arrival) {
-            text.append(arrival.from())
-                    .append(" → ")
-                    .append(arrival.to())
-                    .append("  #")
-                    .append(arrival.id());
-            text.append(flight.isCopy() ? "  (another copy)" : "").append('\n');
-            text.append(describeDeparture(sent)).append("arrived ").append(timeOf(arrival));
-            text.append('\n').append(MessageStyle.fields(arrival.message()));
-        } else if (end instanceof TraceEvent.MessageDropped loss) {
-            text.append(loss.from())
-                    .append(" → ")
-                    .append(loss.to())
-                    .append("  #")
-                    .append(loss.id());
-            text.append("  LOST: ").append(reason(loss.loss())).append('\n');
-            text.append(describeDeparture(sent)).append("lost ").append(timeOf(loss));
-            text.append('\n').append(MessageStyle.fields(loss.message()));
+        String departure = sent == null ? "" : "left " + timeOf(sent) + ", " + sent.bytes() + " bytes, ";
+        if (flight.end() instanceof TraceEvent.MessageDelivered arrival) {
+            return route(arrival.from(), arrival.to(), arrival.id()) + (flight.isCopy() ? "  (another copy)\n" : "\n")
+                    + departure + "arrived " + timeOf(arrival) + "\n" + MessageStyle.fields(arrival.message());
+        } else if (flight.end() instanceof TraceEvent.MessageDropped loss) {
+            return route(loss.from(), loss.to(), loss.id()) + "  LOST: " + reason(loss.loss()) + "\n" + departure
+                    + "lost " + timeOf(loss) + "\n" + MessageStyle.fields(loss.message());
         } else if (sent != null) {
-            text.append(sent.from())
-                    .append(" → ")
-                    .append(sent.to())
-                    .append("  #")
-                    .append(sent.id());
-            text.append("  still in flight at the end\n")
-                    .append(describeDeparture(sent))
-                    .append('\n');
-            text.append(MessageStyle.fields(sent.message()));
+            return route(sent.from(), sent.to(), sent.id()) + "  still in flight at the end\n" + departure + "\n"
+                    + MessageStyle.fields(sent.message());
         }
-        return text.toString();
+        return "";
     }
 
-    private static String describeDeparture(TraceEvent.@org.jspecify.annotations.Nullable MessageSent sent) {
-        return sent == null ? "" : "left " + timeOf(sent) + ", " + sent.bytes() + " bytes, ";
+    private static String route(NodeId from, NodeId to, long id) {
+        return from + " → " + to + "  #" + id;
     }
 
     private static String reason(TraceEvent.Loss loss) {
         if (loss == TraceEvent.Loss.LOST) {
             return "by chance";
         }
-        return loss.name().toLowerCase(java.util.Locale.ROOT).replace('_', ' ');
+        return loss.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     static String of(EventTimeline.Request request) {
         TraceEvent.ClientInvoked invoked = request.invoked();
         TraceEvent.ClientAnswered answered = request.answered();
-        StringBuilder text = new StringBuilder("operation ").append(invoked.operation());
-        text.append(" of client ").append(invoked.client()).append(" at ").append(invoked.node());
-        text.append('\n').append(MessageStyle.truncate(String.valueOf(invoked.input())));
-        text.append("\nasked ").append(timeOf(invoked));
-        if (request.execution() != null) {
-            text.append("\ntook effect ")
-                    .append(timeOf(request.execution()))
-                    .append(" at ")
-                    .append(request.execution().node());
-            text.append(" in slot ").append(request.execution().position().slot());
+        TraceEvent.Executed execution = request.execution();
+        String text = "operation " + invoked.operation() + " of client " + invoked.client() + " at " + invoked.node()
+                + "\n" + MessageStyle.truncate(String.valueOf(invoked.input())) + "\nasked " + timeOf(invoked);
+        if (execution != null) {
+            long slot = execution.position().slot();
+            text += "\ntook effect " + timeOf(execution) + " at " + execution.node() + " in slot " + slot;
         }
         if (answered == null) {
-            text.append("\nstill open at the end");
-        } else {
-            text.append("\n")
-                    .append(answered.answer())
-                    .append(' ')
-                    .append(timeOf(answered))
-                    .append(": ");
-            text.append(MessageStyle.truncate(String.valueOf(answered.output())));
+            return text + "\nstill open at the end";
         }
-        return text.toString();
+        String output = MessageStyle.truncate(String.valueOf(answered.output()));
+        return text + "\n" + answered.answer() + " " + timeOf(answered) + ": " + output;
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench.report;
 
+import static io.paxos.internal.base.Markup.point;
+
 import io.paxos.internal.base.Markup;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,8 +58,8 @@ final class Bars {
             out.close();
         }
         double height = TOP + ROW_HEIGHT * bars.size() + 4;
-        String box = "0 0 " + Markup.number(WIDTH) + " " + Markup.number(height);
-        out.open("svg", "xmlns", "http://www.w3.org/2000/svg", "viewBox", box, "role", "img", "aria-label", title);
+        String box = "0 0 " + point(WIDTH, height);
+        out.openSvg("viewBox", box, "role", "img", "aria-label", title);
         for (int i = 0; i < bars.size(); i++) {
             drawBar(out, bars.get(i), TOP + ROW_HEIGHT * i, (RIGHT - LEFT) / largestSum);
         }
@@ -73,7 +75,7 @@ final class Bars {
     }
 
     private void drawBar(Markup out, Bar bar, double y, double scale) {
-        out.element("text", bar.name, "class", "left", "x", coordinate(LEFT - 8), "y", coordinate(y + BAR_HEIGHT - 2));
+        out.element("text", bar.name, "class", "left", "x", LEFT - 8, "y", y + BAR_HEIGHT - 2);
         double x = LEFT;
         for (int i = 0; i < bar.parts.length; i++) {
             double width = Double.isNaN(bar.parts[i]) ? 0 : bar.parts[i] * scale;
@@ -82,32 +84,11 @@ final class Bars {
                 out.element(
                         "title",
                         bar.name + ", " + partNames.get(i) + ": " + Figure.formatNumber(bar.parts[i], 1, true));
-                out.leaf(
-                        "rect",
-                        "class",
-                        "bar",
-                        "x",
-                        coordinate(x),
-                        "y",
-                        coordinate(y),
-                        "width",
-                        coordinate(width),
-                        "height",
-                        coordinate(BAR_HEIGHT));
+                out.leaf("rect", "class", "bar", "x", x, "y", y, "width", width, "height", BAR_HEIGHT);
                 out.close();
             }
             x += width;
         }
-        out.element(
-                "text",
-                Figure.formatNumber(bar.total, 1, true),
-                "x",
-                coordinate(x + 6),
-                "y",
-                coordinate(y + BAR_HEIGHT - 2));
-    }
-
-    private static String coordinate(double value) {
-        return Markup.number(value);
+        out.element("text", Figure.formatNumber(bar.total, 1, true), "x", x + 6, "y", y + BAR_HEIGHT - 2);
     }
 }

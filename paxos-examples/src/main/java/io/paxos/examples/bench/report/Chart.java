@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench.report;
 
+import static io.paxos.internal.base.Markup.number;
+import static io.paxos.internal.base.Markup.point;
+
 import io.paxos.internal.base.Markup;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,8 +69,8 @@ final class Chart {
         out.open("figure");
         out.element("figcaption", title);
         drawLegend(out);
-        String box = "0 0 " + Markup.number(WIDTH) + " " + Markup.number(HEIGHT);
-        out.open("svg", "xmlns", "http://www.w3.org/2000/svg", "viewBox", box, "role", "img", "aria-label", title);
+        String box = "0 0 " + point(WIDTH, HEIGHT);
+        out.openSvg("viewBox", box, "role", "img", "aria-label", title);
         drawGrid(out, x, y);
         for (int i = 0; i < lines.size(); i++) {
             drawLine(out, lines.get(i), i, x, y);
@@ -92,8 +95,8 @@ final class Chart {
         out.open("p", "class", "legend");
         for (int i = 0; i < lines.size(); i++) {
             out.open("span");
-            out.open("svg", "xmlns", "http://www.w3.org/2000/svg", "width", "22", "height", "12", "class", colour(i));
-            out.leaf("path", "class", "line", "d", "M0 6 H22");
+            out.openSvg("width", "22", "height", "12", "class", colour(i));
+            out.path("line", "M0 6 H22");
             if (lines.get(i).isMarked) {
                 drawMarker(out, i, 11, 6);
             }
@@ -109,40 +112,29 @@ final class Chart {
     private void drawGrid(Markup out, Axis x, Axis y) {
         for (double tick : y.ticks()) {
             double at = pixelY(y, tick);
-            out.leaf(
-                    "path",
-                    "class",
-                    "grid",
-                    "d",
-                    "M" + coordinate(LEFT) + " " + coordinate(at) + " H" + coordinate(RIGHT));
-            out.element("text", Axis.label(tick), "class", "left", "x", coordinate(LEFT - 7), "y", coordinate(at + 4));
+            out.path("grid", "M" + point(LEFT, at) + " H" + number(RIGHT));
+            out.element("text", Axis.label(tick), "class", "left", "x", LEFT - 7, "y", at + 4);
         }
         double lastLabelX = Double.NEGATIVE_INFINITY;
         for (double tick : x.ticks()) {
             double at = pixelX(x, tick);
-            out.leaf(
-                    "path",
-                    "class",
-                    "grid",
-                    "d",
-                    "M" + coordinate(at) + " " + coordinate(TOP) + " V" + coordinate(BOTTOM));
+            out.path("grid", "M" + point(at, TOP) + " V" + number(BOTTOM));
             if (at - lastLabelX >= LABEL_WIDTH) {
-                out.element(
-                        "text", Axis.label(tick), "class", "below", "x", coordinate(at), "y", coordinate(BOTTOM + 17));
+                out.element("text", Axis.label(tick), "class", "below", "x", at, "y", BOTTOM + 17);
                 lastLabelX = at;
             }
         }
-        out.element("text", xName, "class", "below", "x", coordinate((LEFT + RIGHT) / 2), "y", coordinate(HEIGHT - 8));
+        out.element("text", xName, "class", "below", "x", (LEFT + RIGHT) / 2, "y", HEIGHT - 8);
     }
 
     private static void drawLine(Markup out, Line line, int index, Axis x, Axis y) {
         StringBuilder path = new StringBuilder();
         for (Point point : line.points) {
             path.append(path.isEmpty() ? "M" : " L");
-            path.append(coordinate(pixelX(x, point.x))).append(' ').append(coordinate(pixelY(y, point.y)));
+            path.append(point(pixelX(x, point.x), pixelY(y, point.y)));
         }
         out.open("g", "class", colour(index));
-        out.leaf("path", "class", "line", "d", path.toString());
+        out.path("line", path.toString());
         for (Point point : line.isMarked ? line.points : List.<Point>of()) {
             out.open("g").element("title", point.title);
             drawMarker(out, index, pixelX(x, point.x), pixelY(y, point.y));
@@ -160,38 +152,24 @@ final class Chart {
     }
 
     private static void drawMarker(Markup out, int index, double x, double y) {
-        String from = "M" + coordinate(x - MARKER_RADIUS) + " ";
+        String from = "M" + number(x - MARKER_RADIUS) + " ";
         String pathData =
                 switch (index % 4) {
                     case 0 -> "";
                     case 1 ->
-                        from + coordinate(y - MARKER_RADIUS) + " h" + 2 * MARKER_RADIUS + " v" + 2 * MARKER_RADIUS
-                                + " h-" + 2 * MARKER_RADIUS + " z";
+                        from + number(y - MARKER_RADIUS) + " h" + 2 * MARKER_RADIUS + " v" + 2 * MARKER_RADIUS + " h-"
+                                + 2 * MARKER_RADIUS + " z";
                     case 2 ->
-                        from + coordinate(y + MARKER_RADIUS) + " h" + 2 * MARKER_RADIUS + " L" + coordinate(x) + " "
-                                + coordinate(y - MARKER_RADIUS) + " z";
+                        from + number(y + MARKER_RADIUS) + " h" + 2 * MARKER_RADIUS + " L" + point(x, y - MARKER_RADIUS)
+                                + " z";
                     default ->
-                        from + coordinate(y) + " L" + coordinate(x) + " " + coordinate(y - MARKER_RADIUS) + " L"
-                                + coordinate(x + MARKER_RADIUS) + " " + coordinate(y) + " L" + coordinate(x) + " "
-                                + coordinate(y + MARKER_RADIUS) + " z";
+                        from + number(y) + " L" + point(x, y - MARKER_RADIUS) + " L" + point(x + MARKER_RADIUS, y)
+                                + " L" + point(x, y + MARKER_RADIUS) + " z";
                 };
         if (pathData.isEmpty()) {
-            out.leaf(
-                    "circle",
-                    "class",
-                    "mark",
-                    "cx",
-                    coordinate(x),
-                    "cy",
-                    coordinate(y),
-                    "r",
-                    coordinate(MARKER_RADIUS));
+            out.leaf("circle", "class", "mark", "cx", x, "cy", y, "r", MARKER_RADIUS);
         } else {
-            out.leaf("path", "class", "mark", "d", pathData);
+            out.path("mark", pathData);
         }
-    }
-
-    private static String coordinate(double value) {
-        return Markup.number(value);
     }
 }

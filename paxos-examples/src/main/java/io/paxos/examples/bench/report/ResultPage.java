@@ -12,9 +12,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /** Renders the results of a load, failover or soak benchmark as a self-contained HTML page without scripts. */
@@ -96,9 +94,7 @@ public final class ResultPage {
     }
 
     public String html() {
-        Markup out = new Markup();
-        out.raw("<!DOCTYPE html>\n").open("html", "xmlns", "http://www.w3.org/1999/xhtml", "lang", "en");
-        out.open("head").leaf("meta", "charset", "utf-8");
+        Markup out = Markup.page();
         out.leaf("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
         out.element("title", "paxos-kv bench")
                 .open("style")
@@ -138,11 +134,7 @@ public final class ResultPage {
     private static void writeTable(Markup out, List<List<Measurement>> groups) {
         List<Figure> figures = Figures.ALL.stream().filter(Figure::inTable).toList();
         out.open("div", "class", "wide").open("table").open("thead").open("tr");
-        Map<String, Integer> leadingColumns = new LinkedHashMap<>();
-        leadingColumns.put("operation", 1);
-        leadingColumns.put("B", 1);
-        leadingColumns.put("load", 1);
-        leadingColumns.keySet().forEach(name -> out.element("th", name));
+        List.of("operation", "B", "load").forEach(name -> out.element("th", name));
         for (Figure figure : figures) {
             String unit = ResultTable.unit(figure);
             out.open("th").text(figure.title());
