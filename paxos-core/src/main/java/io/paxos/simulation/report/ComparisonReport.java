@@ -2,6 +2,7 @@
 package io.paxos.simulation.report;
 
 import io.paxos.internal.base.Markup;
+import io.paxos.internal.base.TextTable;
 import io.paxos.simulation.ComparisonResult;
 import io.paxos.simulation.ProtocolComparison;
 import io.paxos.simulation.SimulationOptions;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Renders the results of a {@link ProtocolComparison} as text, or as a self-contained HTML file. Immutable. */
@@ -133,14 +132,7 @@ public final class ComparisonReport {
                 rows.add(row("  " + regionNames().get(region), column -> column.text(figures)));
             }
         }
-        String format = IntStream.rangeClosed(0, COLUMNS.size())
-                .mapToObj(column -> (column == 0 ? "%-" : "  %") + width(rows, column) + "s")
-                .collect(Collectors.joining());
-        return rows.stream().map(row -> String.format(format, row.toArray())).toList();
-    }
-
-    private static int width(List<List<String>> rows, int column) {
-        return rows.stream().mapToInt(row -> row.get(column).length()).max().orElseThrow();
+        return TextTable.align(rows, column -> column > 0);
     }
 
     private static List<String> row(String label, Function<FigureColumn, String> cell) {

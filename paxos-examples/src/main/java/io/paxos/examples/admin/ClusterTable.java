@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import io.paxos.internal.base.TextTable;
 import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.internal.report.InfoFields;
 import io.paxos.transport.netty.internal.report.Voters;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -184,18 +184,7 @@ final class ClusterTable {
     }
 
     private static List<String> align(List<List<String>> rows) {
-        StringJoiner format = new StringJoiner("  ");
-        for (String heading : rows.get(0)) {
-            int column = rows.get(0).indexOf(heading);
-            int width = rows.stream()
-                    .mapToInt(row -> row.get(column).length())
-                    .max()
-                    .orElseThrow();
-            format.add((RIGHT_ALIGNED.contains(heading) ? "%" : "%-") + width + "s");
-        }
-        List<String> lines = new ArrayList<>();
-        rows.forEach(
-                row -> lines.add(String.format(format.toString(), row.toArray()).stripTrailing()));
-        return lines;
+        List<String> headings = rows.get(0);
+        return new ArrayList<>(TextTable.align(rows, column -> RIGHT_ALIGNED.contains(headings.get(column))));
     }
 }

@@ -5,6 +5,7 @@ import io.paxos.examples.bench.Measurement;
 import io.paxos.examples.bench.PathLimit;
 import io.paxos.examples.bench.RawLimits;
 import io.paxos.examples.bench.load.LoadSpec;
+import io.paxos.internal.base.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,7 +17,7 @@ public final class ResultTable {
     private ResultTable() {}
 
     public static List<String> lines(List<Measurement> all, int nodes, RawLimits raw) {
-        TextTable table = new TextTable(1);
+        List<List<String>> table = new ArrayList<>();
         List<Figure> figures = Figures.ALL.stream().filter(Figure::inTable).toList();
         List<String> units = new ArrayList<>(List.of("", "", ""));
         List<String> titles = new ArrayList<>(List.of("op", "size", "load"));
@@ -44,7 +45,7 @@ public final class ResultTable {
             }
             table.add(row);
         }
-        List<String> lines = new ArrayList<>(table.lines());
+        List<String> lines = new ArrayList<>(TextTable.align(table, column -> column > 0));
         lines.add("");
         lines.addAll(describeLimits(raw));
         lines.addAll(describeLatencyRatios(groups, nodes));

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.internal.operator;
 import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
 import io.paxos.NodeStatus;
+import io.paxos.internal.base.TextTable;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
@@ -143,11 +144,9 @@ public record MemberListing(Map<String, String> summary, List<Map<String, String
 
     /** Returns the ids of all members, including departing ones whose removal is not complete yet. */
     public List<String> nodes() {
-        return column("node");
-    }
-
-    private List<String> column(String name) {
-        return members.stream().map(member -> member.getOrDefault(name, ABSENT)).toList();
+        return members.stream()
+                .map(member -> member.getOrDefault("node", ABSENT))
+                .toList();
     }
 
     /** Names the server that has answered, for the end of the first line. Versions before 0.4.0 report no version. */
@@ -174,18 +173,14 @@ public record MemberListing(Map<String, String> summary, List<Map<String, String
 
     /** Prints the lines after the summary, with a heading. */
     public void printTable(PrintWriter out) {
-        List<StringBuilder> rows =
-                Stream.generate(StringBuilder::new).limit(members.size() + 1L).toList();
-        for (String name : members.get(0).keySet()) {
-            List<String> cells = new ArrayList<>(column(name));
-            cells.add(0, name.toUpperCase(Locale.ROOT));
-            int width = cells.stream().mapToInt(String::length).max().orElse(0) + 2;
-            for (int i = 0; i < cells.size(); i++) {
-                rows.get(i)
-                        .append(cells.get(i))
-                        .append(" ".repeat(width - cells.get(i).length()));
-            }
+        List<String> names = List.copyOf(members.get(0).keySet());
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(names.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
+        for (Map<String, String> member : members) {
+            rows.add(names.stream()
+                    .map(name -> member.getOrDefault(name, ABSENT))
+                    .toList());
         }
-        rows.forEach(row -> out.println(row.toString().stripTrailing()));
+        TextTable.align(rows, column -> false).forEach(out::println);
     }
 }
