@@ -96,6 +96,17 @@ public final class FieldBuffer {
         return AllowedRange.require("flag", getByte(), 0, 1) == 1;
     }
 
+    public FieldBuffer putShort(int value) {
+        withSpace(Short.BYTES).putShort((short) value);
+        return this;
+    }
+
+    /** Appends the bytes without their length. */
+    public FieldBuffer putRaw(byte[] bytes) {
+        withSpace(bytes.length).put(bytes);
+        return this;
+    }
+
     public FieldBuffer putInt(int value) {
         withSpace(Integer.BYTES).putInt(value);
         return this;

@@ -12,6 +12,7 @@ import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
+import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Coded;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
@@ -25,7 +26,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes and decodes the body of each {@link ClientMessage}, as {@code docs/client-protocol.md} specifies. */
+/**
+ * Encodes and decodes the body of each {@link ClientMessage}, as {@code docs/client-protocol.md} specifies. Commands,
+ * reads, pages and their answers are written without a copy. {@link ControlFields} encodes all other messages.
+ */
 public final class ClientFields {
     /** The size of a result, without the state machine's bytes. */
     public static final int RESULT_OVERHEAD_BYTES = 8 + 1 + 12 + 4;
@@ -48,6 +52,9 @@ public final class ClientFields {
     // values() makes a new array each time.
     private static final Reason[] REASONS = Reason.values();
     private static final ReadStatus[] READ_STATUSES = ReadStatus.values();
+
+    /** The code of a right is its index plus one. */
+    static final List<ClientRight> RIGHTS = List.of(ClientRight.READ, ClientRight.WRITE, ClientRight.ADMIN);
 
     private ClientFields() {}
 
@@ -82,63 +89,13 @@ public final class ClientFields {
             }
             return length;
         }
-        return controlMessageLength(message);
-    }
-
-    private static long controlMessageLength(ClientMessage message) {
-        if (message instanceof ClientMessage.Hello hello) {
-            return 2 + 2 + 4 + textLength(hello.cluster()) + textLength(hello.name());
-        }
-        if (message instanceof ClientMessage.Welcome welcome) {
-            return 2 + textLength(welcome.cluster()) + 4 + 4 + 4 + 4 + 4 + 4 + 8 + hintLength(welcome.leader());
-        }
-        if (message instanceof ClientMessage.Refusal refusal) {
-            return 1 + textLength(refusal.text());
-        }
-        if (message instanceof ClientMessage.Ended ended) {
-            return SESSION_BYTES + textLength(ended.text());
-        }
-        if (message instanceof ClientMessage.Rejected rejected) {
-            return SESSION_BYTES + 8 + 1 + textLength(rejected.text());
-        }
-        if (message instanceof ClientMessage.Leader leader) {
-            return hintLength(leader.leader());
-        }
-        if (message instanceof ClientMessage.Attach || message instanceof ClientMessage.Gap) {
-            return SESSION_BYTES + 8;
-        }
-        if (message instanceof ClientMessage.Attached) {
-            return SESSION_BYTES + 8 + 8;
-        }
-        if (message instanceof ClientMessage.Refused) {
-            return SESSION_BYTES + 8 + 1;
-        }
-        if (message instanceof ClientMessage.Detach || message instanceof ClientMessage.Pong) {
-            return SESSION_BYTES; // a pong is two longs, like a session id
-        }
-        if (message instanceof ClientMessage.Subscribe subscribe) {
-            return 8L + 4 + subscribe.query().length;
-        }
-        if (message instanceof ClientMessage.Founded) {
-            return 8 + 8;
-        }
-        if (message instanceof ClientMessage.Ping
-                || message instanceof ClientMessage.Time
-                || message instanceof ClientMessage.Unsubscribe) {
-            return 8;
-        }
-        if (GroupFields.handles(message)) {
-            return GroupFields.length(message);
-        }
-        return LoginFields.handles(message) ? LoginFields.length(message) : LogFields.length(message);
+        return message instanceof ClientMessage.Page page
+                ? LogFields.length(page)
+                : ControlFields.encode(message).length;
     }
 
     static long textLength(String text) {
         return 2L + Math.min(text.length(), TEXT_LENGTH_MAX);
-    }
-
-    static long hintLength(LeaderHint hint) {
-        return 4 + textLength(hint.host()) + 2;
     }
 
     // ---- writing ----------------------------------------------------------------------------------------------------
@@ -172,76 +129,22 @@ public final class ClientFields {
                 out.putLong(answer.slot()).putLong(answer.ageMillis());
                 out.putInt(answer.bytes().length).put(answer.bytes());
             }
+        } else if (message instanceof ClientMessage.Page page) {
+            LogFields.write(page, out);
         } else {
-            writeControlMessage(message, out);
+            out.put(ControlFields.encode(message));
         }
     }
 
-    private static void writeControlMessage(ClientMessage message, ByteBuffer out) {
-        if (message instanceof ClientMessage.Hello hello) {
-            out.putShort((short) hello.versionMin()).putShort((short) hello.versionMax());
-            out.putInt(hello.frameBytesMax());
-            write(hello.cluster(), out);
-            write(hello.name(), out);
-        } else if (message instanceof ClientMessage.Welcome welcome) {
-            out.putShort((short) welcome.version());
-            write(welcome.cluster(), out);
-            out.putInt(welcome.node().number());
-            out.putInt(welcome.frameBytesMax()).putInt(welcome.commandsMax()).putInt(welcome.bytesMax());
-            out.putInt(welcome.readsMax()).putInt(welcome.commandBytesMax());
-            out.putLong(welcome.agreedTimeMillis());
-            write(welcome.leader(), out);
-        } else if (message instanceof ClientMessage.Refusal refusal) {
-            out.put((byte) refusal.reason().code());
-            write(refusal.text(), out);
-        } else if (message instanceof ClientMessage.Leader leader) {
-            write(leader.leader(), out);
-        } else if (message instanceof ClientMessage.Subscribe subscribe) {
-            out.putLong(subscribe.id()).putInt(subscribe.query().length).put(subscribe.query());
-        } else if (message instanceof ClientMessage.Unsubscribe unsubscribe) {
-            out.putLong(unsubscribe.id());
-        } else if (message instanceof ClientMessage.Founded founded) {
-            out.putLong(founded.founding().high()).putLong(founded.founding().low());
-        } else if (message instanceof ClientMessage.Ping ping) {
-            out.putLong(ping.nonce());
-        } else if (message instanceof ClientMessage.Time time) {
-            out.putLong(time.micros());
-        } else if (message instanceof ClientMessage.Pong pong) {
-            out.putLong(pong.nonce()).putLong(pong.agreedTimeMillis());
-        } else if (GroupFields.handles(message)) {
-            GroupFields.write(message, out);
-        } else if (LoginFields.handles(message)) {
-            LoginFields.write(message, out);
-        } else {
-            writeSessionMessage(message, out);
+    /** Returns a text with its length. Replaces everything except printable ASCII, because the receiver may log it. */
+    static byte[] encode(String text) {
+        int length = Math.min(text.length(), TEXT_LENGTH_MAX);
+        ByteBuffer out = ByteBuffer.allocate(Short.BYTES + length).putShort((short) length);
+        for (int i = 0; i < length; i++) {
+            char c = text.charAt(i);
+            out.put((byte) (c >= ' ' && c <= '~' ? c : '?'));
         }
-    }
-
-    private static void writeSessionMessage(ClientMessage message, ByteBuffer out) {
-        if (message instanceof ClientMessage.Attach attach) {
-            write(attach.session(), out);
-            out.putLong(attach.boot());
-        } else if (message instanceof ClientMessage.Attached attached) {
-            write(attached.session(), out);
-            out.putLong(attached.due()).putLong(attached.agreedTimeMillis());
-        } else if (message instanceof ClientMessage.Detach detach) {
-            write(detach.session(), out);
-        } else if (message instanceof ClientMessage.Gap gap) {
-            write(gap.session(), out);
-            out.putLong(gap.due());
-        } else if (message instanceof ClientMessage.Refused refused) {
-            write(refused.session(), out);
-            out.putLong(refused.first()).put(codeOf(refused.why()));
-        } else if (message instanceof ClientMessage.Ended ended) {
-            write(ended.session(), out);
-            write(ended.text(), out);
-        } else if (message instanceof ClientMessage.Rejected rejected) {
-            write(rejected.session(), out);
-            out.putLong(rejected.sequence()).put((byte) (rejected.neverForwarded() ? 1 : 0));
-            write(rejected.text(), out);
-        } else {
-            LogFields.write(message, out);
-        }
+        return out.array();
     }
 
     static void write(SessionId session, ByteBuffer out) {
@@ -250,22 +153,6 @@ public final class ClientFields {
 
     static void write(@Nullable Position position, ByteBuffer out) {
         out.putLong(position == null ? 0 : position.slot()).putInt(position == null ? 0 : position.index());
-    }
-
-    static void write(LeaderHint hint, ByteBuffer out) {
-        out.putInt(hint.node().number());
-        write(hint.host(), out);
-        out.putShort((short) hint.port());
-    }
-
-    /** Replaces everything except printable ASCII, because the receiver may log the text. */
-    static void write(String text, ByteBuffer out) {
-        int length = Math.min(text.length(), TEXT_LENGTH_MAX);
-        out.putShort((short) length);
-        for (int i = 0; i < length; i++) {
-            char c = text.charAt(i);
-            out.put((byte) (c >= ' ' && c <= '~' ? c : '?'));
-        }
     }
 
     // ---- reading ----------------------------------------------------------------------------------------------------
@@ -308,7 +195,7 @@ public final class ClientFields {
             case HOLD -> LogFields.readHold(in);
             case PAGE -> LogFields.readPage(in);
             case LOGIN -> new ClientMessage.Login(readText(in), readBytes(in));
-            case LOGGED_IN -> LoginFields.readLoggedIn(in);
+            case LOGGED_IN -> readLoggedIn(in);
             case GROUP -> GroupFields.readGroup(in);
             case ROUTES_WANTED -> GroupFields.readRoutesWanted(in);
             case ROUTES -> GroupFields.readRoutes(in);
@@ -334,6 +221,15 @@ public final class ClientFields {
                 requirePositive("commandBytesMax", in.getInt()),
                 requireNotNegative("agreed time", in.getLong()),
                 readHint(in));
+    }
+
+    private static ClientMessage readLoggedIn(ByteBuffer in) {
+        int code = in.get();
+        if (code < 1 || code > RIGHTS.size()) {
+            throw new MalformedFrameException(
+                    "right: code " + code + " is outside the allowed range 1.." + RIGHTS.size());
+        }
+        return new ClientMessage.LoggedIn(RIGHTS.get(code - 1));
     }
 
     private static List<Command> readCommands(ByteBuffer in) {
@@ -463,7 +359,7 @@ public final class ClientFields {
 
     // Wire codes for enums of the core. They never change.
 
-    private static byte codeOf(SessionReceiver.Refusal refusal) {
+    static byte codeOf(SessionReceiver.Refusal refusal) {
         return switch (refusal) {
             case NO_LEADER -> 1;
             case OVERLOADED -> 2;

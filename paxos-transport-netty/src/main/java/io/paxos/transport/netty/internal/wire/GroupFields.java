@@ -9,10 +9,8 @@ import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.SettingRange;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Await;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Group;
-import io.paxos.transport.netty.internal.wire.ClientMessage.Join;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Joined;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
-import io.paxos.transport.netty.internal.wire.ClientMessage.NotHosted;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Routes;
 import io.paxos.transport.netty.internal.wire.ClientMessage.RoutesWanted;
 import java.nio.ByteBuffer;
@@ -21,104 +19,13 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes and decodes the bodies of the messages about groups. */
+/** Decodes the bodies of the messages about groups. */
 final class GroupFields {
     private static final int ID_BYTES = 16;
     private static final int HOST_BYTES_MIN = 4 + 2 + 2;
     private static final int GROUP_BYTES_MIN = 4 + ID_BYTES + 2 + 2 + 4 + 4;
 
-    /** The size of the root, the parent and the slot. A negated group number announces them. */
-    private static final int DESCENT_BYTES = 4 + 4 + 8;
-
     private GroupFields() {}
-
-    static boolean handles(ClientMessage message) {
-        return message instanceof Group
-                || message instanceof RoutesWanted
-                || message instanceof Routes
-                || message instanceof Join
-                || message instanceof Joined
-                || message instanceof NotHosted
-                || message instanceof Await;
-    }
-
-    static long length(ClientMessage message) {
-        if (message instanceof Group) {
-            return 4;
-        }
-        if (message instanceof Await) {
-            return 8 + 12 + 4;
-        }
-        if (message instanceof Routes routes) {
-            long length = 8 + 8 + 4 + 4;
-            for (HostRoute host : routes.hosts()) {
-                length += ClientFields.hintLength(hintOf(host));
-            }
-            for (GroupRoute group : routes.groups()) {
-                length += GROUP_BYTES_MIN
-                        + (group.isChild() ? DESCENT_BYTES : 0)
-                        + 4L * (group.voters().size() + group.learners().size());
-            }
-            return length;
-        }
-        return message instanceof Joined ? ID_BYTES + 4 + 4 + 4 : ID_BYTES; // RoutesWanted is two longs, like an id
-    }
-
-    /** A host has the encoding of a leader. */
-    private static LeaderHint hintOf(HostRoute host) {
-        Address address = host.address();
-        return address == null
-                ? new LeaderHint(host.node(), "", 0)
-                : new LeaderHint(host.node(), address.host(), address.port());
-    }
-
-    static void write(ClientMessage message, ByteBuffer out) {
-        if (message instanceof Group group) {
-            out.putInt(group.number());
-        } else if (message instanceof RoutesWanted wanted) {
-            out.putLong(wanted.knownRevision()).putLong(wanted.confirmation());
-        } else if (message instanceof Routes routes) {
-            out.putLong(routes.revision()).putLong(routes.confirmation());
-            out.putInt(routes.hosts().size());
-            routes.hosts().forEach(host -> ClientFields.write(hintOf(host), out));
-            out.putInt(routes.groups().size());
-            routes.groups().forEach(group -> write(group, out));
-        } else if (message instanceof Await await) {
-            ClientFields.write(await.transaction(), out.putLong(await.id()));
-            out.putInt(await.timeoutMillis());
-        } else if (message instanceof Join join) {
-            write(join.founding(), out);
-        } else if (message instanceof Joined joined) {
-            write(joined.founding(), out);
-            out.putInt(joined.readsMax()).putInt(joined.commandBytesMax());
-            out.putInt(joined.leader().number());
-        } else {
-            write(((NotHosted) message).founding(), out);
-        }
-    }
-
-    private static void write(GroupRoute group, ByteBuffer out) {
-        if (group.isChild()) {
-            LogOrigin origin = group.origin();
-            out.putInt(-group.number()).putInt(group.root());
-            out.putInt(origin == null ? 0 : origin.parent()).putLong(origin == null ? 0 : origin.slot());
-        } else {
-            out.putInt(group.number());
-        }
-        write(group.founding(), out);
-        out.putShort((short) group.firstHashSlot()).putShort((short) group.hashSlotCount());
-        write(group.voters(), out);
-        write(group.learners(), out);
-    }
-
-    private static void write(List<NodeId> nodes, ByteBuffer out) {
-        out.putInt(nodes.size());
-        nodes.forEach(node -> out.putInt(node.number()));
-    }
-
-    private static void write(FoundingId id, ByteBuffer out) {
-        out.putLong(id.high()).putLong(id.low());
-    }
 
     static Group readGroup(ByteBuffer in) {
         int number = in.getInt();

@@ -10,7 +10,6 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Fetch;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Hold;
-import io.paxos.transport.netty.internal.wire.ClientMessage.Locate;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LogStatus;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Page;
 import java.nio.ByteBuffer;
@@ -18,7 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes and decodes the bodies of the messages about the log, for {@link ClientFields}. */
+/** Encodes pages, and decodes the bodies of all messages about the log, for {@link ClientFields}. */
 public final class LogFields {
     private static final int POSITION_BYTES = 8 + 4;
     private static final int LOG_ID_BYTES = 16;
@@ -65,46 +64,21 @@ public final class LogFields {
         return new LogPage(entries, page.next(), page.appliedSlot());
     }
 
-    static long length(ClientMessage message) {
-        if (message instanceof Page page) {
-            long length = PAGE_OVERHEAD_BYTES
-                    + ClientFields.textLength(page.text())
-                    + 4L * page.otherMembers().size();
-            for (Entry entry : page.entries()) {
-                length += lengthOf(entry);
-            }
-            return length;
+    static long length(Page page) {
+        long length = PAGE_OVERHEAD_BYTES
+                + ClientFields.textLength(page.text())
+                + 4L * page.otherMembers().size();
+        for (Entry entry : page.entries()) {
+            length += lengthOf(entry);
         }
-        if (message instanceof Hold hold) {
-            return 8 + ClientFields.textLength(hold.name().text()) + POSITION_BYTES + LOG_ID_BYTES;
-        }
-        return message instanceof Fetch ? 8 + POSITION_BYTES + 4 : 8 + 1;
+        return length;
     }
 
-    static void write(ClientMessage message, ByteBuffer out) {
-        if (message instanceof Page page) {
-            writePage(page, out);
-        } else if (message instanceof Fetch fetch) {
-            out.putLong(fetch.id());
-            ClientFields.write(fetch.from(), out);
-            out.putInt(fetch.waitMillis());
-        } else if (message instanceof Locate locate) {
-            out.putLong(locate.id()).put((byte) (locate.isEnd() ? 1 : 0));
-        } else if (message instanceof Hold hold) {
-            out.putLong(hold.id());
-            ClientFields.write(hold.name().text(), out);
-            ClientFields.write(hold.from(), out);
-            out.putLong(hold.log().high()).putLong(hold.log().low());
-        } else {
-            throw new IllegalStateException("there is no encoding for " + message);
-        }
-    }
-
-    private static void writePage(Page page, ByteBuffer out) {
+    static void write(Page page, ByteBuffer out) {
         out.putLong(page.id()).put((byte) page.status().code());
         ClientFields.write(page.next(), out);
         out.putLong(page.appliedSlot());
-        ClientFields.write(page.text(), out);
+        out.put(ClientFields.encode(page.text()));
         out.putInt(page.entries().size());
         for (Entry entry : page.entries()) {
             ClientFields.write(entry.position(), out);

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.wire;
+
+import io.paxos.LogOrigin;
+import io.paxos.internal.base.FieldBuffer;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.internal.wire.ClientMessage.LoggedIn;
+
+/** Encodes the bodies of the messages that carry no commands, reads or pages. */
+final class ControlFields {
+
+    private final FieldBuffer out = FieldBuffer.empty();
+
+    private ControlFields() {}
+
+    static byte[] encode(ClientMessage message) {
+        ControlFields fields = new ControlFields();
+        fields.putConnectionMessage(message);
+        return fields.out.toArray();
+    }
+
+    private void putConnectionMessage(ClientMessage message) {
+        if (message instanceof ClientMessage.Hello hello) {
+            out.putShort(hello.versionMin()).putShort(hello.versionMax()).putInt(hello.frameBytesMax());
+            putText(hello.cluster());
+            putText(hello.name());
+        } else if (message instanceof ClientMessage.Welcome welcome) {
+            out.putShort(welcome.version());
+            putText(welcome.cluster());
+            putNode(welcome.node());
+            out.putInt(welcome.frameBytesMax()).putInt(welcome.commandsMax()).putInt(welcome.bytesMax());
+            out.putInt(welcome.readsMax()).putInt(welcome.commandBytesMax());
+            out.putLong(welcome.agreedTimeMillis());
+            putHint(welcome.leader());
+        } else if (message instanceof ClientMessage.Refusal refusal) {
+            out.putByte(refusal.reason().code());
+            putText(refusal.text());
+        } else if (message instanceof ClientMessage.Login login) {
+            putText(login.user());
+            out.putBytes(login.password());
+        } else if (message instanceof LoggedIn loggedIn) {
+            out.putByte(ClientFields.RIGHTS.indexOf(loggedIn.right()) + 1);
+        } else if (message instanceof ClientMessage.Leader leader) {
+            putHint(leader.leader());
+        } else if (message instanceof ClientMessage.Founded founded) {
+            out.putFounding(founded.founding());
+        } else if (message instanceof ClientMessage.Ping ping) {
+            out.putLong(ping.nonce());
+        } else if (message instanceof ClientMessage.Pong pong) {
+            out.putLong(pong.nonce()).putLong(pong.agreedTimeMillis());
+        } else if (message instanceof ClientMessage.Time time) {
+            out.putLong(time.micros());
+        } else {
+            putSessionMessage(message);
+        }
+    }
+
+    private void putSessionMessage(ClientMessage message) {
+        if (message instanceof ClientMessage.Attach attach) {
+            out.putSession(attach.session()).putLong(attach.boot());
+        } else if (message instanceof ClientMessage.Attached attached) {
+            out.putSession(attached.session()).putLong(attached.due()).putLong(attached.agreedTimeMillis());
+        } else if (message instanceof ClientMessage.Detach detach) {
+            out.putSession(detach.session());
+        } else if (message instanceof ClientMessage.Gap gap) {
+            out.putSession(gap.session()).putLong(gap.due());
+        } else if (message instanceof ClientMessage.Refused refused) {
+            out.putSession(refused.session()).putLong(refused.first()).putByte(ClientFields.codeOf(refused.why()));
+        } else if (message instanceof ClientMessage.Ended ended) {
+            out.putSession(ended.session());
+            putText(ended.text());
+        } else if (message instanceof ClientMessage.Rejected rejected) {
+            out.putSession(rejected.session()).putLong(rejected.sequence()).putBoolean(rejected.neverForwarded());
+            putText(rejected.text());
+        } else {
+            putReaderMessage(message);
+        }
+    }
+
+    private void putReaderMessage(ClientMessage message) {
+        if (message instanceof ClientMessage.Subscribe subscribe) {
+            out.putLong(subscribe.id()).putBytes(subscribe.query());
+        } else if (message instanceof ClientMessage.Unsubscribe unsubscribe) {
+            out.putLong(unsubscribe.id());
+        } else if (message instanceof ClientMessage.Fetch fetch) {
+            out.putLong(fetch.id()).putPosition(fetch.from()).putInt(fetch.waitMillis());
+        } else if (message instanceof ClientMessage.Locate locate) {
+            out.putLong(locate.id()).putBoolean(locate.isEnd());
+        } else if (message instanceof ClientMessage.Hold hold) {
+            Position from = hold.from();
+            out.putLong(hold.id());
+            putText(hold.name().text());
+            out.putLong(from == null ? 0 : from.slot()).putInt(from == null ? 0 : from.index());
+            out.putFounding(hold.log());
+        } else {
+            putGroupMessage(message);
+        }
+    }
+
+    private void putGroupMessage(ClientMessage message) {
+        if (message instanceof ClientMessage.Group group) {
+            out.putInt(group.number());
+        } else if (message instanceof ClientMessage.RoutesWanted wanted) {
+            out.putLong(wanted.knownRevision()).putLong(wanted.confirmation());
+        } else if (message instanceof ClientMessage.Routes routes) {
+            out.putLong(routes.revision()).putLong(routes.confirmation());
+            out.putList(routes.hosts(), this::putHost).putList(routes.groups(), this::putGroup);
+        } else if (message instanceof ClientMessage.Await await) {
+            out.putLong(await.id()).putPosition(await.transaction()).putInt(await.timeoutMillis());
+        } else if (message instanceof ClientMessage.Join join) {
+            out.putFounding(join.founding());
+        } else if (message instanceof ClientMessage.Joined joined) {
+            out.putFounding(joined.founding()).putInt(joined.readsMax()).putInt(joined.commandBytesMax());
+            putNode(joined.leader());
+        } else if (message instanceof ClientMessage.NotHosted notHosted) {
+            out.putFounding(notHosted.founding());
+        } else {
+            throw new IllegalStateException("there is no encoding for " + message);
+        }
+    }
+
+    /** A host has the encoding of a leader. */
+    private void putHost(HostRoute host) {
+        Address address = host.address() == null ? new Address("", 0) : host.address();
+        putHint(new LeaderHint(host.node(), address.host(), address.port()));
+    }
+
+    /** A negated number announces the root, the parent and the slot of a child. */
+    private void putGroup(GroupRoute group) {
+        if (group.isChild()) {
+            LogOrigin origin = group.origin();
+            out.putInt(-group.number()).putInt(group.root());
+            out.putInt(origin == null ? 0 : origin.parent()).putLong(origin == null ? 0 : origin.slot());
+        } else {
+            out.putInt(group.number());
+        }
+        out.putFounding(group.founding()).putShort(group.firstHashSlot()).putShort(group.hashSlotCount());
+        out.putList(group.voters(), this::putNode).putList(group.learners(), this::putNode);
+    }
+
+    private void putHint(LeaderHint hint) {
+        putNode(hint.node());
+        putText(hint.host());
+        out.putShort(hint.port());
+    }
+
+    private void putNode(NodeId node) {
+        out.putInt(node.number());
+    }
+
+    private void putText(String text) {
+        out.putRaw(ClientFields.encode(text));
+    }
+}
