@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.property;
 
+import io.paxos.model.DurableRecord;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -103,5 +105,17 @@ final class ObservedMemberships {
             }
         }
         return set;
+    }
+
+    /** Checks the records in order, and returns the first violation, or null. */
+    static @Nullable String firstViolation(
+            TraceEvent.Forced forced, BiFunction<MemberId, DurableRecord, @Nullable String> check) {
+        for (DurableRecord record : forced.records()) {
+            String violation = check.apply(forced.member(), record);
+            if (violation != null) {
+                return violation;
+            }
+        }
+        return null;
     }
 }

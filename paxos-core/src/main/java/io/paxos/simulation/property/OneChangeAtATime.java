@@ -29,12 +29,7 @@ public final class OneChangeAtATime implements Property {
     public @Nullable String observe(TraceEvent event) {
         memberships.observe(event);
         if (event instanceof TraceEvent.Forced forced) {
-            for (DurableRecord record : forced.records()) {
-                String violation = checkRecord(forced.member(), record);
-                if (violation != null) {
-                    return violation;
-                }
-            }
+            return ObservedMemberships.firstViolation(forced, this::checkRecord);
         }
         return null;
     }

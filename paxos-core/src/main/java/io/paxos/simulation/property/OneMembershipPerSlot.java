@@ -70,12 +70,7 @@ public final class OneMembershipPerSlot implements Property {
         } else if (event instanceof TraceEvent.MembershipChanged changed) {
             return checkFeatureLevel(changed.history());
         } else if (event instanceof TraceEvent.Forced forced && changeRequested) {
-            for (DurableRecord record : forced.records()) {
-                String violation = checkRecord(forced.member(), record);
-                if (violation != null) {
-                    return violation;
-                }
-            }
+            return ObservedMemberships.firstViolation(forced, this::checkRecord);
         } else if (event instanceof TraceEvent.Started started) {
             chosenUpTo = StoredPrefixes.chosenAfter(started, chosenUpTo);
             return changeRequested ? checkRecovery(started.remembered()) : null;

@@ -52,12 +52,7 @@ public final class RemovedMembersAreSilent implements Property {
             histories.compute(
                     started.member(), (member, before) -> started.remembered().history());
         } else if (event instanceof TraceEvent.Forced forced) {
-            for (DurableRecord record : forced.records()) {
-                String violation = checkRecord(forced.member(), record);
-                if (violation != null) {
-                    return violation;
-                }
-            }
+            return ObservedMemberships.firstViolation(forced, this::checkRecord);
         }
         return null;
     }

@@ -80,14 +80,14 @@ final class BackupScenes {
         try {
             bank = port.restore();
         } catch (IOException failed) {
-            require(false, "BackupsBalance", backup + " cannot be restored: " + failed);
+            hosts.require(false, "BackupsBalance", backup + " cannot be restored: " + failed);
             return;
         }
         restored.add(new Moment(
                 micros,
                 IntStream.range(0, KeyedCommand.KEYS).mapToObj(bank::countOf).toList()));
-        require(bank.settle(), "BackupsBalance", backup + " has a transaction or a message that never ends");
-        require(bank.gain() == 0, "BackupsBalance", backup + " shows a gain of " + bank.gain());
+        hosts.require(bank.settle(), "BackupsBalance", backup + " has a transaction or a message that never ends");
+        hosts.require(bank.gain() == 0, "BackupsBalance", backup + " shows a gain of " + bank.gain());
     }
 
     /** Call it after the faults, while the clients still run. */
@@ -100,7 +100,7 @@ final class BackupScenes {
                     }
                     return restored.size() > earlier;
                 });
-        require(succeeds, "BackupsEnd", "no backup succeeds after the faults: " + lastFailure);
+        hosts.require(succeeds, "BackupsEnd", "no backup succeeds after the faults: " + lastFailure);
     }
 
     /** Call it after all commands have ended, because a command can get its time after the backup. */
@@ -109,13 +109,8 @@ final class BackupScenes {
             List<Integer> counts = IntStream.range(0, KeyedCommand.KEYS)
                     .mapToObj(key -> histories.countAt(key, moment.micros))
                     .toList();
-            require(moment.counts.equals(counts), "BackupsShowOneMoment", moment + " should have the counts " + counts);
-        }
-    }
-
-    private void require(boolean condition, String property, String explanation) {
-        if (!condition && hosts.checks().violation() == null) {
-            hosts.checks().report(property, explanation);
+            hosts.require(
+                    moment.counts.equals(counts), "BackupsShowOneMoment", moment + " should have the counts " + counts);
         }
     }
 }

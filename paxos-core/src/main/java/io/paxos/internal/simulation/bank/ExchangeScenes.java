@@ -253,14 +253,17 @@ final class ExchangeScenes {
                 total += ByteBuffer.wrap(result).getInt(Integer.BYTES);
             }
             boolean isAudit = commands.stream().allMatch(each -> each.is(Kind.READ));
-            require(!isAudit || hasPayments || total == 0, "AuditsBalance", commands + " finds a gain of " + total);
+            hosts.require(
+                    !isAudit || hasPayments || total == 0, "AuditsBalance", commands + " finds a gain of " + total);
         } else if (outcome instanceof TransactionOutcome.Refused refused) {
             var refusal = new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, refused.detail());
             commands.forEach(command -> histories.onOutcome(command, refusal));
         } else if (outcome instanceof TransactionOutcome.CommittedResultsGone && hasTinyLimits) {
-            require(commands.stream().allMatch(histories::hasApplied), "AllOrNothing", commands + " is not applied");
+            hosts.require(
+                    commands.stream().allMatch(histories::hasApplied), "AllOrNothing", commands + " is not applied");
         } else {
-            require(outcome instanceof TransactionOutcome.Unknown, "AllOrNothing", commands + " ends with " + outcome);
+            hosts.require(
+                    outcome instanceof TransactionOutcome.Unknown, "AllOrNothing", commands + " ends with " + outcome);
         }
     }
 
@@ -284,7 +287,7 @@ final class ExchangeScenes {
             }
             var unused = awaitUpTo.test(1, () -> false);
         }
-        outcomes.forEach(outcome -> require(outcome.isCommitted(), "LocksEnd", "an audit ends with " + outcome));
+        outcomes.forEach(outcome -> hosts.require(outcome.isCommitted(), "LocksEnd", "an audit ends with " + outcome));
     }
 
     /** @param awaitUpTo runs the cluster until the condition holds. Returns false after that many election timeouts */
@@ -310,28 +313,30 @@ final class ExchangeScenes {
         for (Attempt attempt : transactions) {
             long applied =
                     attempt.commands.stream().filter(histories::hasApplied).count();
-            require(
+            hosts.require(
                     applied % attempt.commands.size() == 0,
                     "AllOrNothing",
                     applied + " of " + attempt.commands + " are applied");
         }
         histories
                 .unsettledPayment()
-                .ifPresent(payment -> require(
+                .ifPresent(payment -> hosts.require(
                         false, "MessagesArriveOnce", "payment " + payment + " has no deposit or refund, or both"));
-        histories.missingNote().ifPresent(note -> require(false, "MessagesArriveOnce", "note " + note + " is lost"));
+        histories
+                .missingNote()
+                .ifPresent(note -> hosts.require(false, "MessagesArriveOnce", "note " + note + " is lost"));
         int total = hosts.checks().groups().stream()
                 .flatMap(group -> fullVotersOf(group).stream().limit(1))
                 .mapToInt(replica -> IntStream.range(0, KeyedCommand.KEYS)
                         .map(replica.keyCounts()::gainOf)
                         .sum())
                 .sum();
-        require(total == 0, "AuditsBalance", "the bank ends with a gain of " + total);
+        hosts.require(total == 0, "AuditsBalance", "the bank ends with a gain of " + total);
     }
 
     private void requireEnd(Predicate<BooleanSupplier> await) {
         if (!await.test(() -> unfinishedWork() == null)) {
-            require(false, "LocksEnd", String.valueOf(unfinishedWork()));
+            hosts.require(false, "LocksEnd", String.valueOf(unfinishedWork()));
         }
     }
 
@@ -371,11 +376,5 @@ final class ExchangeScenes {
                         .map(host -> group.cluster().node(host).process())
                         .filter(Objects::nonNull)
                         .toList();
-    }
-
-    private void require(boolean condition, String property, String explanation) {
-        if (!condition && hosts.checks().violation() == null) {
-            hosts.checks().report(property, explanation);
-        }
     }
 }

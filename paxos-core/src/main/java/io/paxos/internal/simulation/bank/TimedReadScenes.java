@@ -94,9 +94,9 @@ final class TimedReadScenes {
     private void onJointRead(List<List<Answer>> parts, int[] countsMin) {
         List<Answer> found = parts.stream().flatMap(List::stream).toList();
         jointSuccesses++;
-        require(hasAllKeys(found), "JointReadsAreComplete", found + " lacks a key");
+        hosts.require(hasAllKeys(found), "JointReadsAreComplete", found + " lacks a key");
         checkTotal(found);
-        found.forEach(each -> require(
+        found.forEach(each -> hosts.require(
                 each.count >= countsMin[each.key],
                 "ReadsAreNotOld",
                 each + " follows the acknowledged count " + countsMin[each.key]));
@@ -125,8 +125,8 @@ final class TimedReadScenes {
 
     private void checkTotal(List<Answer> found) {
         int total = found.stream().mapToInt(Answer::gain).sum();
-        require(found.size() == KeyedCommand.KEYS, "MomentsBalance", found + " has a key twice");
-        require(hasPayments || total == 0, "MomentsBalance", found + " shows a gain of " + total);
+        hosts.require(found.size() == KeyedCommand.KEYS, "MomentsBalance", found + " has a key twice");
+        hosts.require(hasPayments || total == 0, "MomentsBalance", found + " shows a gain of " + total);
     }
 
     private List<Query<List<Answer>>> queriesOfKeys(SimulatedReadPort port) {
@@ -179,7 +179,7 @@ final class TimedReadScenes {
 
     /** Call it after all commands have ended, because a command can get its time after the read. */
     void finish(SimulatedHostProcess caller, Predicate<BooleanSupplier> await) {
-        require(
+        hosts.require(
                 await.test(() -> caller.core().commitClock().problems().isEmpty()
                         && caller.core().commitClock().presentMicros() > 0),
                 "JointReadsEnd",
@@ -187,16 +187,10 @@ final class TimedReadScenes {
         int earlier = jointSuccesses;
         readJointly(new SimulatedReadPort(hosts, caller, random), LAST_READ_TIMEOUTS);
         boolean succeeds = await.test(() -> jointSuccesses > earlier);
-        require(succeeds, "JointReadsEnd", "no joint read succeeds after the faults: " + lastFailure);
+        hosts.require(succeeds, "JointReadsEnd", "no joint read succeeds after the faults: " + lastFailure);
         for (Answer answer : answers) {
             int count = histories.countAt(answer.key, answer.micros);
-            require(answer.count == count, "ReadsAtATimeAreExact", answer + " should have the count " + count);
-        }
-    }
-
-    private void require(boolean condition, String property, String explanation) {
-        if (!condition && hosts.checks().violation() == null) {
-            hosts.checks().report(property, explanation);
+            hosts.require(answer.count == count, "ReadsAtATimeAreExact", answer + " should have the count " + count);
         }
     }
 }

@@ -6,24 +6,23 @@ import io.paxos.internal.simulation.world.RunConfig;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.FaultClass;
-import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Link;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /** Cuts links in various topologies. Cuts can overlap, and a link works again when its last cut ends. */
 public final class LinkFaults implements FaultScheduler.Fault {
 
     private final SimulatedCluster cluster;
+    private final Partitions partitions;
     private final FaultScheduler faultScheduler;
-    private final TreeMap<Long, List<Link>> activeCuts = new TreeMap<>();
     private final int nodeCount;
     private long lastId;
 
     public LinkFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) {
         this.cluster = cluster;
+        this.partitions = new Partitions(cluster);
         this.faultScheduler = faultScheduler;
         this.nodeCount = cluster.nodes().size();
     }
@@ -53,33 +52,20 @@ public final class LinkFaults implements FaultScheduler.Fault {
 
     @Override
     public void end() {
-        for (long id : List.copyOf(activeCuts.keySet())) {
-            restore(id);
-        }
+        partitions.restoreAll();
     }
 
     // ---- cutting --------------------------------------------------------------------------------------------
 
     private long cut(String shape, List<Link> links) {
-        long id = ++lastId;
-        activeCuts.put(id, links);
-        links.forEach(cluster.network()::cut);
-        cluster.recorder().record(new TraceEvent.PartitionBegan(cluster.nowMicros(), id, shape, links));
-        return id;
-    }
-
-    private void restore(long id) {
-        List<Link> links = activeCuts.remove(id);
-        if (links != null) {
-            links.forEach(cluster.network()::restore);
-            cluster.recorder().record(new TraceEvent.PartitionEnded(cluster.nowMicros(), id));
-        }
+        partitions.cut(++lastId, shape, links);
+        return lastId;
     }
 
     private void cutFor(long millis, String shape, List<Link> links) {
         if (!links.isEmpty()) {
             long id = cut(shape, links);
-            cluster.scheduler().after(1_000 * millis, () -> restore(id));
+            cluster.scheduler().after(1_000 * millis, () -> partitions.restore(id));
         }
     }
 
@@ -184,7 +170,7 @@ public final class LinkFaults implements FaultScheduler.Fault {
             atMicros += faultScheduler.microsUpTo(300);
             cluster.scheduler().after(atMicros, () -> {
                 if (!faultScheduler.hasEnded() && !cutIds.isEmpty()) {
-                    restore(cutIds.remove(faultScheduler.random().nextInt(cutIds.size())));
+                    partitions.restore(cutIds.remove(faultScheduler.random().nextInt(cutIds.size())));
                 }
             });
         }

@@ -3,7 +3,6 @@ package io.paxos.internal.simulation.fault;
 
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Link;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,12 +11,13 @@ import java.util.List;
 final class NodeIsolation {
 
     private final SimulatedCluster cluster;
-    private List<Link> cutLinks = List.of();
+    private final Partitions partitions;
     private long id;
 
     /** @param firstId the first of the ids for the trace, which must differ from those of all other partitions */
     NodeIsolation(SimulatedCluster cluster, long firstId) {
         this.cluster = cluster;
+        this.partitions = new Partitions(cluster);
         this.id = firstId;
     }
 
@@ -34,18 +34,11 @@ final class NodeIsolation {
             }
         }
         if (!links.isEmpty()) {
-            cutLinks = links;
-            links.forEach(cluster.network()::cut);
-            String shape = group.stream().map(SimulatedNode::id).toList() + " cut off";
-            cluster.recorder().record(new TraceEvent.PartitionBegan(cluster.nowMicros(), id, shape, links));
+            partitions.cut(id++, group.stream().map(SimulatedNode::id).toList() + " cut off", links);
         }
     }
 
     void heal() {
-        if (!cutLinks.isEmpty()) {
-            cutLinks.forEach(cluster.network()::restore);
-            cutLinks = List.of();
-            cluster.recorder().record(new TraceEvent.PartitionEnded(cluster.nowMicros(), id++));
-        }
+        partitions.restoreAll();
     }
 }

@@ -6,22 +6,21 @@ import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.FaultPlan;
 import io.paxos.simulation.Split;
-import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Link;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 
 /** Injects the fixed loss rate and the scheduled partitions of a {@link FaultPlan}. */
 public final class PlannedFaults {
 
     private final SimulatedCluster cluster;
+    private final Partitions partitions;
     private final FaultPlan plan;
-    private final TreeMap<Long, List<Link>> activeCuts = new TreeMap<>();
     private boolean ended;
 
     public PlannedFaults(SimulatedCluster cluster, FaultPlan plan) {
         this.cluster = cluster;
+        this.partitions = new Partitions(cluster);
         this.plan = plan;
     }
 
@@ -34,12 +33,12 @@ public final class PlannedFaults {
         for (Split split : plan.splits()) {
             long splitId = --id;
             cluster.scheduler().at(1_000 * split.fromMillis(), () -> cut(splitId, split));
-            cluster.scheduler().at(1_000 * split.untilMillis(), () -> restore(splitId));
+            cluster.scheduler().at(1_000 * split.untilMillis(), () -> partitions.restore(splitId));
         }
     }
 
     public void end() {
-        List.copyOf(activeCuts.keySet()).forEach(this::restore);
+        partitions.restoreAll();
         ended = true;
     }
 
@@ -52,12 +51,9 @@ public final class PlannedFaults {
                 }
             }
         }
-        if (ended || links.isEmpty()) {
-            return;
+        if (!ended && !links.isEmpty()) {
+            partitions.cut(id, "split", links);
         }
-        activeCuts.put(id, links);
-        links.forEach(cluster.network()::cut);
-        cluster.recorder().record(new TraceEvent.PartitionBegan(cluster.nowMicros(), id, "split", links));
     }
 
     private static boolean separates(Split split, NodeId a, NodeId b) {
@@ -65,13 +61,5 @@ public final class PlannedFaults {
                         .filter(part -> part.contains(a) != part.contains(b))
                         .count()
                 == 2;
-    }
-
-    private void restore(long id) {
-        List<Link> links = activeCuts.remove(id);
-        if (links != null) {
-            links.forEach(cluster.network()::restore);
-            cluster.recorder().record(new TraceEvent.PartitionEnded(cluster.nowMicros(), id));
-        }
     }
 }

@@ -379,4 +379,11 @@ public final class HostCluster {
                 + ", "
                 + config;
     }
+
+    /** Reports a violation of the property if the condition is false, unless the run has a violation already. */
+    public void require(boolean condition, String property, String explanation) {
+        if (!condition && checks().violation() == null) {
+            checks().report(property, explanation);
+        }
+    }
 }

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.simulation.fault;
+
+import io.paxos.internal.simulation.world.SimulatedCluster;
+import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.simulation.trace.TraceEvent.Link;
+import java.util.List;
+import java.util.TreeMap;
+
+/** The active partitions of one source of faults. Their ids must differ from those of all other sources. */
+final class Partitions {
+
+    private final SimulatedCluster cluster;
+    private final TreeMap<Long, List<Link>> active = new TreeMap<>();
+
+    Partitions(SimulatedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    void cut(long id, String shape, List<Link> links) {
+        active.put(id, links);
+        links.forEach(cluster.network()::cut);
+        cluster.recorder().record(new TraceEvent.PartitionBegan(cluster.nowMicros(), id, shape, links));
+    }
+
+    /** Ends the partition, unless it has ended already. */
+    void restore(long id) {
+        List<Link> links = active.remove(id);
+        if (links != null) {
+            links.forEach(cluster.network()::restore);
+            cluster.recorder().record(new TraceEvent.PartitionEnded(cluster.nowMicros(), id));
+        }
+    }
+
+    void restoreAll() {
+        List.copyOf(active.keySet()).forEach(this::restore);
+    }
+}
