@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.consumer;
 
+import io.paxos.internal.base.Futures;
 import io.paxos.internal.node.callback.ConsumerThreads;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.event.Level;
@@ -46,7 +45,7 @@ final class ConsumerContext {
             if (thrown == null) {
                 onResult.accept(result);
             } else {
-                onFailure.accept(causeOf(thrown));
+                onFailure.accept(Futures.causeOf(thrown));
             }
         }));
         return future;
@@ -84,9 +83,5 @@ final class ConsumerContext {
             threads.schedule(WARNING_PERIOD_MILLIS, () -> warnings = 0);
         }
         return Level.WARN;
-    }
-
-    private static Throwable causeOf(Throwable thrown) {
-        return thrown instanceof CompletionException ? Objects.requireNonNullElse(thrown.getCause(), thrown) : thrown;
     }
 }

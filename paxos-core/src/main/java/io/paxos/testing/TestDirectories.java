@@ -2,12 +2,12 @@
 package io.paxos.testing;
 
 import io.paxos.model.NodeId;
+import io.paxos.storage.DirectoryTree;
+import io.paxos.storage.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The directories of the nodes of one test cluster. */
@@ -41,13 +41,8 @@ final class TestDirectories {
     }
 
     private static void deleteTree(Path root) {
-        if (Files.notExists(root)) {
-            return;
-        }
-        try (Stream<Path> tree = Files.walk(root)) {
-            for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
+        try {
+            new FileTree(root).delete(DirectoryTree.ROOT);
         } catch (IOException failed) {
             throw new UncheckedIOException("cannot delete " + root, failed);
         }

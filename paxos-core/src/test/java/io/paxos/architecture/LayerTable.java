@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  *   <li>{@code host} uses {@code node.work} and {@code transport}, so that the simulator runs what groups share.
  *   <li>{@code host.link} uses {@code node.driver} to read the state of each replica.
  *   <li>{@code host.relay} uses {@code node.apply} and {@code node.work} for the values of reads and pages.
- *   <li>{@code testing} uses {@code facade} for the hidden members of the API types.
+ *   <li>{@code testing} uses {@code facade} for the hidden members of the API types, and {@code storage} to delete
+ *       directories.
  * </ul>
  */
 final class LayerTable {
@@ -114,7 +115,7 @@ final class LayerTable {
         row("store", "base model storage");
         row("typed", API, "base model store transaction");
         row("consumer", API, "base model node.callback");
-        row("testing", API, "base base.jvm model transport facade");
+        row("testing", API, "base base.jvm model storage transport facade");
 
         // No other row may use these, because Micrometer, java.sql and RocksDB can be absent at run time.
         row("micrometer", API, "model");

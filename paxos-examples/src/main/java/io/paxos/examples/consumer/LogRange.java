@@ -3,9 +3,9 @@ package io.paxos.examples.consumer;
 
 import io.paxos.LogReader;
 import io.paxos.PaxosException;
+import io.paxos.internal.base.Futures;
 import io.paxos.model.Position;
 import io.paxos.model.Slots;
-import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -62,10 +62,9 @@ final class LogRange {
                 if (!follows || !LogReader.canRetry(failure)) {
                     throw failure;
                 }
-                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                 LOG.warn(
                         "cannot read the log, retrying: {}",
-                        Objects.requireNonNull(cause).getMessage());
+                        Futures.causeOf(failure).getMessage());
                 TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
             }
         }

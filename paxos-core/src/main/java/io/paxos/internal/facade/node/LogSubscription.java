@@ -4,6 +4,7 @@ package io.paxos.internal.facade.node;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.PaxosNode;
+import io.paxos.internal.base.Futures;
 import io.paxos.internal.node.runtime.request.RetryTimer;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
@@ -12,7 +13,6 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -173,7 +173,7 @@ public final class LogSubscription implements Flow.Subscription {
     }
 
     private void onRead(Position from, @Nullable LogPage page, @Nullable Throwable thrown) {
-        Throwable cause = thrown instanceof CompletionException wrapper ? wrapper.getCause() : thrown;
+        Throwable cause = thrown == null ? null : Futures.causeOf(thrown);
         if (page != null) {
             arrived = page;
         } else if (cause != null && LogReader.canRetry(cause)) {

@@ -9,15 +9,14 @@ import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.ReadResult;
 import io.paxos.ReplicatedGroups;
+import io.paxos.internal.base.Futures;
 import io.paxos.internal.group.sender.JointReadRun;
 import io.paxos.internal.host.runtime.RelayThread;
 import io.paxos.model.CommitTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -63,7 +62,7 @@ public final class JointReadPort implements JointReadRun.Port, JointReadRun.Grou
     }
 
     private static <T> JointReadRun.Reply<T> replyOf(Throwable thrown) {
-        Throwable failure = thrown instanceof CompletionException ? Objects.requireNonNull(thrown.getCause()) : thrown;
+        Throwable failure = Futures.causeOf(thrown);
         ReadRefusal reason = failure instanceof ReadAtTimeException refused ? refused.reason() : null;
         if (reason == ReadRefusal.LOCKED_AT_TIME
                 || (failure instanceof KeyMovedException moved && moved.isTransient())) {

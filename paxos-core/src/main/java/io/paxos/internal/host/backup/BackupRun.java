@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.backup;
 
+import io.paxos.internal.base.Futures;
 import io.paxos.internal.group.sender.JointReadRun;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Placement;
@@ -92,7 +93,8 @@ public final class BackupRun {
                 .thenCompose(placement -> findSlots(placement, 1));
         return written.handle((manifest, thrown) -> true)
                 .thenCompose(done -> port.endAttempt())
-                .thenCompose(ended -> written.exceptionallyCompose(thrown -> repeatOrFail(number, causeOf(thrown))));
+                .thenCompose(
+                        ended -> written.exceptionallyCompose(thrown -> repeatOrFail(number, Futures.causeOf(thrown))));
     }
 
     private CompletableFuture<BackupManifest> repeatOrFail(int number, Throwable thrown) {
@@ -115,10 +117,13 @@ public final class BackupRun {
         }
         List<Source> added = newSources(placement);
         added.forEach(source -> sources.put(source.group.number(), source));
-        return prepare(added).thenCompose(prepared -> readSlots()).thenCompose(micros -> confirmPlacement()
-                // A new group could have exchanged messages with the others before the backup's time.
-                .thenCompose(
-                        later -> newSources(later).isEmpty() ? write(later, micros) : findSlots(later, round + 1)));
+        return prepare(added).thenCompose(prepared -> readSlots()).thenCompose(micros -> writeOrRepeat(micros, round));
+    }
+
+    /** A new group could have exchanged messages with the others before the backup's time. */
+    private CompletableFuture<BackupManifest> writeOrRepeat(long micros, int round) {
+        return confirmPlacement()
+                .thenCompose(later -> newSources(later).isEmpty() ? write(later, micros) : findSlots(later, round + 1));
     }
 
     private CompletableFuture<?> prepare(List<Source> added) {
@@ -135,7 +140,7 @@ public final class BackupRun {
         List<CompletableFuture<?>> calls = new ArrayList<>();
         for (Source source : some) {
             calls.add(port.prepare(source).exceptionally(thrown -> {
-                throw new CompletionException(new SourceException(source, causeOf(thrown)));
+                throw new CompletionException(new SourceException(source, Futures.causeOf(thrown)));
             }));
         }
         for (CompletableFuture<?> call : calls) {
@@ -250,16 +255,12 @@ public final class BackupRun {
 
     private <T> CompletableFuture<T> await(String step, CompletableFuture<T> call) {
         return port.await(call.exceptionally(thrown -> {
-            Throwable cause = causeOf(thrown);
+            Throwable cause = Futures.causeOf(thrown);
             throw new CompletionException(new IOException("cannot " + step + ": " + cause.getMessage(), cause));
         }));
     }
 
     private static CompletionException failure(String detail) {
         return new CompletionException(new IOException(detail));
-    }
-
-    private static Throwable causeOf(Throwable thrown) {
-        return thrown instanceof CompletionException ? Objects.requireNonNull(thrown.getCause()) : thrown;
     }
 }

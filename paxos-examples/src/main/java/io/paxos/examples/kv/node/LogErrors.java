@@ -14,9 +14,9 @@ import io.paxos.ResultGoneException;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.examples.kv.redis.Refusals.Limit;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.internal.base.Futures;
 import io.paxos.internal.base.admission.WitnessGate;
 import io.paxos.model.Decline;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,9 +72,7 @@ public final class LogErrors {
     }
 
     private static @Nullable Throwable unwrap(@Nullable Throwable failure) {
-        return failure instanceof CompletionException wrapped && wrapped.getCause() != null
-                ? wrapped.getCause()
-                : failure;
+        return failure == null ? null : Futures.causeOf(failure);
     }
 
     /** Returns the reply to a failed write. */

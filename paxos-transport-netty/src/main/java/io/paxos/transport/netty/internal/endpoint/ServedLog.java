@@ -7,12 +7,12 @@ import io.paxos.NoLeaderException;
 import io.paxos.NodeClosedException;
 import io.paxos.OverloadedException;
 import io.paxos.ReadTimedOutException;
+import io.paxos.internal.base.Futures;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LogStatus;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Page;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
@@ -41,8 +41,7 @@ record ServedLog(LogReader reader, PageBudget pages, Semaphore shortRequests) {
 
     /** Converts a failure of the reader into an answer. */
     static Page answerOf(long id, Throwable thrown) {
-        Throwable cause =
-                thrown instanceof CompletionException ? Objects.requireNonNullElse(thrown.getCause(), thrown) : thrown;
+        Throwable cause = Futures.causeOf(thrown);
         if (cause instanceof LogTrimmedException trimmed) {
             return new Page(id, LogStatus.TRIMMED, trimmed.first(), 0, "", List.of())
                     .withOtherMembers(trimmed.uncheckedMembers());

@@ -7,6 +7,7 @@ import io.paxos.NodeStatus;
 import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
+import io.paxos.internal.base.Futures;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.report.GroupRates;
 import io.paxos.transport.netty.internal.report.LayoutReport;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -167,8 +167,7 @@ public final class LayoutService {
     }
 
     private MemberReply replyTo(Throwable thrown) {
-        Throwable failure =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        Throwable failure = Futures.causeOf(thrown);
         if (failure instanceof IllegalArgumentException) {
             return MemberReply.invalid(String.valueOf(failure.getMessage()));
         }
