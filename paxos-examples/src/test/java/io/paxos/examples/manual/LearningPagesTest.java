@@ -62,7 +62,7 @@ class LearningPagesTest {
     @ValueSource(strings = {"Movement", "Wallets", "Statements"})
     void theTutorialShowsOnlyLinesOfTheWalletExample(String type) {
         List<String> example =
-                codeLines(fileText("paxos-examples/src/main/java/io/paxos/examples/wallet/" + type + ".java"));
+                codeLines(fileText("paxos-examples/src/test/java/io/paxos/examples/wallet/" + type + ".java"));
         String shown = tutorial.codeBlocks("java").stream()
                 .filter(source -> SnippetCompiler.nameOf(source).equals(type))
                 .findFirst()

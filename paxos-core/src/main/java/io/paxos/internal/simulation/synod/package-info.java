@@ -6,9 +6,9 @@
  *   propose, read, a message                      Step(next, effects)
  *        │                                                    ▲
  *        ▼                                                    │    Effects
- *   WriteOnceRegister ──▶ Member ┬── Proposer   which value?  │    ├── writes           forced in this order
- *     (the only                  ├── Acceptor   promise, vote │    ├── sendNow          depends on no unforced write
- *      mutable object)           └── Learner    chosen yet?   │    └── sendAfterWrites  reveals a promise or a vote
+ *   the caller ─────────▶ Member ┬── Proposer   which value?  │    ├── writes           forced in this order
+ *     (keeps the                 ├── Acceptor   promise, vote │    ├── sendNow          depends on no unforced write
+ *      next Member)              └── Learner    chosen yet?   │    └── sendAfterWrites  reveals a promise or a vote
  *                                     └───────────────────────┘
  * </pre>
  *

@@ -37,7 +37,7 @@ class SnapshotCrashPointsTest {
         while (!installs) {
             seed++;
             assertTrue(seed < 100, "no seed installs");
-            CrashPoint write = new CrashPoint(Step.WRITE, STEPS, Integer.MAX_VALUE);
+            PowerCutAtCall write = new PowerCutAtCall(Step.WRITE, STEPS, Integer.MAX_VALUE);
             Scene scene = scene(write);
             installs = scene.cluster.snapshotCounters().count(SnapshotCounters.Kind.INSTALLED) > 0
                     && write.hasStepOccurred();
@@ -45,7 +45,7 @@ class SnapshotCrashPointsTest {
     }
 
     /** Node 3 is down until its peers have trimmed the slots that it lacks. It also crashes at the given point. */
-    private static Scene scene(CrashPoint point) {
+    private static Scene scene(PowerCutAtCall point) {
         Scene scene = new Scene(seed, OPTIONS, new KeyValueWorkload(4));
         scene.node(3).crashAt(point);
         scene.runMillis(400);
@@ -63,7 +63,7 @@ class SnapshotCrashPointsTest {
         for (int nth = 1; nth <= STEPS; nth++) {
             boolean reached = true;
             for (int call = 1; call <= CALLS_MAX && reached; call++) {
-                CrashPoint point = new CrashPoint(step, nth, call);
+                PowerCutAtCall point = new PowerCutAtCall(step, nth, call);
                 Scene scene = scene(point);
                 assertEquals("", scene.endedBy(20_000), step + " " + nth + ", call " + call);
                 reached = point.wasCallReached();

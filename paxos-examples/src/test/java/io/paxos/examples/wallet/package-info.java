@@ -8,7 +8,4 @@
  *
  * <p>{@code docs/tutorial.md} shows parts of these classes, and a test keeps its lines equal to those here.
  */
-@NullMarked
 package io.paxos.examples.wallet;
-
-import org.jspecify.annotations.NullMarked;
