@@ -174,8 +174,8 @@ class ServerBackupTest {
             assertEquals(List.of(1L, 1L), List.of(increment(hosts, 1), increment(hosts, 2)));
             host.backup(backups);
             assertEquals(2, increment(hosts, 2));
-            Plan stop =
-                    new Plan(1, null, List.of(), List.of(), List.of(new Plan.GroupEdit(1, Plan.Kind.STOP, List.of())));
+            Plan stop = new Plan(
+                    1, null, List.of(), List.of(), List.of(new Plan.GroupEdit(1, Plan.Kind.STOP, List.of())), false);
             host.placementNode().submitAndWait(PlacementCodec.encode(stop), TIMEOUT);
             eventually(
                     "group 1 is stopped",

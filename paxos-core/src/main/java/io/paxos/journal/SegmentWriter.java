@@ -58,12 +58,8 @@ final class SegmentWriter implements Closeable {
      *
      * @param file a file whose content may be overwritten
      * @param memory the buffer, for this writer's exclusive use
+     * @param pool the pool from which the buffer is borrowed, if there is one
      */
-    SegmentWriter(StorageFile file, SegmentHeader header, WriteBuffer memory) throws IOException {
-        this(file, header, memory, null);
-    }
-
-    /** Like the other constructor, with a buffer that is borrowed from the pool, if there is one. */
     SegmentWriter(StorageFile file, SegmentHeader header, WriteBuffer memory, @Nullable WriteBuffers pool)
             throws IOException {
         this.pool = pool;

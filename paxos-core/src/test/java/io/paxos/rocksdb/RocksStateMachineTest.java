@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.store.rocksdb.RocksMemory;
 import io.paxos.internal.store.rocksdb.RocksStore;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
@@ -256,7 +257,8 @@ class RocksStateMachineTest {
 
     @Test
     void storeOfAnotherProgramIsRefused(@TempDir Path other) throws IOException {
-        new RocksStore(8 << 20).createIfEmpty(other, new byte[] {'h'}, new byte[] {1});
+        new RocksStore(RocksMemory.ofOneStore(8 << 20, RocksMemory.OPEN_FILES_MAX))
+                .createIfEmpty(other, new byte[] {'h'}, new byte[] {1});
         var thrown = assertThrows(IOException.class, () -> new Tables().open(other));
         assertTrue(thrown.getMessage().contains("belongs to another program"), thrown::toString);
     }
@@ -288,7 +290,7 @@ class RocksStateMachineTest {
     }
 
     private void writeAsAnotherProcess() throws IOException {
-        RocksStore other = new RocksStore(8 << 20);
+        RocksStore other = new RocksStore(RocksMemory.ofOneStore(8 << 20, RocksMemory.OPEN_FILES_MAX));
         other.open(directory);
         other.put(Codec.STRING.encode("t\1ctea"), Codec.LONG.encode(777L));
         other.commit();

@@ -99,7 +99,8 @@ class HostMistakesTest {
                     abandon.hosts(),
                     List.of(),
                     Stream.concat(abandon.edits().stream(), planner.stopGroup(GROUP).edits().stream())
-                            .toList());
+                            .toList(),
+                    false);
         });
         runUntil(() -> !disk.list().contains("1-1"));
         assertEquals(

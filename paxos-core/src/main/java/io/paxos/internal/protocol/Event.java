@@ -80,16 +80,6 @@ public sealed interface Event {
         public SnapshotInstalled {
             Slots.requireSlot(slot);
         }
-
-        /** Creates the event for a snapshot that replaces the log. */
-        public SnapshotInstalled(long slot, long agreedTimeMillis, @Nullable MembershipHistory history) {
-            this(slot, agreedTimeMillis, history, false);
-        }
-
-        /** Creates the event for a snapshot without a membership history. */
-        public SnapshotInstalled(long slot, long agreedTimeMillis) {
-            this(slot, agreedTimeMillis, null);
-        }
     }
 
     /**

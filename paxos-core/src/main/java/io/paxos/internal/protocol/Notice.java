@@ -190,13 +190,7 @@ public sealed interface Notice {
      *     replica's directory was probably wiped
      */
     record Refused(
-            MemberId by, FoundingId founding, @Nullable Membership membership) implements Notice {
-
-        /** Creates a refusal by a member whose membership matches this replica's configuration. */
-        public Refused(MemberId by, FoundingId founding) {
-            this(by, founding, null);
-        }
-    }
+            MemberId by, FoundingId founding, @Nullable Membership membership) implements Notice {}
 
     /** The known-chosen prefix or an installed snapshot has changed the membership history. */
     record MembershipChanged(MembershipHistory history) implements Notice {}

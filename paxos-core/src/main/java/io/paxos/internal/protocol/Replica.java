@@ -56,17 +56,6 @@ public final class Replica {
     /** The slot of the last membership change that the roles were adjusted to. */
     private long adjustedChangeSlot;
 
-    /** Creates a replica that uses no leases, and does not join a running cluster. */
-    public Replica(
-            DurableState remembered,
-            FoundingPlan plan,
-            FoundingId idIfFounder,
-            Timing timing,
-            ProtocolLimits limits,
-            long seed) {
-        this(remembered, plan, idIfFounder, timing, limits, LeaseTerms.OFF, seed, false);
-    }
-
     /**
      * @param remembered the state recovered from the journal
      * @param plan the configured initial membership

@@ -74,7 +74,13 @@ public final class HostParts {
             HostIdentity identity, Storage root, HostStorage storage, HostPorts ports, RandomGenerator random)
             throws IOException {
         var directories = new ReplicaDirectories(storage, newJournals(storage), identity.cluster(), identity.node());
-        return new HostAgent(new AgentSettings(null, 100, 1, 100), identity, root, directories, ports, random);
+        return new HostAgent(
+                new AgentSettings(null, 100, 1, 100, true, AgentSettings.STARTS_MAX, false),
+                identity,
+                root,
+                directories,
+                ports,
+                random);
     }
 
     public static HostJournals newJournals(HostStorage storage) throws IOException {

@@ -117,7 +117,8 @@ final class ChangingCluster {
                 new Event.SnapshotInstalled(
                         last.slot(),
                         Batch.agreedTimeMillisOf(last.value()),
-                        replica(source).history()));
+                        replica(source).history(),
+                        false));
     }
 
     boolean isRunning(MemberId member) {

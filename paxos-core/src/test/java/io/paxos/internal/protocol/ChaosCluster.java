@@ -103,7 +103,9 @@ final class ChaosCluster {
                     new FoundingId(random.nextLong(1, Long.MAX_VALUE), 7),
                     TIMING,
                     LIMITS,
-                    random.nextLong());
+                    LeaseTerms.OFF,
+                    random.nextLong(),
+                    false);
         }
 
         void crash() {

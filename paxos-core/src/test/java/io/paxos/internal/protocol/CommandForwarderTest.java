@@ -5,7 +5,7 @@ import static io.paxos.internal.protocol.Given.A;
 import static io.paxos.internal.protocol.Given.B;
 import static io.paxos.internal.protocol.Given.C;
 import static io.paxos.internal.protocol.Given.D;
-import static io.paxos.internal.protocol.Given.STRANGER;
+import static io.paxos.internal.protocol.Given.NON_MEMBER;
 import static io.paxos.internal.protocol.Given.ballot;
 import static io.paxos.internal.protocol.Given.members;
 import static io.paxos.internal.protocol.Given.memory;
@@ -102,7 +102,7 @@ class CommandForwarderTest {
         Stepper a = Stepper.of(memory(A, members(4)));
         wanted().now(C, new ForwardRefused(RefusalReason.NO_LEADER, 4, C, Ballot.NONE, 0))
                 .of(a.hear(C, new Forward(1, List.of(of(C, 4), of(C, 5)))));
-        wanted().of(a.hear(STRANGER, new Forward(1, List.of(of(C, 4)))));
+        wanted().of(a.hear(NON_MEMBER, new Forward(1, List.of(of(C, 4)))));
     }
 
     @Test
@@ -135,6 +135,6 @@ class CommandForwarderTest {
         ForwardRefused others = new ForwardRefused(RefusalReason.OVERLOADED, 4, C, LEADER, 0);
         wanted().now(C, others).of(a.hear(B, others));
         wanted().of(a.hear(C, others));
-        wanted().of(a.hear(B, new ForwardRefused(RefusalReason.OVERLOADED, 4, STRANGER, LEADER, 0)));
+        wanted().of(a.hear(B, new ForwardRefused(RefusalReason.OVERLOADED, 4, NON_MEMBER, LEADER, 0)));
     }
 }

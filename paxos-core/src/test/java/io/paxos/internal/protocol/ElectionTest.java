@@ -5,7 +5,7 @@ import static io.paxos.internal.protocol.Given.A;
 import static io.paxos.internal.protocol.Given.B;
 import static io.paxos.internal.protocol.Given.C;
 import static io.paxos.internal.protocol.Given.D;
-import static io.paxos.internal.protocol.Given.STRANGER;
+import static io.paxos.internal.protocol.Given.NON_MEMBER;
 import static io.paxos.internal.protocol.Given.ballot;
 import static io.paxos.internal.protocol.Given.members;
 import static io.paxos.internal.protocol.Given.memory;
@@ -105,7 +105,7 @@ class ElectionTest {
         wanted().of(five.hear(B, yes(nonce)));
         wanted().of(five.hear(B, yes(nonce)));
         wanted().of(five.hear(A, yes(nonce)));
-        wanted().of(five.hear(STRANGER, yes(nonce)));
+        wanted().of(five.hear(NON_MEMBER, yes(nonce)));
         wanted().of(five.hear(C, yes(nonce + 1)));
         wanted().of(five.hear(C, yes(0)));
         assertEquals(Role.CANVASSING, five.replica.status().role());
@@ -218,7 +218,7 @@ class ElectionTest {
         assertTrue(standsDespite(replica -> replica.hear(C, heartbeat(1, true))), "another's ballot");
         assertTrue(standsDespite(replica -> replica.hear(C, new Prepare(ballot(1, C), 7, 1))), "a refused prepare");
         assertTrue(standsDespite(replica -> replica.hear(C, new Accept(proposal(1, ballot(9, C), "x")))), "an accept");
-        assertTrue(standsDespite(replica -> replica.hear(STRANGER, heartbeat(1, true))), "a non-member");
+        assertTrue(standsDespite(replica -> replica.hear(NON_MEMBER, heartbeat(1, true))), "a non-member");
         assertEquals(false, standsDespite(replica -> replica.hear(B, heartbeat(1, true))));
         assertEquals(false, standsDespite(replica -> replica.hear(C, new Prepare(ballot(9, C), 7, 1))));
     }

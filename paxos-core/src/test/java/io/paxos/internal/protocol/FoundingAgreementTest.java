@@ -6,7 +6,7 @@ import static io.paxos.internal.protocol.Given.B;
 import static io.paxos.internal.protocol.Given.C;
 import static io.paxos.internal.protocol.Given.FOUNDING;
 import static io.paxos.internal.protocol.Given.MAJORITY;
-import static io.paxos.internal.protocol.Given.STRANGER;
+import static io.paxos.internal.protocol.Given.NON_MEMBER;
 import static io.paxos.internal.protocol.Given.ballot;
 import static io.paxos.internal.protocol.Given.fresh;
 import static io.paxos.internal.protocol.Given.members;
@@ -109,7 +109,7 @@ class FoundingAgreementTest {
         assertEquals(List.of(C.node()), a.replica.status().waitingFor());
         wanted().of(a.hear(NEW_C, new FoundingAdopted(FOUNDING)));
         wanted().of(a.hear(C, new FoundingAdopted(OTHER_ID)));
-        wanted().of(a.hear(STRANGER, new FoundingAdopted(FOUNDING)));
+        wanted().of(a.hear(NON_MEMBER, new FoundingAdopted(FOUNDING)));
         wanted().write(new DurableRecord.FoundingActivated(FOUNDING))
                 .afterWrites(A, new FoundingActivation(FOUNDING))
                 .afterWrites(B, new FoundingActivation(FOUNDING))
@@ -239,11 +239,11 @@ class FoundingAgreementTest {
         wanted().afterWrites(NEW_C, new FoundingRefusal(FOUNDING)).of(b.hear(NEW_C, greeting(FoundingId.NONE)));
         wanted().afterWrites(C, new FoundingRefusal(FOUNDING)).of(b.hear(C, greeting(FoundingId.NONE)));
         wanted().afterWrites(C, new FoundingRefusal(FOUNDING)).of(b.hear(C, greeting(OTHER_ID)));
-        wanted().afterWrites(STRANGER, new FoundingRefusal(FOUNDING)).of(b.hear(STRANGER, greeting(FOUNDING)));
+        wanted().afterWrites(NON_MEMBER, new FoundingRefusal(FOUNDING)).of(b.hear(NON_MEMBER, greeting(FOUNDING)));
         wanted().of(b.hear(NEW_C, new Prepare(ballot(1, NEW_C), 7, 1)));
 
         Stepper wiped = start(fresh(NEW_C));
-        wanted().notice(new Notice.Refused(B, FOUNDING)).of(wiped.hear(B, new FoundingRefusal(FOUNDING)));
+        wanted().notice(new Notice.Refused(B, FOUNDING, null)).of(wiped.hear(B, new FoundingRefusal(FOUNDING)));
         wanted().of(b.hear(C, new FoundingRefusal(OTHER_ID)));
     }
 
@@ -287,8 +287,8 @@ class FoundingAgreementTest {
     void membersThatAreConfiguredDifferentlyStop() {
         stop(start(fresh(B)).hear(A, new FoundingGreeting(FoundingId.NONE, PLAN.checksum() + 1)));
         assertEquals(
-                STRANGER + " greets as a founding voter but is not among the founding voters [n1, n2, n3]",
-                stop(start(fresh(B)).hear(STRANGER, greeting(FoundingId.NONE))));
+                NON_MEMBER + " greets as a founding voter but is not among the founding voters [n1, n2, n3]",
+                stop(start(fresh(B)).hear(NON_MEMBER, greeting(FoundingId.NONE))));
         Founding otherAlpha = new Founding(FOUNDING, members(3, MAJORITY, 7));
         assertEquals(
                 A + " offers a founding that differs from this node's plan: " + PLAN,

@@ -58,7 +58,14 @@ class FoundingCounterExampleTest {
             self = remembered.self();
             long seed = self.incarnation().bits();
             replica = new Replica(
-                    remembered, PLAN, new FoundingId(seed, seed), Timing.DEFAULT, ProtocolLimits.DEFAULT, seed);
+                    remembered,
+                    PLAN,
+                    new FoundingId(seed, seed),
+                    Timing.DEFAULT,
+                    ProtocolLimits.DEFAULT,
+                    LeaseTerms.OFF,
+                    seed,
+                    false);
         }
     }
 
@@ -213,7 +220,7 @@ class FoundingCounterExampleTest {
         choose("y", b, newC);
         assertEquals(0, count("y"));
         assertEquals(
-                List.of(new Notice.Refused(b.self, b.replica.status().founding())),
+                List.of(new Notice.Refused(b.self, b.replica.status().founding(), null)),
                 newC.notices.stream()
                         .filter(Notice.Refused.class::isInstance)
                         .distinct()

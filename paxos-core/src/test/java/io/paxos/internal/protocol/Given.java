@@ -35,7 +35,7 @@ public final class Given {
     public static final MemberId D = member(4);
     public static final MemberId E = member(5);
     /** A node outside every membership of these tests. */
-    public static final MemberId STRANGER = member(99);
+    public static final MemberId NON_MEMBER = member(99);
 
     public static final FoundingId FOUNDING = new FoundingId(0xf0, 0x0d);
     public static final QuorumSystem MAJORITY = new QuorumSystem.Majority();

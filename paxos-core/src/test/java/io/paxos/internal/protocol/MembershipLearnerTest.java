@@ -9,7 +9,7 @@ import static io.paxos.internal.protocol.Given.D;
 import static io.paxos.internal.protocol.Given.E;
 import static io.paxos.internal.protocol.Given.FOUNDING;
 import static io.paxos.internal.protocol.Given.MAJORITY;
-import static io.paxos.internal.protocol.Given.STRANGER;
+import static io.paxos.internal.protocol.Given.NON_MEMBER;
 import static io.paxos.internal.protocol.Given.ballot;
 import static io.paxos.internal.protocol.Given.command;
 import static io.paxos.internal.protocol.Given.fresh;
@@ -155,7 +155,7 @@ class MembershipLearnerTest {
     void itAcceptsValuesFromALeaderThatItDoesNotKnowAsAVoterYet() {
         ChosenValues values = new ChosenValues(List.of(proposal(1, SEVEN, "x")), 1);
         assertEquals(values.chosen(), learning().hear(E, values).chosen());
-        assertEquals(values.chosen(), learning().hear(STRANGER, values).chosen());
+        assertEquals(values.chosen(), learning().hear(NON_MEMBER, values).chosen());
     }
 
     @Test

@@ -5,7 +5,7 @@ import static io.paxos.internal.protocol.Given.A;
 import static io.paxos.internal.protocol.Given.B;
 import static io.paxos.internal.protocol.Given.C;
 import static io.paxos.internal.protocol.Given.FOUNDING;
-import static io.paxos.internal.protocol.Given.STRANGER;
+import static io.paxos.internal.protocol.Given.NON_MEMBER;
 import static io.paxos.internal.protocol.Given.ballot;
 import static io.paxos.internal.protocol.Given.command;
 import static io.paxos.internal.protocol.Given.fresh;
@@ -133,7 +133,7 @@ class NonVotingReplicaTest {
     void foundingIsAdoptedOnlyFromAFollowAnswerOfOneOfItsVoters() {
         Stepper c = start(fresh(NEW_C));
         c.at(0);
-        wanted().of(c.hear(STRANGER, answer(SEVEN, 2)));
+        wanted().of(c.hear(NON_MEMBER, answer(SEVEN, 2)));
         wanted().of(c.hear(
                 C,
                 new FollowAnswer(
@@ -292,8 +292,8 @@ class NonVotingReplicaTest {
         b.at(0);
         b.hear(A, new Heartbeat(SEVEN, 1, true, 4));
         wanted().now(NEW_C, answer(SEVEN, 4)).of(b.hear(NEW_C, new FollowRequest(FOUNDING)));
-        wanted().of(b.hear(STRANGER, new FollowRequest(FOUNDING)));
-        wanted().now(STRANGER, answer(Ballot.NONE, 0)).of(b.hear(STRANGER, new FollowRequest(FoundingId.NONE)));
+        wanted().of(b.hear(NON_MEMBER, new FollowRequest(FOUNDING)));
+        wanted().now(NON_MEMBER, answer(Ballot.NONE, 0)).of(b.hear(NON_MEMBER, new FollowRequest(FoundingId.NONE)));
         wanted().now(C, answer(SEVEN, 4))
                 .of(b.hear(C, new FollowRequest(FOUNDING))); // it may have missed its promotion
         wanted().of(new Stepper(fresh(B).state(), PLAN, ProtocolLimits.DEFAULT, Stepper.SEED)

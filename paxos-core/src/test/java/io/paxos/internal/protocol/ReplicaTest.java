@@ -4,7 +4,7 @@ package io.paxos.internal.protocol;
 import static io.paxos.internal.protocol.Given.A;
 import static io.paxos.internal.protocol.Given.B;
 import static io.paxos.internal.protocol.Given.C;
-import static io.paxos.internal.protocol.Given.STRANGER;
+import static io.paxos.internal.protocol.Given.NON_MEMBER;
 import static io.paxos.internal.protocol.Given.ballot;
 import static io.paxos.internal.protocol.Given.command;
 import static io.paxos.internal.protocol.Given.members;
@@ -112,9 +112,9 @@ class ReplicaTest {
         Stepper a = Stepper.of(memory(A, members(3)));
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 2_000; i++) {
-            Message message = randomMessage(random, STRANGER);
+            Message message = randomMessage(random, NON_MEMBER);
             if (!(message instanceof FoundingGreeting) && !(message instanceof FoundingActivation)) {
-                wanted().of(a.hear(STRANGER, message));
+                wanted().of(a.hear(NON_MEMBER, message));
             }
         }
         wanted().of(a.hear(Given.member(4), new Prepare(ballot(1, Given.member(4)), 1, 1)));

@@ -4,7 +4,7 @@ package io.paxos.internal.protocol;
 import static io.paxos.internal.protocol.Given.A;
 import static io.paxos.internal.protocol.Given.B;
 import static io.paxos.internal.protocol.Given.C;
-import static io.paxos.internal.protocol.Given.STRANGER;
+import static io.paxos.internal.protocol.Given.NON_MEMBER;
 import static io.paxos.internal.protocol.Given.ballot;
 import static io.paxos.internal.protocol.Given.members;
 import static io.paxos.internal.protocol.Given.memory;
@@ -68,7 +68,7 @@ class RollbackDetectorTest {
     @Test
     void memberWithoutObservedStateReceivesNoReport() {
         wanted().of(a.step(new PeerStarted(C)));
-        wanted().of(a.step(new PeerStarted(STRANGER)));
+        wanted().of(a.step(new PeerStarted(NON_MEMBER)));
     }
 
     @Test
@@ -172,6 +172,6 @@ class RollbackDetectorTest {
 
     @Test
     void reportFromANonMemberIsIgnored() {
-        wanted().of(Stepper.of(memory(C, members(3))).hear(STRANGER, new Remembered(SEVEN, 5, SEVEN)));
+        wanted().of(Stepper.of(memory(C, members(3))).hear(NON_MEMBER, new Remembered(SEVEN, 5, SEVEN)));
     }
 }

@@ -138,7 +138,7 @@ class SleepTest {
         a.later(HOUR_MILLIS);
         assertEquals(Effects.NONE, see(idle(B, 1), Claim.NONE));
         assertEquals(List.of(new MemberProgress(B.node(), 1, 0)), a.replica.memberProgress());
-        see(idle(Given.STRANGER, 1), Claim.NONE);
+        see(idle(Given.NON_MEMBER, 1), Claim.NONE);
         assertEquals(Role.FOLLOWER, a.replica.status().role());
         assertEquals(Ballot.NONE, a.replica.claim().ballot());
     }

@@ -138,7 +138,7 @@ class SnapshotStepsTest {
     void anInstallMovesThePrefixAndTheFloorInOneStep() {
         Stepper a = Stepper.of(memory(A, members(3)));
         wanted().write(new DurableRecord.Trimmed(12), new DurableRecord.KnownChosen(12))
-                .of(a.step(new SnapshotInstalled(12, 777)));
+                .of(a.step(new SnapshotInstalled(12, 777, null, false)));
         assertEquals(12, a.replica.status().knownChosen());
         assertEquals(12, promised(a, ballot(2, B), 1).floor());
     }
@@ -148,7 +148,7 @@ class SnapshotStepsTest {
     void installKeepsVotesAndChosenValuesAboveTheSnapshot() {
         Stepper a = Stepper.of(
                 memory(A, members(3)).known(3, 0).votes(x(11), x(12), x(14)).chosen(x(13), x(15)));
-        Effects installed = a.step(new SnapshotInstalled(12, 777));
+        Effects installed = a.step(new SnapshotInstalled(12, 777, null, false));
         wanted().write(new DurableRecord.Trimmed(12), new DurableRecord.KnownChosen(13))
                 .chosen(x(13))
                 .of(installed);
@@ -161,7 +161,7 @@ class SnapshotStepsTest {
     @Test
     void slotsInTheSnapshotAreNotVotedOnOrDeliveredAgain() {
         Stepper a = Stepper.of(memory(A, members(3)));
-        a.step(new SnapshotInstalled(12, 777));
+        a.step(new SnapshotInstalled(12, 777, null, false));
         Ballot ballot = ballot(2, B);
         Effects refused = a.hear(B, new Accept(proposal(12, ballot, "y")));
         assertEquals(List.of(), refused.writes());
@@ -175,7 +175,7 @@ class SnapshotStepsTest {
     @Test
     void aSnapshotBelowTheKnownPrefixMovesTheFloorAlone() {
         Stepper a = Stepper.of(memory(A, members(3)).known(20, 0));
-        wanted().write(new DurableRecord.Trimmed(12)).of(a.step(new SnapshotInstalled(12, 777)));
+        wanted().write(new DurableRecord.Trimmed(12)).of(a.step(new SnapshotInstalled(12, 777, null, false)));
         assertEquals(20, a.replica.status().knownChosen());
     }
 
@@ -205,7 +205,7 @@ class SnapshotStepsTest {
         Effects floor = a.hear(B, new CatchUpPage(nonce, 1, List.of(), 8, 8));
         assertEquals(List.of(new Notice.SnapshotNeeded(B.node(), 8)), floor.notices());
         assertEquals(List.of(), messagesIn(floor.sendNow(), Accept.class));
-        Effects leads = a.step(new SnapshotInstalled(8, 777));
+        Effects leads = a.step(new SnapshotInstalled(8, 777, null, false));
         assertEquals(
                 List.of(9L, 10L, 11L),
                 messagesIn(leads.sendNow(), Accept.class).stream()

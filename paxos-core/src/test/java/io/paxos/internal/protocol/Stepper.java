@@ -36,7 +36,8 @@ public final class Stepper {
 
     Stepper(DurableState remembered, FoundingPlan plan, ProtocolLimits limits, long seed) {
         this.self = remembered.self();
-        this.replica = new Replica(remembered, plan, Given.FOUNDING, Timing.DEFAULT, limits, seed);
+        this.replica =
+                new Replica(remembered, plan, Given.FOUNDING, Timing.DEFAULT, limits, LeaseTerms.OFF, seed, false);
     }
 
     static Stepper leased(Given.Memory memory, LeaseTerms terms) {

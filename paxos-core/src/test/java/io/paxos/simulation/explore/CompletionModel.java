@@ -123,7 +123,7 @@ class CompletionModel extends ReplicaModel {
             history = command == null ? history : history.after(each.slot(), command);
             timeMillis = Math.max(timeMillis, Batch.agreedTimeMillisOf(each.value()));
         }
-        return new Event.SnapshotInstalled(chosen.get(chosen.size() - 1).slot(), timeMillis, history);
+        return new Event.SnapshotInstalled(chosen.get(chosen.size() - 1).slot(), timeMillis, history, false);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Event.CommandsSubmitted;
 import io.paxos.internal.protocol.Event.MessageArrived;
 import io.paxos.internal.protocol.Event.TimeIsNow;
+import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Replica;
@@ -202,7 +203,9 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                 founding.id(),
                 TIMING,
                 LIMITS,
-                member * 1_000L + boot);
+                LeaseTerms.OFF,
+                member * 1_000L + boot,
+                false);
         List<Event> events = new ArrayList<>();
         for (History at = history; at != null; at = at.before()) {
             events.add(at.event());

@@ -104,7 +104,7 @@ class WitnessModel implements Model<WitnessModel.Node, Packet<Message>, ReplicaF
     public Move<Node, Packet<Message>, ReplicaFact> deliver(int member, Node node, Packet<Message> packet) {
         if (packet.message() instanceof SnapshotPiece piece) {
             var history = MembershipHistory.decode(ByteBuffer.wrap(piece.piece().bytes()));
-            var installed = new Event.SnapshotInstalled(piece.id().slot(), 0, history);
+            var installed = new Event.SnapshotInstalled(piece.id().slot(), 0, history, false);
             return wrap(log.process(member, node.replica, List.of(installed)), "skips", node.reports, Move.FREE);
         }
         List<Event> events = new ArrayList<>();

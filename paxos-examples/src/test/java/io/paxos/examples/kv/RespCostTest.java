@@ -61,7 +61,7 @@ class RespCostTest {
 
     @Test
     void aSetIsParsed() {
-        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(RespLimits.DEFAULT));
+        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(() -> RespLimits.DEFAULT, () -> true));
         hold(PARSED, () -> {
             channel.writeInbound(Unpooled.wrappedBuffer(requests));
             assertEquals(SetBurst.COMMANDS, channel.inboundMessages().size());

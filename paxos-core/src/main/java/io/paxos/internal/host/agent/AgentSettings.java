@@ -28,15 +28,6 @@ public record AgentSettings(
     /** Enough to keep the disk busy while started replicas wait for their first election. */
     public static final int STARTS_MAX = 64;
 
-    /** The settings of a host that may start without its replicas. */
-    public AgentSettings(
-            @Nullable Supplier<Plan> firstPlan,
-            long electionTimeoutMillis,
-            int incomingReplicasMax,
-            long leaderWaitMillis) {
-        this(firstPlan, electionTimeoutMillis, incomingReplicasMax, leaderWaitMillis, true, STARTS_MAX, false);
-    }
-
     public AgentSettings asWitness() {
         return new AgentSettings(
                 firstPlan,

@@ -50,16 +50,6 @@ public record Plan(
         this(baseVersion, settings, hosts, replacedHosts, edits, isLarge, List.of(), null);
     }
 
-    /** Creates a plan that all releases read. */
-    public Plan(
-            long baseVersion,
-            @Nullable PlacementSettings settings,
-            List<PlannedHost> hosts,
-            List<NodeId> replacedHosts,
-            List<GroupEdit> edits) {
-        this(baseVersion, settings, hosts, replacedHosts, edits, false);
-    }
-
     Plan withSplits(List<SplitOrder> orders, @Nullable Integer wanted) {
         return new Plan(baseVersion, settings, hosts, replacedHosts, edits, isLarge, orders, wanted);
     }

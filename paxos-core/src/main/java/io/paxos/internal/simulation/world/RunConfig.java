@@ -305,10 +305,6 @@ public final class RunConfig {
         return options.faults().possible().contains(fault);
     }
 
-    Set<FaultClass> faults() {
-        return faults;
-    }
-
     /** Returns the number of voters. They have the lowest node ids. */
     public int voters() {
         return voterCount;

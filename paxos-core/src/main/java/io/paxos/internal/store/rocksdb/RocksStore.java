@@ -60,10 +60,6 @@ public final class RocksStore {
     private long transactionBytes;
 
     /** Creates a closed store. Load {@link RocksNative} before any other call. */
-    public RocksStore(long cacheBytes) {
-        this(RocksMemory.ofOneStore(cacheBytes, RocksMemory.OPEN_FILES_MAX));
-    }
-
     public RocksStore(RocksMemory memory) {
         this.memory = memory;
     }

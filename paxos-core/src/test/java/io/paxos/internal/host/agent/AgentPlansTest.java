@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 class AgentPlansTest implements HostPorts {
     private static final Placement PLANNED = planned(3, 0, 1, 3);
 
-    private static final AgentSettings FIRST_HOST = new AgentSettings(() -> null, 100, 1, 100);
+    private static final AgentSettings FIRST_HOST =
+            new AgentSettings(() -> null, 100, 1, 100, true, AgentSettings.STARTS_MAX, false);
 
     private final AgentPlans ofWitness = new AgentPlans(n(3), FIRST_HOST.asWitness(), this);
     private final List<String> problems = new ArrayList<>();
@@ -59,7 +60,7 @@ class AgentPlansTest implements HostPorts {
 
     @Test
     void aLaterHostOnlyReportsAWrongRole() {
-        var joining = new AgentSettings(null, 100, 1, 100);
+        var joining = new AgentSettings(null, 100, 1, 100, true, AgentSettings.STARTS_MAX, false);
         assertNull(new AgentPlans(n(3), joining.asWitness(), this).next(PLANNED, false));
         assertNull(new AgentPlans(n(3), joining, this).next(accepted(PLANNED, ofWitness.next(PLANNED, false)), false));
 

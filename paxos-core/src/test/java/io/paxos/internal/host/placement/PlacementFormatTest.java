@@ -54,7 +54,8 @@ class PlacementFormatTest {
             nodes(3),
             Arrays.stream(Plan.Kind.values())
                     .map(kind -> new Plan.GroupEdit(2, kind, nodes(3, 1)))
-                    .toList());
+                    .toList(),
+            false);
 
     private static Placement placement() {
         Placement placement = accepted(RUNNING, REPORTS);
@@ -75,7 +76,8 @@ class PlacementFormatTest {
                         null,
                         List.of(new PlannedHost(n(9), "", "", PlannedHost.Goal.DRAIN)),
                         List.of(),
-                        List.of()));
+                        List.of(),
+                        false));
         return plan(placement, planner -> planner.replaceHost(n(3)));
     }
 
@@ -156,7 +158,7 @@ class PlacementFormatTest {
                 PlacementCodec.decodePlacement(PlacementCodec.encode(large)).groups());
         assertEquals(
                 1,
-                full.after(new Plan(1, null, List.of(), List.of(), growth.edits()))
+                full.after(new Plan(1, null, List.of(), List.of(), growth.edits(), false))
                         .revision());
         assertEquals(List.of(5_000), large.groupsChangedSince(full));
         assertEquals(

@@ -136,9 +136,12 @@ class PlacementTest {
                 new Plan.GroupEdit(1, Plan.Kind.DELETE, nodes()),
                 new Plan.GroupEdit(1, Plan.Kind.RESTORE, nodes(1)),
                 new Plan.GroupEdit(2, Plan.Kind.STOP, nodes()))) {
-            assertSame(running, running.after(new Plan(1, null, List.of(), List.of(), List.of(edit))), edit::toString);
+            assertSame(
+                    running,
+                    running.after(new Plan(1, null, List.of(), List.of(), List.of(edit), false)),
+                    edit::toString);
         }
-        assertSame(running, running.after(new Plan(1, running.settings(), List.of(), List.of(), List.of())));
+        assertSame(running, running.after(new Plan(1, running.settings(), List.of(), List.of(), List.of(), false)));
     }
 
     @Test

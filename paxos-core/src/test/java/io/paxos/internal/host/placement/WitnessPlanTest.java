@@ -80,7 +80,8 @@ class WitnessPlanTest {
         for (var target : List.of(nodes(1, 3, 4), nodes(3, 1, 2))) {
             var edit = new Plan.GroupEdit(1, Plan.Kind.PIN, target);
             assertSame(
-                    PLANNED, PLANNED.after(new Plan(PLANNED.planVersion(), null, List.of(), List.of(), List.of(edit))));
+                    PLANNED,
+                    PLANNED.after(new Plan(PLANNED.planVersion(), null, List.of(), List.of(), List.of(edit), false)));
         }
         var disguised = new Report.Formatted(assignment(PLANNED, 1, 1), Incarnation.ofWitness(7), new FoundingId(1, 1));
         assertSame(PLANNED, PLANNED.after(reports(disguised)));
@@ -93,7 +94,9 @@ class WitnessPlanTest {
             stopped = accepted(stopped, reports(new Report.Kept(assignment(stopped, 1, host.number()))));
         }
         var edit = new Plan.GroupEdit(1, Plan.Kind.RESTORE, nodes(3));
-        assertSame(stopped, stopped.after(new Plan(stopped.planVersion(), null, List.of(), List.of(), List.of(edit))));
+        assertSame(
+                stopped,
+                stopped.after(new Plan(stopped.planVersion(), null, List.of(), List.of(), List.of(edit), false)));
     }
 
     @Test

@@ -4,7 +4,7 @@ package io.paxos.internal.protocol.learner;
 import static io.paxos.internal.protocol.Given.A;
 import static io.paxos.internal.protocol.Given.B;
 import static io.paxos.internal.protocol.Given.C;
-import static io.paxos.internal.protocol.Given.STRANGER;
+import static io.paxos.internal.protocol.Given.NON_MEMBER;
 import static io.paxos.internal.protocol.Given.ballot;
 import static io.paxos.internal.protocol.Given.members;
 import static io.paxos.internal.protocol.Given.memory;
@@ -259,6 +259,6 @@ class CatchUpTest {
         wanted().now(B, new CatchUpPage(9, 7, List.of(), 2, 5)).of(serves.hear(B, new CatchUpRequest(9, slot(7), 2)));
         wanted().now(B, new CatchUpPage(9, 2, List.of(), 2, 5))
                 .of(serves.hear(B, new CatchUpRequest(9, slots(2, 5), 2)));
-        wanted().of(serves.hear(STRANGER, new CatchUpRequest(9, slot(3), 2)));
+        wanted().of(serves.hear(NON_MEMBER, new CatchUpRequest(9, slot(3), 2)));
     }
 }

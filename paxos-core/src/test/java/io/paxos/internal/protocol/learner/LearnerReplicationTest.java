@@ -252,7 +252,7 @@ class LearnerReplicationTest {
     void voterIgnoresPushedValues() {
         Stepper b = Stepper.of(memory(B, THREE_AND_TWO));
         Proposal one = proposal(1, ballot(7, A), "x");
-        for (MemberId from : List.of(A, D, Given.STRANGER)) {
+        for (MemberId from : List.of(A, D, Given.NON_MEMBER)) {
             wanted().of(b.hear(from, new ChosenValues(List.of(one), 1)));
         }
         assertEquals(

@@ -91,13 +91,13 @@ class ChangeStepsTest {
                         new DurableRecord.MembershipUpdated(CHANGED),
                         new DurableRecord.Trimmed(9),
                         new DurableRecord.KnownChosen(9)),
-                b.step(new Event.SnapshotInstalled(9, 0, CHANGED)).writes());
+                b.step(new Event.SnapshotInstalled(9, 0, CHANGED, false)).writes());
     }
 
     @Test
     void anOlderSnapshotDoesNotBringAnOldMembershipBack() {
         Stepper b = Stepper.of(stored(B, CHANGED));
-        b.step(new Event.SnapshotInstalled(3, 0, CHANGING));
+        b.step(new Event.SnapshotInstalled(3, 0, CHANGING, false));
         assertEquals(CHANGED, b.replica.history());
     }
 
@@ -208,7 +208,7 @@ class ChangeStepsTest {
         Stepper b = Stepper.of(stored(B, CHANGING).floor(2).known(3, 0));
         b.step(new Event.SnapshotLost());
         assertEquals(0, reportedPrefix(b));
-        b.step(new Event.SnapshotInstalled(2, 0, CHANGING));
+        b.step(new Event.SnapshotInstalled(2, 0, CHANGING, false));
         assertEquals(3, reportedPrefix(b));
     }
 

@@ -4,7 +4,7 @@ package io.paxos.internal.protocol.proposer;
 import static io.paxos.internal.protocol.Given.A;
 import static io.paxos.internal.protocol.Given.B;
 import static io.paxos.internal.protocol.Given.C;
-import static io.paxos.internal.protocol.Given.STRANGER;
+import static io.paxos.internal.protocol.Given.NON_MEMBER;
 import static io.paxos.internal.protocol.Given.ballot;
 import static io.paxos.internal.protocol.Given.members;
 import static io.paxos.internal.protocol.Given.memory;
@@ -111,7 +111,7 @@ class HeartbeatsTest {
         heartbeats.confirm(B, ack(MINE, 1, ballot(5, C)));
         heartbeats.confirm(B, ack(MINE, 0, MINE));
         heartbeats.confirm(B, ack(MINE, 2, MINE));
-        heartbeats.confirm(STRANGER, ack(MINE, 1, MINE));
+        heartbeats.confirm(NON_MEMBER, ack(MINE, 1, MINE));
         heartbeats.confirm(A, ack(MINE, 1, MINE));
         assertFalse(heartbeats.hasQuorum(8, 300, 0));
         heartbeats.confirm(B, ack(MINE, 1, MINE));

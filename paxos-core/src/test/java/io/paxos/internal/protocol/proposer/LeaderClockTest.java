@@ -154,9 +154,9 @@ class LeaderClockTest {
     @Test
     void aLeaderResignsOnlyWhenASnapshotMovesItsPrefix() {
         lead();
-        a.step(new Event.SnapshotInstalled(1, 0));
+        a.step(new Event.SnapshotInstalled(1, 0, null, false));
         assertEquals(Role.LEADING, a.replica.status().role());
-        a.step(new Event.SnapshotInstalled(2, 0));
+        a.step(new Event.SnapshotInstalled(2, 0, null, false));
         assertNotEquals(Role.LEADING, a.replica.status().role());
     }
 

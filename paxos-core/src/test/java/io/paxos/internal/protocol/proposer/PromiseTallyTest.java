@@ -5,7 +5,7 @@ import static io.paxos.internal.protocol.Given.A;
 import static io.paxos.internal.protocol.Given.B;
 import static io.paxos.internal.protocol.Given.C;
 import static io.paxos.internal.protocol.Given.D;
-import static io.paxos.internal.protocol.Given.STRANGER;
+import static io.paxos.internal.protocol.Given.NON_MEMBER;
 import static io.paxos.internal.protocol.Given.ballot;
 import static io.paxos.internal.protocol.Given.members;
 import static io.paxos.internal.protocol.Given.proposal;
@@ -102,7 +102,7 @@ class PromiseTallyTest {
     void promiseOfANonVoterIsNotCounted() {
         PromiseTally tally = tally(members(3), 1);
         tally.add(A, whole(1));
-        tally.add(STRANGER, whole(1));
+        tally.add(NON_MEMBER, whole(1));
         assertFalse(tally.hasQuorum());
     }
 

@@ -7,7 +7,7 @@ import static io.paxos.internal.protocol.Given.C;
 import static io.paxos.internal.protocol.Given.D;
 import static io.paxos.internal.protocol.Given.E;
 import static io.paxos.internal.protocol.Given.MAJORITY;
-import static io.paxos.internal.protocol.Given.STRANGER;
+import static io.paxos.internal.protocol.Given.NON_MEMBER;
 import static io.paxos.internal.protocol.Given.ballot;
 import static io.paxos.internal.protocol.Given.command;
 import static io.paxos.internal.protocol.Given.members;
@@ -167,7 +167,7 @@ class ProposerTest {
         wanted().of(a.hear(B, nothing(new Prepare(prepare.ballot(), prepare.attempt() + 1, 1))));
         wanted().of(a.hear(B, nothing(new Prepare(ballot(1, B), prepare.attempt(), 1))));
         wanted().of(a.hear(B, nothing(new Prepare(ballot(2, A), prepare.attempt(), 1))));
-        wanted().of(a.hear(STRANGER, nothing(prepare)));
+        wanted().of(a.hear(NON_MEMBER, nothing(prepare)));
         wanted().of(a.hear(A, nothing(prepare)));
         assertEquals(Role.PREPARING, a.replica.status().role());
     }

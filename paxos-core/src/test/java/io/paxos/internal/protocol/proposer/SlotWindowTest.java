@@ -7,7 +7,7 @@ import static io.paxos.internal.protocol.Given.C;
 import static io.paxos.internal.protocol.Given.D;
 import static io.paxos.internal.protocol.Given.E;
 import static io.paxos.internal.protocol.Given.MAJORITY;
-import static io.paxos.internal.protocol.Given.STRANGER;
+import static io.paxos.internal.protocol.Given.NON_MEMBER;
 import static io.paxos.internal.protocol.Given.ballot;
 import static io.paxos.internal.protocol.Given.command;
 import static io.paxos.internal.protocol.Given.members;
@@ -251,7 +251,7 @@ class SlotWindowTest {
         wanted().of(five.votes(B, mine, slot(2)));
         wanted().of(five.votes(B, mine, slot(2)));
         wanted().of(five.votes(A, mine, slot(2)));
-        wanted().of(five.votes(STRANGER, mine, slot(2)));
+        wanted().of(five.votes(NON_MEMBER, mine, slot(2)));
         assertEquals(List.of(), five.votes(C, ballot(1, B), slot(2)).chosen());
         assertEquals(
                 List.of(), five.votes(C, ballot(mine.round() + 1, A), slot(2)).chosen());

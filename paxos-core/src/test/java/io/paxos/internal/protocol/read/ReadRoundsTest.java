@@ -105,7 +105,7 @@ class ReadRoundsTest {
         wanted().of(a.hear(B, yes(mine[0], 1)));
         wanted().of(a.hear(C, yes(mine[0], 3)));
         wanted().of(a.hear(C, yes(ballot(9, A), 2)));
-        wanted().of(a.hear(Given.STRANGER, yes(mine[0], 2)));
+        wanted().of(a.hear(Given.NON_MEMBER, yes(mine[0], 2)));
         wanted().notice(new ReadPointReady(72, 1, 0)).of(a.hear(C, yes(mine[0], 2)));
     }
 

@@ -4,6 +4,7 @@ package io.paxos.internal.protocol.transcript;
 import io.paxos.internal.protocol.Effects;
 import io.paxos.internal.protocol.Effects.Envelope;
 import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Replica;
@@ -111,7 +112,15 @@ final class Cluster {
         long boot = member.nextBoot();
         long nodeSeed = seed * 1_000_003 + member.node().number() * 1_009L + boot;
         member.handedOutUpTo(member.disk().durable().knownChosen());
-        member.start(new Replica(member.disk().recovered(boot), plan, candidateOf(member), timing, limits, nodeSeed));
+        member.start(new Replica(
+                member.disk().recovered(boot),
+                plan,
+                candidateOf(member),
+                timing,
+                limits,
+                LeaseTerms.OFF,
+                nodeSeed,
+                false));
         step(member, new Event.TimeIsNow(member.nowMillis()));
     }
 

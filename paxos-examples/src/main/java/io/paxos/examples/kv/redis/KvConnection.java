@@ -106,12 +106,7 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
             @Nullable ClusterRoutes routes,
             MemoryBudget memory,
             Refusals refusals,
-            RedisGate gate) {
-
-        Port(RespLimits limits, CommandTable table, KvLog log, MemoryBudget memory, Refusals refusals, RedisGate gate) {
-            this(limits, table, log, null, memory, refusals, gate);
-        }
-    }
+            RedisGate gate) {}
 
     private KvConnection(Channel channel, Port port) {
         this.channel = channel;

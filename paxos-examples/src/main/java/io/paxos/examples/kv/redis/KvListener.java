@@ -19,7 +19,6 @@ import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.paxos.examples.kv.resp.FixedErrors;
-import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.internal.connect.Address;
@@ -73,16 +72,6 @@ public final class KvListener implements AutoCloseable {
         this.clientsMax = clientsMax;
         this.port = port;
         var unused = port.memory().startChecks(eventLoops);
-    }
-
-    /** Binds the port, with the default memory budget. */
-    public static KvListener open(InetSocketAddress address, RespLimits limits, CommandTable table, KvLog log)
-            throws IOException {
-        return open(
-                address,
-                ClientLimit.ofThisProcess(0),
-                new KvConnection.Port(
-                        limits, table, log, new MemoryBudget(0), new Refusals(System::nanoTime), RedisGate.OPEN));
     }
 
     /**

@@ -23,9 +23,6 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
 public final class RedisGate implements AutoCloseable {
 
-    /** A port without users and without TLS. It never starts a thread. */
-    static final RedisGate OPEN = new RedisGate(null, null, TlsMode.OFF);
-
     /** The time for the TLS handshake, and the time for the login. */
     static final int DEADLINE_SECONDS = 10;
 

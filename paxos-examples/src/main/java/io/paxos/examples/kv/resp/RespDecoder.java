@@ -70,11 +70,6 @@ public final class RespDecoder extends ByteToMessageDecoder {
     /** Whether the input may contain complete requests, which had to wait. */
     private boolean paused;
 
-    /** Creates a decoder that never pauses. */
-    public RespDecoder(RespLimits limits) {
-        this(() -> limits, () -> true);
-    }
-
     /** @param mayDecode is asked before each request; if it returns false, the decoder pauses until {@link #resume} */
     public RespDecoder(Supplier<RespLimits> limits, BooleanSupplier mayDecode) {
         this.limits = limits;

@@ -28,16 +28,11 @@ public final class DiskKvStateMachine extends KvStateMachine implements KeyedDis
 
     private @Nullable Exception reclaimFailure;
 
-    /** Creates a closed state machine. Load {@link RocksLibrary} before opening it. */
-    DiskKvStateMachine(long cacheBytes) {
-        this(new RocksStore(cacheBytes));
-    }
-
-    DiskKvStateMachine(RocksStore store) {
-        this(store, null);
-    }
-
-    /** @param reclaimer null if only later commits free disk space */
+    /**
+     * Creates a closed state machine. Load {@link RocksLibrary} before opening it.
+     *
+     * @param reclaimer null if only later commits free disk space
+     */
     DiskKvStateMachine(RocksStore store, @Nullable SpaceReclaimer reclaimer) {
         this(store, new DiskKeyspace(store), reclaimer);
     }

@@ -9,6 +9,7 @@ import io.paxos.examples.kv.RespSocket;
 import io.paxos.examples.kv.cluster.ClusterCommands;
 import io.paxos.examples.kv.cluster.ClusterRoutes;
 import io.paxos.examples.kv.redis.CommandTable;
+import io.paxos.examples.kv.redis.EmbeddedKv;
 import io.paxos.examples.kv.redis.HandshakeCommands;
 import io.paxos.examples.kv.redis.KvListener;
 import io.paxos.examples.kv.redis.Saves;
@@ -76,7 +77,7 @@ public final class InProcessKvNode implements AutoCloseable {
                 Duration.ofHours(1),
                 timeout);
         log.startServing(node, once, transport, cluster);
-        listener = KvListener.open(
+        listener = EmbeddedKv.listen(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 RespLimits.DEFAULT,
                 table(new Saves(() -> node, home.resolve("n" + id))),

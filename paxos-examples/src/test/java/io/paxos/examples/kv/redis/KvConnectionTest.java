@@ -103,7 +103,7 @@ class KvConnectionTest {
     @BeforeEach
     void open() throws IOException {
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        listener = KvListener.open(anyPort, RespLimits.DEFAULT, table(), log);
+        listener = EmbeddedKv.listen(anyPort, RespLimits.DEFAULT, table(), log);
     }
 
     private static CommandTable table() {

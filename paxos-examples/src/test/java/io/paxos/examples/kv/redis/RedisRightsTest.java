@@ -98,6 +98,7 @@ class RedisRightsTest {
                         RespLimits.DEFAULT,
                         table,
                         new NodeLog(new KvStateMachine(), new StoreBound(1)),
+                        null,
                         new MemoryBudget(0),
                         new Refusals(System::nanoTime),
                         gate));

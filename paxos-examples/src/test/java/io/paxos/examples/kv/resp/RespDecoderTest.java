@@ -120,7 +120,7 @@ class RespDecoderTest {
 
     @Test
     void announcedBytesAreNotAllocatedBeforeTheyArrive() {
-        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(RespLimits.DEFAULT));
+        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(() -> RespLimits.DEFAULT, () -> true));
         byte[] header = bytes("*1048576\r\n$536870912\r\n");
         channel.writeInbound(Unpooled.wrappedBuffer(header));
         byte[] chunk = new byte[1 << 20];
@@ -231,7 +231,7 @@ class RespDecoderTest {
     }
 
     private static List<String> decodeInPieces(RespLimits limits, byte[] input, int[] pieces) {
-        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(limits));
+        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(() -> limits, () -> true));
         if (input.length / pieces[0] > 1_000) {
             // Disable leak detection for long inputs, because it records a stack trace for each buffer access.
             channel.config().setAllocator(new UnpooledByteBufAllocator(false, true));

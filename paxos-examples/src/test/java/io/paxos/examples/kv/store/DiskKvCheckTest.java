@@ -3,6 +3,8 @@ package io.paxos.examples.kv.store;
 
 import io.paxos.examples.kv.ParsedCommands;
 import io.paxos.internal.store.RowHash;
+import io.paxos.internal.store.rocksdb.RocksMemory;
+import io.paxos.internal.store.rocksdb.RocksStore;
 import io.paxos.simulation.StateMachineCheck;
 import io.paxos.typed.Codec;
 import java.nio.file.Path;
@@ -60,7 +62,8 @@ class DiskKvCheckTest {
 
     private static DiskKvStateMachine newMachine() {
         RocksDB.loadLibrary(); // for the other JVMs of the check
-        return new DiskKvStateMachine(8 << 20);
+        return new DiskKvStateMachine(
+                new RocksStore(RocksMemory.ofOneStore(8 << 20, RocksMemory.OPEN_FILES_MAX)), null);
     }
 
     /** The server keeps no digest, because its members would compare it with those of released versions. */

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.PaxosHost;
 import io.paxos.examples.kv.Archives;
+import io.paxos.internal.store.rocksdb.RocksMemory;
+import io.paxos.internal.store.rocksdb.RocksStore;
 import io.paxos.model.HashSlotRange;
 import io.paxos.testing.TestHostCluster;
 import java.io.IOException;
@@ -199,7 +201,11 @@ class DiskKvSplitTest {
 
     @Test
     void groupSplitsAndSurvivesAKillOfAllHosts() throws InterruptedException {
-        try (var cluster = TestHostCluster.<KvStateMachine>of(3, 1, group -> new DiskKvStateMachine(8 << 20))) {
+        try (var cluster = TestHostCluster.<KvStateMachine>of(
+                3,
+                1,
+                group -> new DiskKvStateMachine(
+                        new RocksStore(RocksMemory.ofOneStore(8 << 20, RocksMemory.OPEN_FILES_MAX)), null))) {
             incrementAll(cluster.host(1), 1);
             int child = cluster.host(1).splitGroup(1, Duration.ofSeconds(30));
             incrementAll(cluster.host(2), 2);

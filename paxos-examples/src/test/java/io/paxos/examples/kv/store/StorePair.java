@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.kv.ParsedCommands;
+import io.paxos.internal.store.rocksdb.RocksMemory;
 import io.paxos.internal.store.rocksdb.RocksStore;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
 public final class StorePair implements AutoCloseable {
 
     public final KvStateMachine memory = new KvStateMachine();
-    final RocksStore rows = new RocksStore(8 << 20);
+    final RocksStore rows = new RocksStore(RocksMemory.ofOneStore(8 << 20, RocksMemory.OPEN_FILES_MAX));
     final SpaceReclaimer reclaimer = new SpaceReclaimer(/* hasThread= */ false);
     public final DiskKvStateMachine disk = new DiskKvStateMachine(rows, reclaimer);
     Path directory;

@@ -78,7 +78,8 @@ class HostSectionsTest {
                 Set.of(new NodeId(hostCount)),
                 Set.of(),
                 Map.of(1, "planted"),
-                List.of());
+                List.of(),
+                Map.of());
     }
 
     static HostSections sections(LayoutReport report, String path) {

@@ -46,17 +46,6 @@ public record SnapshotOptions(
         AllowedRange.require("pieceBytesMax", pieceBytesMax, pieceBytes, 1 << 20);
     }
 
-    /** Keeps copies of a store for ten minutes, and transfers pieces of one size. */
-    public SnapshotOptions(
-            long everyBytes,
-            long everySlots,
-            long retainedBytesMax,
-            int pieceBytes,
-            int piecesMax,
-            long bytesPerSecond) {
-        this(everyBytes, everySlots, retainedBytesMax, pieceBytes, piecesMax, bytesPerSecond, 600_000, pieceBytes);
-    }
-
     /** Returns the maximum number of bytes that are requested but not yet stored. */
     public long windowBytesMax() {
         return (long) piecesMax * pieceBytesMax;

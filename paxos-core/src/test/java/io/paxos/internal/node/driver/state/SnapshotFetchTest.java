@@ -44,7 +44,7 @@ class SnapshotFetchTest {
 
     private SnapshotFetch fetch(long bytesPerSecond) {
         SnapshotFetch made = new SnapshotFetch(
-                new SnapshotOptions(0, 0, 0, 1_000, 3, bytesPerSecond),
+                new SnapshotOptions(0, 0, 0, 1_000, 3, bytesPerSecond, 600_000, 1_000),
                 TIMEOUT_MILLIS,
                 ports,
                 (to, request) -> asked.add(new Asked(to, (SnapshotRequest) request)),

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class SnapshotScheduleTest {
 
     private static SnapshotSchedule every(long bytes, long slots, long seed) {
-        return new SnapshotSchedule(new SnapshotOptions(bytes, slots, 5_000, 100, 4, 0), seed);
+        return new SnapshotSchedule(new SnapshotOptions(bytes, slots, 5_000, 100, 4, 0, 600_000, 100), seed);
     }
 
     /** Returns the number of applied bytes at which the first snapshot is due. Each slot has 100 bytes. */

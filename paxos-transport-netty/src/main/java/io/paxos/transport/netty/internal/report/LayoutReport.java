@@ -50,19 +50,6 @@ public record LayoutReport(
         }
     }
 
-    /** Creates a report without failures on other hosts. */
-    public LayoutReport(
-            NodeId self,
-            long revision,
-            List<HostLayout> hosts,
-            List<GroupLayout> groups,
-            Set<NodeId> unreachable,
-            Set<NodeId> witnesses,
-            Map<Integer, String> failed,
-            List<String> pendingWork) {
-        this(self, revision, hosts, groups, unreachable, witnesses, failed, pendingWork, Map.of());
-    }
-
     /** How many groups a host holds, and how many of them it leads. */
     public record HostLoad(int replicas, int leads) {
         HostLoad plus(HostLoad other) {

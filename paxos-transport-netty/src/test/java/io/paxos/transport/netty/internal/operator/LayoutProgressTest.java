@@ -51,7 +51,15 @@ class LayoutProgressTest {
                 true,
                 holds);
         LayoutReport report = new LayoutReport(
-                new NodeId(1), 5, hosts, List.of(group), Set.copyOf(nodes(down)), Set.of(), Map.of(), List.of());
+                new NodeId(1),
+                5,
+                hosts,
+                List.of(group),
+                Set.copyOf(nodes(down)),
+                Set.of(),
+                Map.of(),
+                List.of(),
+                Map.of());
         return new LayoutProgress(report, Set.copyOf(nodes(1, 2, 3, 4)), Map.of(), List.of());
     }
 
