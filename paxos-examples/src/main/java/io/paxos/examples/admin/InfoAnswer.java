@@ -3,8 +3,8 @@ package io.paxos.examples.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paxos.examples.cli.ClusterOption.Address;
 import io.paxos.examples.login.ServerLogin;
+import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.report.InfoFields;
 import java.io.BufferedInputStream;
 import java.io.EOFException;

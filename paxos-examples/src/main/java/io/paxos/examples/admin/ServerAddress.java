@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.login.LoginOptions;
+import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.AddressList;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.net.InetSocketAddress;
@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  *
  * @param isHttp true for the admin port of any application, and false for the Redis port of {@code paxos-kv}
  */
-public record ServerAddress(ClusterOption.Address address, boolean isHttp) {
+public record ServerAddress(Address address, boolean isHttp) {
 
     private static final Pattern URL = Pattern.compile("(?i)http://([^/]*+)/?");
 
@@ -39,8 +39,7 @@ public record ServerAddress(ClusterOption.Address address, boolean isHttp) {
                     + "' is not of the form http://host:port; the admin port has no TLS and no path");
         }
         String hostAndPort = url.matches() ? url.group(1) : entry;
-        return new ServerAddress(
-                ClusterOption.Address.parseList(field, hostAndPort).get(0), url.matches());
+        return new ServerAddress(AddressList.parse(field, hostAndPort).get(0), url.matches());
     }
 
     /** Returns the address for a socket. Blocks during the name lookup. */

@@ -9,10 +9,12 @@ import io.paxos.examples.bench.load.LoadSpec;
 import io.paxos.examples.bench.load.LoadWatcher;
 import io.paxos.examples.bench.load.LocalTarget;
 import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.DaemonThread;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
+import io.paxos.transport.netty.internal.connect.Address;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -120,7 +122,7 @@ final class BenchNode implements Callable<Integer> {
     }
 
     private NettyTransport transport(NodeId self, ClusterOption members) {
-        ClusterOption.Address ownAddress = members.addresses().get(self);
+        Address ownAddress = members.addresses().get(self);
         if (ownAddress == null) {
             throw new IllegalArgumentException("id: " + self + " is not in " + members);
         }
@@ -166,9 +168,7 @@ final class BenchNode implements Callable<Integer> {
             case HEAP -> printLine(Long.toString(usedAfterFullCollection()));
             case COMPILATION_TIME -> printLine(Long.toString(compilationMillis()));
             case LOAD -> {
-                Thread thread = new Thread(() -> runLoad(node, words[1]), "bench-load");
-                thread.setDaemon(true);
-                thread.start();
+                new DaemonThread(() -> runLoad(node, words[1]), "bench-load").start();
             }
             default ->
                 throw new IllegalArgumentException("'" + line + "' is none of status, heap, compiled, load SPEC");

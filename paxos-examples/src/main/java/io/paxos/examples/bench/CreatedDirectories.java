@@ -37,4 +37,11 @@ public final class CreatedDirectories {
             }
         }
     }
+
+    /** Creates a directory in the temporary directory, and returns its absolute path. */
+    public Path createTemporary(String prefix) throws IOException {
+        Path directory = Files.createTempDirectory(prefix).toAbsolutePath();
+        created.add(directory);
+        return directory;
+    }
 }

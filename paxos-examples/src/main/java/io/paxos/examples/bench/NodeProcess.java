@@ -4,6 +4,7 @@ package io.paxos.examples.bench;
 import io.paxos.examples.bench.load.LoadResult;
 import io.paxos.examples.bench.load.LoadSpec;
 import io.paxos.examples.bench.load.LoadWatcher;
+import io.paxos.examples.cli.DaemonThread;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
@@ -80,9 +81,7 @@ final class NodeProcess {
         toNode = new OutputStreamWriter(newProcess.getOutputStream(), StandardCharsets.UTF_8);
         LinkedBlockingQueue<String> newAnswers = new LinkedBlockingQueue<>();
         answers = newAnswers;
-        Thread reader = new Thread(() -> readOutput(newProcess, newAnswers), "bench-" + id);
-        reader.setDaemon(true);
-        reader.start();
+        new DaemonThread(() -> readOutput(newProcess, newAnswers), "bench-" + id).start();
     }
 
     private void readOutput(Process from, LinkedBlockingQueue<String> answerQueue) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.cli.DaemonThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -105,9 +106,7 @@ public record RawLimits(
     private static Histogram measureThreadPair(long spanNanos) throws IOException {
         try (ServerSocketChannel server = ServerSocketChannel.open()) {
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            Thread echo = new Thread(() -> echo(server), "bench-echo");
-            echo.setDaemon(true);
-            echo.start();
+            new DaemonThread(() -> echo(server), "bench-echo").start();
             try (SocketChannel channel = SocketChannel.open(server.getLocalAddress())) {
                 channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
                 measureRoundTrips(channel, spanNanos / 2); // warm-up

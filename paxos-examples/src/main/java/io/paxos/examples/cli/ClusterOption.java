@@ -3,6 +3,7 @@ package io.paxos.examples.cli;
 
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.AddressList;
 import java.util.List;
 import java.util.Map;
@@ -22,41 +23,6 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
 
     /** Maximum number of voters, and of learners, of a new cluster. */
     public static final int MEMBERS_MAX = 7;
-
-    /**
-     * A host name or address and a port.
-     *
-     * @param host not empty; an IPv6 address without brackets
-     * @param port 1..65535
-     */
-    public record Address(String host, int port) {
-
-        /** Reads {@code host:port} or {@code [host]:port}. */
-        public static Address parse(String text) {
-            var address = io.paxos.transport.netty.internal.connect.Address.parseOrNull(text.strip());
-            if (address == null) {
-                throw new IllegalArgumentException(
-                        "'" + text + "' is not of the form host:port with a port in 1..65535");
-            }
-            return new Address(address.host(), address.port());
-        }
-
-        /**
-         * Reads a list by the rules of {@link AddressList}.
-         *
-         * @param field the option that error messages name
-         */
-        public static List<Address> parseList(String field, String list) {
-            return AddressList.parse(field, list).stream()
-                    .map(address -> new Address(address.host(), address.port()))
-                    .toList();
-        }
-
-        @Override
-        public String toString() {
-            return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
-        }
-    }
 
     public ClusterOption {
         addresses = new TreeMap<>(addresses);
@@ -80,10 +46,7 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
 
     /** Like {@link #parse}, but allows as many entries as a cluster with groups has hosts. */
     public static ClusterOption parseHosts(String text) {
-        Map<NodeId, Address> addresses = new TreeMap<>();
-        AddressList.parseByNode("cluster", text)
-                .forEach((id, address) -> addresses.put(id, new Address(address.host(), address.port())));
-        return new ClusterOption(addresses, Set.of());
+        return new ClusterOption(AddressList.parseByNode("cluster", text), Set.of());
     }
 
     /**
@@ -134,5 +97,14 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
         return addresses.entrySet().stream()
                 .map(member -> member.getKey() + "=" + member.getValue())
                 .collect(Collectors.joining(","));
+    }
+
+    /** Parses the address of one member, as {@code host:port} or {@code [IPv6 address]:port}. */
+    public static Address parseAddress(String text) {
+        Address address = Address.parseOrNull(text.strip());
+        if (address == null) {
+            throw new IllegalArgumentException("'" + text + "' is not of the form host:port with a port in 1..65535");
+        }
+        return address;
     }
 }

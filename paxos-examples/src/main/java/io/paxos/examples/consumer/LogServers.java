@@ -3,7 +3,6 @@ package io.paxos.examples.consumer;
 
 import io.paxos.LogTrimmedException;
 import io.paxos.OtherLogException;
-import io.paxos.examples.cli.ClusterOption.Address;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.kv.LogFamily;
@@ -13,6 +12,8 @@ import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import io.paxos.transport.netty.client.RemoteReadException;
+import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.connect.AddressList;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,7 @@ final class LogServers {
     private PaxosClient connect() {
         LoginOptions.requireNoLogin("--servers", String.join(",", servers));
         PaxosClientBuilder builder = login.read().applyTo(PaxosClient.builder());
-        for (Address address : Address.parseList("--servers", String.join(",", servers))) {
+        for (Address address : AddressList.parse("--servers", String.join(",", servers))) {
             builder.address(address.host(), address.port());
         }
         return builder.connect();

@@ -13,6 +13,7 @@ import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.DevelopmentCa;
 import io.paxos.transport.netty.TlsFiles;
+import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.report.InfoParser;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -235,9 +236,9 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private ClusterOption cluster(List<NodeId> ids) {
-        Map<NodeId, ClusterOption.Address> addresses = new TreeMap<>();
+        Map<NodeId, Address> addresses = new TreeMap<>();
         for (NodeId id : ids) {
-            addresses.put(id, new ClusterOption.Address("127.0.0.1", portOf(id) + PEER_PORT_OFFSET));
+            addresses.put(id, new Address("127.0.0.1", portOf(id) + PEER_PORT_OFFSET));
         }
         return new ClusterOption(addresses, Set.of());
     }

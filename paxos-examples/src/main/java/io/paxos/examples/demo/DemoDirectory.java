@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.demo;
 
+import io.paxos.examples.bench.CreatedDirectories;
 import io.paxos.examples.kv.DataDirectory;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.model.Membership;
@@ -9,7 +10,6 @@ import io.paxos.storage.PathCheck;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,45 +21,29 @@ final class DemoDirectory {
     private final Path path;
 
     /** The directories that this demo created, innermost first. */
-    private final List<Path> createdDirectories = new ArrayList<>();
+    private final CreatedDirectories created;
 
-    private DemoDirectory(Path path) {
+    private DemoDirectory(Path path, CreatedDirectories created) {
         this.path = path;
+        this.created = created;
     }
 
     /** Opens or creates the given directory. Null selects a new temporary one. */
     static DemoDirectory open(@Nullable Path requestedPath) throws OperatorException {
+        CreatedDirectories created = new CreatedDirectories();
         try {
             if (requestedPath == null) {
-                DemoDirectory temporary = new DemoDirectory(
-                        Files.createTempDirectory("paxos-kv-demo-").toAbsolutePath());
-                temporary.createdDirectories.add(temporary.path);
-                return temporary;
+                return new DemoDirectory(created.createTemporary("paxos-kv-demo-"), created);
             }
-            DemoDirectory directory = new DemoDirectory(PathCheck.resolve(requestedPath));
+            Path path = PathCheck.resolve(requestedPath);
             PathCheck.resolve(requestedPath.resolve("n1")); // an earlier demo keeps its data one level down
-            directory.create();
-            return directory;
+            created.create(path);
+            return new DemoDirectory(path, created);
         } catch (IOException failure) {
+            created.deleteEmpty();
             // The message of a FileSystemException may contain only the path. Its class name then explains the failure.
             String reason = failure instanceof FileSystemException ? failure.toString() : failure.getMessage();
             throw new OperatorException("--dir: cannot create the directory for the data: " + reason);
-        }
-    }
-
-    private void create() throws IOException {
-        for (Path missing = path;
-                missing != null && Files.notExists(missing, LinkOption.NOFOLLOW_LINKS);
-                missing = missing.getParent()) {
-            createdDirectories.add(missing);
-        }
-        try {
-            if (!Files.isDirectory(path)) {
-                Files.createDirectories(path);
-            }
-        } catch (IOException failure) {
-            deleteIfEmpty();
-            throw failure;
         }
     }
 
@@ -96,8 +80,6 @@ final class DemoDirectory {
 
     /** Deletes the directories that this demo created, unless they contain anything. */
     void deleteIfEmpty() {
-        for (Path directory : createdDirectories) {
-            boolean unused = directory.toFile().delete();
-        }
+        created.deleteEmpty();
     }
 }

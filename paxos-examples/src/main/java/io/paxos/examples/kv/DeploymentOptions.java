@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.cli.ClusterOption;
 import io.paxos.transport.netty.NettyTransportBuilder;
+import io.paxos.transport.netty.internal.connect.Address;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -16,7 +16,7 @@ public final class DeploymentOptions {
             converter = ServerCommand.MemberAddressConverter.class,
             description = "The local address for other members, such as 0.0.0.0:7101 (default: this node's entry in"
                     + " --cluster, or else a server's --advertise).")
-    private ClusterOption.@Nullable Address listen;
+    private @Nullable Address listen;
 
     @Option(
             names = "--no-format",
@@ -24,7 +24,7 @@ public final class DeploymentOptions {
                     + " first start, so that a node without its disk does not start empty.")
     private boolean noFormat;
 
-    ClusterOption.Address listenAddressOr(ClusterOption.Address ownEntry) {
+    Address listenAddressOr(Address ownEntry) {
         return listen == null ? ownEntry : listen;
     }
 

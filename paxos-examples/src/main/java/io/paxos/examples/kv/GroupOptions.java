@@ -7,6 +7,7 @@ import io.paxos.examples.kv.cluster.HostCapacity;
 import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.internal.connect.Address;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,7 +41,7 @@ public final class GroupOptions {
             Map<NodeId, String> zones,
             boolean restoring,
             int replicasPerHost,
-            ClusterOption.Address redisAddress,
+            Address redisAddress,
             boolean listsAllGroups,
             boolean isCrossSlot,
             @Nullable Integer meteredGroupsMax) {
@@ -74,7 +75,7 @@ public final class GroupOptions {
             converter = ServerCommand.MemberAddressConverter.class,
             description = "The address to which other hosts redirect Redis clients (default: --host and --port. The"
                     + " host of the member address replaces a wildcard).")
-    private ClusterOption.@Nullable Address redisAddress;
+    private @Nullable Address redisAddress;
 
     @Option(
             names = "--list-all-groups",
@@ -140,14 +141,13 @@ public final class GroupOptions {
      * @param memberHost the host of the member address
      */
     @Nullable
-    Settings settings(CommandLine command, ClusterOption hosts, ClusterOption.Address bound, String memberHost) {
+    Settings settings(CommandLine command, ClusterOption hosts, Address bound, String memberHost) {
         if (!isEnabled()) {
             return null;
         }
         int groups = founding.groups();
         int hostCount = Math.max(founding.replicas(), hosts.voters().size());
-        ClusterOption.Address reached =
-                isWildcard(bound.host()) ? new ClusterOption.Address(memberHost, bound.port()) : bound;
+        Address reached = isWildcard(bound.host()) ? new Address(memberHost, bound.port()) : bound;
         if (redisAddress != null && isWildcard(redisAddress.host())) {
             throw new ParameterException(command, "--advertise-redis: clients cannot connect to " + redisAddress);
         }

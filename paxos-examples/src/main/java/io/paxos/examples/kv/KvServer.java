@@ -27,6 +27,7 @@ import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
+import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.guard.MemoryBudget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -78,7 +79,7 @@ public final class KvServer implements AutoCloseable {
             boolean directWrites,
             boolean rejoin,
             boolean join,
-            ClusterOption.@Nullable Address advertisedAddress,
+            @Nullable Address advertisedAddress,
             DeploymentOptions deployment,
             MemberAccess memberAccess,
             String host,
@@ -181,7 +182,7 @@ public final class KvServer implements AutoCloseable {
         try {
             NettyTransportBuilder builder =
                     NettyTransport.builder().peers(settings.cluster().toString());
-            ClusterOption.Address advertised = settings.advertisedAddress();
+            Address advertised = settings.advertisedAddress();
             if (advertised != null) {
                 builder.advertise(advertised.host(), advertised.port());
                 if (!settings.cluster().addresses().containsKey(settings.id())) {

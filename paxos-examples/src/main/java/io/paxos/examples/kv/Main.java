@@ -12,6 +12,7 @@ import io.paxos.examples.backup.BackupCommand;
 import io.paxos.examples.backup.RestoreCommand;
 import io.paxos.examples.bench.BenchCommand;
 import io.paxos.examples.cli.OptionSwitch;
+import io.paxos.examples.cli.UsageErrors;
 import io.paxos.examples.consumer.LogCommand;
 import io.paxos.examples.demo.DemoCommand;
 import io.paxos.examples.journal.JournalCommand;
@@ -148,13 +149,9 @@ public final class Main implements Runnable {
     /** Expands argument files and variables in picocli's stack, whose last element is the first argument. */
     private static void expand(List<String> stack, ArgumentFiles files, OptionVariables variables, CommandLine root) {
         Collections.reverse(stack);
-        try {
-            List<String> expanded = variables.addTo(files.expand(stack), root);
-            stack.clear();
-            stack.addAll(expanded);
-        } catch (IllegalArgumentException unusable) {
-            throw new ParameterException(root, String.valueOf(unusable.getMessage()));
-        }
+        List<String> expanded = UsageErrors.read(root, () -> variables.addTo(files.expand(stack), root));
+        stack.clear();
+        stack.addAll(expanded);
         Collections.reverse(stack);
     }
 

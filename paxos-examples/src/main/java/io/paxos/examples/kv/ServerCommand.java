@@ -12,6 +12,7 @@ import io.paxos.examples.kv.store.StoreBound;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionOpening;
+import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.AddressList;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -108,7 +109,7 @@ public final class ServerCommand implements Callable<Integer> {
             paramLabel = "HOST:PORT",
             converter = MemberAddressConverter.class,
             description = "The member address to announce (default: this node's entry in --cluster).")
-    private ClusterOption.@Nullable Address advertise;
+    private @Nullable Address advertise;
 
     @Mixin
     private GroupOptions groups = new GroupOptions();
@@ -248,11 +249,11 @@ public final class ServerCommand implements Callable<Integer> {
         ClusterOption members = withLearners();
         // A member that was added later is not listed in --cluster. For such a node, --rejoin implies --join.
         join |= rejoin && advertise != null && !members.addresses().containsKey(id);
-        ClusterOption.Address ownAddress = checkMembers(members);
+        Address ownAddress = checkMembers(members);
         String memberHost = Objects.requireNonNullElse(advertise, ownAddress).host();
         OptionVariables.warnAboutUnknown(System.getenv(), spec);
         GroupOptions.Settings hostSettings =
-                groups.settings(spec.commandLine(), members, new ClusterOption.Address(host, port), memberHost);
+                groups.settings(spec.commandLine(), members, new Address(host, port), memberHost);
         if (hostSettings != null) {
             boolean isFounding = !join && !rejoin && !DataDirectory.hasReplicas(data);
             hostSettings.check(HostCapacity.ofThisProcess(), members.voters().size(), store.isOnDisk(data), isFounding);
@@ -358,12 +359,12 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     /** Returns this node's member address. */
-    private ClusterOption.Address checkMembers(ClusterOption members) throws OperatorException {
+    private Address checkMembers(ClusterOption members) throws OperatorException {
         boolean isFirstStart = deployment.checkDirectory(data, groups.isEnabled());
         join |= groups.founding().mustJoin(members, isFirstStart);
         boolean mustBeListed = !join && isFirstStart;
         checkProtocol(members, mustBeListed && !rejoin);
-        ClusterOption.Address ownAddress = members.addresses().getOrDefault(id, mustBeListed ? null : advertise);
+        Address ownAddress = members.addresses().getOrDefault(id, mustBeListed ? null : advertise);
         if (ownAddress == null) {
             throw invalidOption(
                     "--id",
@@ -380,7 +381,7 @@ public final class ServerCommand implements Callable<Integer> {
         if (rejoin && members.learners().contains(id)) {
             throw invalidOption("--rejoin", id + " is a learner and has no vote to lose; omit this option");
         }
-        ClusterOption.Address bound = deployment.listenAddressOr(ownAddress);
+        Address bound = deployment.listenAddressOr(ownAddress);
         if (bound.port() == port && bound.host().equals(host)) {
             throw invalidOption("--port", port + " is already the member port of " + id);
         }
@@ -447,10 +448,10 @@ public final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    static final class MemberAddressConverter extends Converter<ClusterOption.Address> {
+    static final class MemberAddressConverter extends Converter<Address> {
         @Override
-        public ClusterOption.Address parse(String text) {
-            return ClusterOption.Address.parse(text);
+        public Address parse(String text) {
+            return ClusterOption.parseAddress(text);
         }
     }
 }

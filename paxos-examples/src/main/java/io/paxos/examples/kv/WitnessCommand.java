@@ -21,6 +21,7 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.admin.AdminServer;
+import io.paxos.transport.netty.internal.connect.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -84,7 +85,7 @@ final class WitnessCommand implements Callable<Integer> {
             paramLabel = "HOST:PORT",
             converter = ServerCommand.MemberAddressConverter.class,
             description = "The member address of a joining witness that --cluster does not list.")
-    private ClusterOption.@Nullable Address advertise;
+    private @Nullable Address advertise;
 
     @Option(names = "--data", required = true, paramLabel = "DIR", description = "The data directory.")
     private Path data = Path.of("");
@@ -168,7 +169,7 @@ final class WitnessCommand implements Callable<Integer> {
     private ClusterOption validate() throws OperatorException {
         CommandLine command = spec.commandLine();
         ClusterOption members = UsageErrors.read(command, () -> cluster.withLearners(learners));
-        ClusterOption.Address listed = cluster.addresses().get(id);
+        Address listed = cluster.addresses().get(id);
         if ((listed == null) == (advertise == null) || (listed == null && !join && !rejoin)) {
             throw new ParameterException(
                     command, "--id: either list " + id + " in --cluster, or pass --join and --advertise");

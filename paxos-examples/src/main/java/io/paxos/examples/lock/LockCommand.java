@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
+import io.paxos.internal.base.AllowedRange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -66,9 +67,8 @@ record LockCommand(Kind kind, String name, String owner, long leaseMillis, Fenci
         requireName("name", name);
         requireName("owner", owner);
         boolean needsLease = kind == Kind.ACQUIRE || kind == Kind.RENEW;
-        if (needsLease && (leaseMillis < LEASE_MILLIS_MIN || leaseMillis > LEASE_MILLIS_MAX)) {
-            throw new IllegalArgumentException("leaseMillis: " + leaseMillis + " is outside the allowed range "
-                    + LEASE_MILLIS_MIN + ".." + LEASE_MILLIS_MAX);
+        if (needsLease) {
+            AllowedRange.require("leaseMillis", leaseMillis, LEASE_MILLIS_MIN, LEASE_MILLIS_MAX);
         }
     }
 

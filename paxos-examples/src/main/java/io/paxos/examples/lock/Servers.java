@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
-import io.paxos.examples.cli.ClusterOption.Address;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
+import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.connect.AddressList;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -30,7 +31,7 @@ final class Servers {
      */
     LockClient connect(String owner) {
         PaxosClientBuilder builder = PaxosClient.builder();
-        for (Address address : Address.parseList("--servers", String.join(",", servers))) {
+        for (Address address : AddressList.parse("--servers", String.join(",", servers))) {
             builder.address(address.host(), address.port());
         }
         return new LockClient(builder.connect(), owner);

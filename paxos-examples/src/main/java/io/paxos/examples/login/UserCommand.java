@@ -4,6 +4,7 @@ package io.paxos.examples.login;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.UsageErrors;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -102,12 +103,9 @@ public final class UserCommand implements Runnable {
             throw new ParameterException(
                     command, "--password-file: the password needs at least " + PASSWORD_CHARS_MIN + " characters");
         }
-        User user;
-        try {
-            user = new User(name, UserRight.parse(right), List.of(PasswordHash.of(password.getBytes(UTF_8))));
-        } catch (IllegalArgumentException invalid) {
-            throw new ParameterException(command, String.valueOf(invalid.getMessage()));
-        }
+        User user = UsageErrors.read(
+                command,
+                () -> new User(name, UserRight.parse(right), List.of(PasswordHash.of(password.getBytes(UTF_8)))));
         register(user, passwordFile == null ? password : null, newPasswordFile, file, command.getOut());
         return 0;
     }

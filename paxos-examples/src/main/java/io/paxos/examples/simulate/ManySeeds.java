@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
+import io.paxos.examples.cli.DaemonThread;
 import io.paxos.simulation.Reduction;
 import io.paxos.simulation.Simulation;
 import io.paxos.simulation.SimulationOptions;
@@ -101,8 +102,7 @@ final class ManySeeds {
         long startNanos = System.nanoTime();
         List<Thread> workers = new ArrayList<>();
         for (int i = 1; i <= threads; i++) {
-            Thread worker = new Thread(this::work, "simulate-" + i);
-            worker.setDaemon(true);
+            Thread worker = new DaemonThread(this::work, "simulate-" + i);
             worker.start();
             workers.add(worker);
         }

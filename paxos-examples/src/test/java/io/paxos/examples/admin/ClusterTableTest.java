@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.examples.cli.ClusterOption.Address;
+import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.report.InfoFields;
 import io.paxos.transport.netty.internal.report.Voters;
 import java.util.List;

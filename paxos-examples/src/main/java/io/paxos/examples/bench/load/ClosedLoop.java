@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench.load;
 
+import io.paxos.examples.cli.DaemonThread;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -23,11 +24,8 @@ public final class ClosedLoop implements Loop {
     private final Operation operation;
     private final int outstanding;
     private final AtomicInteger activeCallers = new AtomicInteger();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "bench-retry");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(task -> new DaemonThread(task, "bench-retry"));
     private volatile boolean stopped;
 
     public ClosedLoop(Target target, LoadSpec spec, LoadCounters counters) {

@@ -2,6 +2,7 @@
 package io.paxos.examples.bench.load;
 
 import io.paxos.examples.bench.LoadPlan;
+import io.paxos.examples.cli.DaemonThread;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -25,7 +26,7 @@ public final class OpenLoop implements Loop {
     private final long ratePerSecond;
     private final int inFlightMax;
     private final Semaphore permits;
-    private final Thread sender = new Thread(this::sendUntilStopped, "bench-sender");
+    private final Thread sender = new DaemonThread(this::sendUntilStopped, "bench-sender");
     private volatile boolean stopped;
 
     OpenLoop(Target target, LoadSpec spec, LoadCounters counters) {
@@ -36,7 +37,6 @@ public final class OpenLoop implements Loop {
         this.commands = new Commands(spec.sizeBytes());
         this.inFlightMax = inFlightMax(spec.sizeBytes());
         this.permits = new Semaphore(inFlightMax);
-        sender.setDaemon(true);
     }
 
     /** Returns the limit of operations in flight for a command size. */

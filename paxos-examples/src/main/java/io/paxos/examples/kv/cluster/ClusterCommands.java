@@ -4,7 +4,6 @@ package io.paxos.examples.kv.cluster;
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
-import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.redis.Action;
 import io.paxos.examples.kv.redis.ClientOptions;
 import io.paxos.examples.kv.redis.CommandTable;
@@ -14,6 +13,7 @@ import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.ClusterId;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.report.InfoWriter;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public final class ClusterCommands {
 
     /** A host as Redis clients see it. */
-    private record Master(NodeId node, ClusterOption.Address address, boolean isReachable, List<GroupLayout> groups) {}
+    private record Master(NodeId node, Address address, boolean isReachable, List<GroupLayout> groups) {}
 
     private final ClusterId cluster;
     private final ClusterRoutes routes;

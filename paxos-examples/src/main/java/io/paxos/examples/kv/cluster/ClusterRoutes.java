@@ -7,6 +7,7 @@ import io.paxos.PaxosHost;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.cluster.GroupOwner.OwnVoter;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.internal.connect.Address;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,13 +34,13 @@ public final class ClusterRoutes {
     static final String STARTING = "LOADING not applied: this host does not know its groups yet, try again";
 
     private final NodeId self;
-    private final ClusterOption.Address ownAddress;
+    private final Address ownAddress;
     private final boolean listsAllGroups;
     private final boolean isCrossSlot;
     private volatile @Nullable KvReplicas replicas;
     private volatile @Nullable SlotMap map;
 
-    public ClusterRoutes(NodeId self, ClusterOption.Address ownAddress, boolean listsAllGroups, boolean isCrossSlot) {
+    public ClusterRoutes(NodeId self, Address ownAddress, boolean listsAllGroups, boolean isCrossSlot) {
         this.self = self;
         this.ownAddress = ownAddress;
         this.listsAllGroups = listsAllGroups || isCrossSlot;
@@ -249,13 +250,13 @@ public final class ClusterRoutes {
     }
 
     /** Returns a host's Redis address. It is empty if the host has advertised none, or the same one as this host. */
-    Optional<ClusterOption.Address> addressOf(ClusterLayout layout, NodeId host) {
+    Optional<Address> addressOf(ClusterLayout layout, NodeId host) {
         if (host.equals(self)) {
             return Optional.of(ownAddress);
         }
         return layout.host(host)
                 .map(known -> known.addresses().get(SERVICE))
-                .map(ClusterOption.Address::parse)
+                .map(ClusterOption::parseAddress)
                 .filter(address -> !address.equals(ownAddress));
     }
 

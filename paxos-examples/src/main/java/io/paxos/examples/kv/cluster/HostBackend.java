@@ -7,6 +7,7 @@ import io.paxos.HostedGroup;
 import io.paxos.NodeEnd;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosHost;
+import io.paxos.examples.cli.DaemonThread;
 import io.paxos.examples.kv.ClientSecurity;
 import io.paxos.examples.kv.GroupOptions;
 import io.paxos.examples.kv.KvAdmin;
@@ -108,9 +109,7 @@ public final class HostBackend implements KvBackend {
         UsersComparison users = new UsersComparison(host, security.users());
         started.runAtRefresh(users::publish);
         host.clients().register(users);
-        Thread watcher = new Thread(() -> reportFailure(host, onFailure), "kv-host-end");
-        watcher.setDaemon(true);
-        watcher.start();
+        new DaemonThread(() -> reportFailure(host, onFailure), "kv-host-end").start();
         var unused = host.metrics(); // starts the measurements for the figures in INFO
         return new StartedHost(host);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.node;
 
+import io.paxos.examples.cli.DaemonThread;
 import io.paxos.transport.netty.internal.endpoint.SessionQuota;
 import java.time.Duration;
 import java.util.HashSet;
@@ -61,11 +62,7 @@ public final class OncePool implements AutoCloseable {
         this.userQuota = userQuota;
         this.sessionMillis = sessionTimeout.toMillis();
         this.commandTimeoutNanos = commandTimeout.toNanos();
-        this.thread = new ScheduledThreadPoolExecutor(1, work -> {
-            Thread created = new Thread(work, "kv-once");
-            created.setDaemon(true);
-            return created;
-        });
+        this.thread = new ScheduledThreadPoolExecutor(1, work -> new DaemonThread(work, "kv-once"));
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.resp;
 
+import io.paxos.internal.base.AllowedRange;
+
 /**
  * The limits of one request. Exceeding {@code inlineBytesMax} closes the connection. A request that exceeds another
  * limit is refused, and the connection stays open.
@@ -25,20 +27,14 @@ public record RespLimits(int argumentsMax, int argumentBytesMax, int requestByte
     static final int ANNOUNCED_BYTES_MAX = 512 << 20;
 
     public RespLimits {
-        requireInRange("argumentsMax", argumentsMax, ANNOUNCED_ARGUMENTS_MAX);
-        requireInRange("argumentBytesMax", argumentBytesMax, ANNOUNCED_BYTES_MAX);
-        requireInRange("requestBytesMax", requestBytesMax, ANNOUNCED_BYTES_MAX);
-        requireInRange("inlineBytesMax", inlineBytesMax, 1 << 20);
+        AllowedRange.require("argumentsMax", argumentsMax, 1, ANNOUNCED_ARGUMENTS_MAX);
+        AllowedRange.require("argumentBytesMax", argumentBytesMax, 1, ANNOUNCED_BYTES_MAX);
+        AllowedRange.require("requestBytesMax", requestBytesMax, 1, ANNOUNCED_BYTES_MAX);
+        AllowedRange.require("inlineBytesMax", inlineBytesMax, 1, 1 << 20);
     }
 
     /** Returns these limits with another maximum length of one argument. */
     public RespLimits withArgumentBytesMax(int argumentBytesMax) {
         return new RespLimits(argumentsMax, argumentBytesMax, requestBytesMax, inlineBytesMax);
-    }
-
-    private static void requireInRange(String field, int value, int max) {
-        if (value < 1 || value > max) {
-            throw new IllegalArgumentException(field + ": " + value + " is outside the allowed range 1.." + max);
-        }
     }
 }

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv.store;
 
 import io.paxos.EndpointStatus;
+import io.paxos.examples.cli.DaemonThread;
 import io.paxos.examples.kv.store.CompactionSchedule.Sizes;
 import java.io.IOException;
 import java.time.Instant;
@@ -47,17 +48,11 @@ final class SpaceReclaimer implements EndpointStatus {
 
     synchronized void add(DiskKvStateMachine store) {
         if (hasThread && timer == null) {
-            timer = Executors.newSingleThreadScheduledExecutor(SpaceReclaimer::newThread);
+            timer = Executors.newSingleThreadScheduledExecutor(task -> new DaemonThread(task, "kv-reclaimer"));
             var unused =
                     timer.scheduleWithFixedDelay(this::runRound, ROUND_MILLIS, ROUND_MILLIS, TimeUnit.MILLISECONDS);
         }
         stores.put(store, new CompactionSchedule());
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "kv-reclaimer");
-        thread.setDaemon(true);
-        return thread;
     }
 
     synchronized void remove(DiskKvStateMachine store) {

@@ -4,9 +4,9 @@ package io.paxos.examples.kv.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.GroupOptions;
 import io.paxos.examples.kv.LastingFailure;
+import io.paxos.transport.netty.internal.connect.Address;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -30,8 +30,7 @@ class HostCapacityTest {
 
     @Test
     void onlyAFoundingIsRefused() throws LastingFailure {
-        var settings = new GroupOptions.Settings(
-                80, 1, Map.of(), false, 80, new ClusterOption.Address("a", 1), false, false, null);
+        var settings = new GroupOptions.Settings(80, 1, Map.of(), false, 80, new Address("a", 1), false, false, null);
         HostCapacity capacity = new HostCapacity(256, 1 << 30);
         settings.check(capacity, 1, false, false);
         assertEquals(

@@ -20,6 +20,7 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.transport.Transport;
+import io.paxos.transport.netty.internal.connect.Address;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -90,8 +91,7 @@ public final class InProcessKvNode implements AutoCloseable {
 
     /** Returns the table of a host that has not started. It has all commands. */
     public static CommandTable tableOfHost() {
-        ClusterRoutes routes =
-                new ClusterRoutes(new NodeId(1), new ClusterOption.Address("localhost", 1), false, false);
+        ClusterRoutes routes = new ClusterRoutes(new NodeId(1), new Address("localhost", 1), false, false);
         ClusterCommands cluster = new ClusterCommands(new ClusterId("kv"), routes);
         return new CommandTable(new HandshakeCommands("test", () -> "info", cluster), new Saves(() -> null), 512 << 10);
     }

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client;
 import io.netty.channel.EventLoopGroup;
 import io.paxos.ClientGateway;
 import io.paxos.HostGateway;
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionTable;
 import io.paxos.transport.netty.ClientGuard;
@@ -329,7 +330,7 @@ public final class NettyClientEndpointBuilder {
                 helloTimeoutMillis,
                 ioThreads,
                 bufferBytesMax);
-        SettingRange.require("userSessionsMax", userSessionsMax, 1, SessionTable.CLIENT_SESSIONS_MAX);
+        AllowedRange.require("userSessionsMax", userSessionsMax, 1, SessionTable.CLIENT_SESSIONS_MAX);
         TlsFactory tls = credentials == null
                 ? contextTls
                 : new EndpointTls(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.client;
 
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.node.client.RetryBackoff;
 import io.paxos.internal.node.client.RetryBudget;
 import io.paxos.internal.node.client.SessionSettings;
@@ -8,7 +9,6 @@ import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import io.paxos.transport.netty.internal.client.route.KeyFunctions;
 import io.paxos.transport.netty.internal.connect.Address;
-import io.paxos.transport.netty.internal.connect.SettingRange;
 import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.TlsFactory;
@@ -63,16 +63,16 @@ public record ClientSettings(
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException("addresses: none; call address(host, port) for at least one node");
         }
-        SettingRange.require("inFlightCommandsMax", commandsMax, 1, 1_000_000);
-        SettingRange.require("inFlightBytesMax", commandBytesMax, 1, 1 << 30);
-        SettingRange.require("inFlightReadsMax", readsMax, 1, 1_000_000);
-        SettingRange.require("frameBytesMax", frameBytesMax, ClientCodec.HELLO_BYTES_MAX, 256 << 20);
-        SettingRange.require("connectTimeoutMillis", connectTimeoutMillis, 10, HOUR_MILLIS);
-        SettingRange.require("answerMillis", answerMillis, 10, HOUR_MILLIS);
-        SettingRange.require("silenceMillis", silenceMillis, 40, HOUR_MILLIS);
-        SettingRange.require("retryMillis min", retryMillisMin, 1, HOUR_MILLIS);
-        SettingRange.require("retryMillis max", retryMillisMax, retryMillisMin, HOUR_MILLIS);
-        SettingRange.require("retriesPerSecond", retriesPerSecond, 1, 1_000_000);
+        AllowedRange.require("inFlightCommandsMax", commandsMax, 1, 1_000_000);
+        AllowedRange.require("inFlightBytesMax", commandBytesMax, 1, 1 << 30);
+        AllowedRange.require("inFlightReadsMax", readsMax, 1, 1_000_000);
+        AllowedRange.require("frameBytesMax", frameBytesMax, ClientCodec.HELLO_BYTES_MAX, 256 << 20);
+        AllowedRange.require("connectTimeoutMillis", connectTimeoutMillis, 10, HOUR_MILLIS);
+        AllowedRange.require("answerMillis", answerMillis, 10, HOUR_MILLIS);
+        AllowedRange.require("silenceMillis", silenceMillis, 40, HOUR_MILLIS);
+        AllowedRange.require("retryMillis min", retryMillisMin, 1, HOUR_MILLIS);
+        AllowedRange.require("retryMillis max", retryMillisMax, retryMillisMin, HOUR_MILLIS);
+        AllowedRange.require("retriesPerSecond", retriesPerSecond, 1, 1_000_000);
     }
 
     /** Returns the time of the client's monotonic clock. */

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.internal.connect;
 
 import io.netty.util.NetUtil;
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,7 +30,7 @@ public record Address(String host, int port) {
         if (host.isBlank()) {
             throw new IllegalArgumentException(field + " host: '" + host + "' must not be blank");
         }
-        SettingRange.require(field + " port", port, portMin, PORT_MAX);
+        AllowedRange.require(field + " port", port, portMin, PORT_MAX);
         return new Address(host, port);
     }
 

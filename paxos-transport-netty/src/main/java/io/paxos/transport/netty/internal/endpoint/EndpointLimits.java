@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.paxos.transport.netty.internal.connect.SettingRange;
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.transport.netty.internal.wire.ClientCodec;
 
 /** The checked limits and timeouts of an endpoint. {@code NettyClientEndpointBuilder} documents them. */
@@ -38,15 +38,15 @@ public record EndpointLimits(
     public static final int BUSY_PONG_INTERVAL_MILLIS = 250;
 
     public EndpointLimits {
-        SettingRange.require("connectionsMax", connectionsMax, 1, 1_000_000);
-        SettingRange.require("sessionsMax", sessionsMax, 1, 65_536);
-        SettingRange.require("commandsMax", commandsMax, 1, 1_000_000);
-        SettingRange.require("commandBytesMax", commandBytesMax, 1, 1 << 30);
-        SettingRange.require("readsMax", readsMax, 1, 1_000_000);
-        SettingRange.require("frameBytesMax", frameBytesMax, ClientCodec.HELLO_BYTES_MAX, 256 << 20);
-        SettingRange.require("answerBytesMax", answerBytesMax, frameBytesMax, 1 << 30);
-        SettingRange.require("helloTimeoutMillis", helloTimeoutMillis, 10, 3_600_000);
-        SettingRange.require("ioThreads", ioThreads, 1, 64);
+        AllowedRange.require("connectionsMax", connectionsMax, 1, 1_000_000);
+        AllowedRange.require("sessionsMax", sessionsMax, 1, 65_536);
+        AllowedRange.require("commandsMax", commandsMax, 1, 1_000_000);
+        AllowedRange.require("commandBytesMax", commandBytesMax, 1, 1 << 30);
+        AllowedRange.require("readsMax", readsMax, 1, 1_000_000);
+        AllowedRange.require("frameBytesMax", frameBytesMax, ClientCodec.HELLO_BYTES_MAX, 256 << 20);
+        AllowedRange.require("answerBytesMax", answerBytesMax, frameBytesMax, 1 << 30);
+        AllowedRange.require("helloTimeoutMillis", helloTimeoutMillis, 10, 3_600_000);
+        AllowedRange.require("ioThreads", ioThreads, 1, 64);
         if (bufferBytesMax != 0 && (bufferBytesMax < 1 << 20 || bufferBytesMax > 1L << 40)) {
             throw new IllegalArgumentException("bufferBytesMax: " + bufferBytesMax
                     + " is neither 0 nor within the allowed range " + (1 << 20) + ".." + (1L << 40));

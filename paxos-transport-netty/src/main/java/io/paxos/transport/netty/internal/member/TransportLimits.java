@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.member;
 
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.internal.connect.KeepAlive;
-import io.paxos.transport.netty.internal.connect.SettingRange;
 
 /** The limits and timeouts of a transport. {@link NettyTransportBuilder} describes each. */
 public record TransportLimits(
@@ -47,17 +47,17 @@ public record TransportLimits(
     private static final int KEEPALIVE_PROBES_MAX = 127;
 
     public TransportLimits {
-        SettingRange.require("frameBytesMax", frameBytesMax, 4_096, 256 << 20);
-        SettingRange.require(
+        AllowedRange.require("frameBytesMax", frameBytesMax, 4_096, 256 << 20);
+        AllowedRange.require(
                 "peerBudgetBytesMax", peerBudgetBytesMax, (long) frameBytesMax + URGENT_RESERVE_BYTES, 1L << 40);
-        SettingRange.require("sendBufferBytes", sendBufferBytes, 16 << 10, 64 << 20);
-        SettingRange.require("unidentifiedConnectionsMax", unidentifiedConnectionsMax, 1, 65_536);
-        SettingRange.require("ioThreads", ioThreads, 1, 64);
-        SettingRange.require("connectTimeoutMillis", connectTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
-        SettingRange.require("helloTimeoutMillis", helloTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
-        SettingRange.require("deadPeerMillis", deadPeerMillis, DEAD_PEER_MILLIS_MIN, HOUR_MILLIS);
-        SettingRange.require("reconnectMillisMin", reconnectMillisMin, 1, HOUR_MILLIS);
-        SettingRange.require("reconnectMillisMax", reconnectMillisMax, reconnectMillisMin, HOUR_MILLIS);
+        AllowedRange.require("sendBufferBytes", sendBufferBytes, 16 << 10, 64 << 20);
+        AllowedRange.require("unidentifiedConnectionsMax", unidentifiedConnectionsMax, 1, 65_536);
+        AllowedRange.require("ioThreads", ioThreads, 1, 64);
+        AllowedRange.require("connectTimeoutMillis", connectTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
+        AllowedRange.require("helloTimeoutMillis", helloTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
+        AllowedRange.require("deadPeerMillis", deadPeerMillis, DEAD_PEER_MILLIS_MIN, HOUR_MILLIS);
+        AllowedRange.require("reconnectMillisMin", reconnectMillisMin, 1, HOUR_MILLIS);
+        AllowedRange.require("reconnectMillisMax", reconnectMillisMax, reconnectMillisMin, HOUR_MILLIS);
     }
 
     /** Probes an idle connection each second, and closes it after about {@link #deadPeerMillis} without an answer. */

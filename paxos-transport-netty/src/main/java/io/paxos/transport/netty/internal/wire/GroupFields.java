@@ -2,11 +2,11 @@
 package io.paxos.transport.netty.internal.wire;
 
 import io.paxos.LogOrigin;
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.connect.Address;
-import io.paxos.transport.netty.internal.connect.SettingRange;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Await;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Group;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Joined;
@@ -29,7 +29,7 @@ final class GroupFields {
 
     static Group readGroup(ByteBuffer in) {
         int number = in.getInt();
-        SettingRange.require("group", number, 0, GroupRoute.NUMBER_MAX);
+        AllowedRange.require("group", number, 0, GroupRoute.NUMBER_MAX);
         return new Group(number);
     }
 

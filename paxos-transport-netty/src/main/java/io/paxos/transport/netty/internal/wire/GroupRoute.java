@@ -2,11 +2,11 @@
 package io.paxos.transport.netty.internal.wire;
 
 import io.paxos.LogOrigin;
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.internal.connect.SettingRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +32,10 @@ public record GroupRoute(
     public static final int NUMBER_MAX = 1_000_000;
 
     public GroupRoute {
-        SettingRange.require("group", number, 1, NUMBER_MAX);
-        SettingRange.require("first hash slot", firstHashSlot, 0, HashSlots.COUNT - 1);
-        SettingRange.require("hash slots", hashSlotCount, 0, HashSlots.COUNT - firstHashSlot);
-        SettingRange.require("root", root, 1, NUMBER_MAX);
+        AllowedRange.require("group", number, 1, NUMBER_MAX);
+        AllowedRange.require("first hash slot", firstHashSlot, 0, HashSlots.COUNT - 1);
+        AllowedRange.require("hash slots", hashSlotCount, 0, HashSlots.COUNT - firstHashSlot);
+        AllowedRange.require("root", root, 1, NUMBER_MAX);
         if (origin != null && root == number) {
             throw new IllegalArgumentException("group " + number + " has a parent, but is its own root");
         }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.client.route;
 
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.HashSlots;
 import io.paxos.transport.netty.client.PaxosClient;
-import io.paxos.transport.netty.internal.connect.SettingRange;
 import io.paxos.transport.netty.internal.wire.GroupRoute;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,7 +24,7 @@ public final class ClientViews {
     }
 
     public PaxosClient ofGroup(int number) {
-        SettingRange.require("group", number, 1, GroupRoute.NUMBER_MAX);
+        AllowedRange.require("group", number, 1, GroupRoute.NUMBER_MAX);
         PaxosClient known = byGroup.get(number);
         return known != null
                 ? known
