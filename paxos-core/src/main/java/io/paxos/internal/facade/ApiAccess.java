@@ -18,6 +18,7 @@ import io.paxos.ReadRefusedException;
 import io.paxos.ReadTimedOutException;
 import io.paxos.ResultGoneException;
 import io.paxos.UnknownOutcomeException;
+import io.paxos.internal.base.jvm.HiddenMember;
 import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.host.placement.Placement;
@@ -30,10 +31,8 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
 import io.paxos.transport.Transport;
-import java.lang.invoke.MethodHandles;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
@@ -43,24 +42,17 @@ import org.jspecify.annotations.Nullable;
  * only subclass lies in the package of those types, and each of its methods calls one member.
  */
 public abstract class ApiAccess {
-    private static volatile @Nullable ApiAccess installed;
+    private static final HiddenMember<ApiAccess> INSTALLED = new HiddenMember<>(PaxosNode.class);
 
     protected ApiAccess() {}
 
     public static ApiAccess api() {
-        if (installed == null) {
-            try {
-                MethodHandles.lookup().ensureInitialized(PaxosNode.class);
-            } catch (IllegalAccessException impossible) {
-                throw new IllegalStateException(impossible);
-            }
-        }
-        return Objects.requireNonNull(installed);
+        return INSTALLED.get();
     }
 
     /** The initializer of {@link PaxosNode} calls this method. */
     public static void install(ApiAccess access) {
-        installed = access;
+        INSTALLED.install(access);
     }
 
     public abstract PaxosNode export(LocalNode node);

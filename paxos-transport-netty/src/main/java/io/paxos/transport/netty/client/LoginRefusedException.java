@@ -10,7 +10,7 @@ public final class LoginRefusedException extends PaxosException {
     private static final long serialVersionUID = 1L;
 
     static {
-        ClientFailures.installForLogins(LoginRefusedException::new);
+        ClientFailures.FOR_LOGINS.install(LoginRefusedException::new);
     }
 
     private LoginRefusedException(String message) {

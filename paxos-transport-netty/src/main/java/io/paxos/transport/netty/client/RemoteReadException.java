@@ -11,7 +11,7 @@ public final class RemoteReadException extends PaxosException {
     private static final long serialVersionUID = 1L;
 
     static {
-        ClientFailures.installForReads(RemoteReadException::new);
+        ClientFailures.FOR_READS.install(RemoteReadException::new);
     }
 
     private final ReadRefusal reason;
