@@ -51,30 +51,15 @@ enum RecoveryTable {
             Decision.REFUSE_FOREIGN,
             "the configuration names the wrong directory"),
     FOUNDED_WITHOUT_RECORDS(
-            new Condition(
-                    EnumSet.of(DirectoryState.NOT_ACTIVATED),
-                    EnumSet.of(SegmentState.MISSING),
-                    all(Place.class),
-                    all(RecordState.class),
-                    all(Proof.class)),
+            beforeActivation(EnumSet.of(SegmentState.MISSING), all(RecordState.class)),
             Decision.BEGIN,
             "nothing was promised yet"),
     SEGMENT_BEFORE_ACTIVATION(
-            new Condition(
-                    EnumSet.of(DirectoryState.NOT_ACTIVATED),
-                    not(SegmentState.MISSING),
-                    all(Place.class),
-                    EnumSet.of(RecordState.END_OF_FILE, RecordState.ZEROS, RecordState.OLD_BYTES),
-                    all(Proof.class)),
+            beforeActivation(present(), absent()),
             Decision.BEGIN,
             "a crash during the activation left an empty segment"),
     RECORDS_BEFORE_ACTIVATION(
-            new Condition(
-                    EnumSet.of(DirectoryState.NOT_ACTIVATED),
-                    not(SegmentState.MISSING),
-                    all(Place.class),
-                    not(RecordState.END_OF_FILE, RecordState.ZEROS, RecordState.OLD_BYTES),
-                    all(Proof.class)),
+            beforeActivation(present(), EnumSet.complementOf(absent())),
             Decision.REFUSE_DAMAGED,
             "records exist only after the activation, so the identity file was restored from an older copy"),
     LAST_SEGMENT_MISSING(
@@ -122,55 +107,25 @@ enum RecoveryTable {
             Decision.STOP,
             "these bytes remain from an earlier use of the file"),
     TORN_TAIL(
-            record(
-                    EnumSet.of(SegmentState.WHOLE),
-                    EnumSet.of(LAST),
-                    EnumSet.of(
-                            RecordState.HEADER_CUT,
-                            RecordState.HEADER_DAMAGED,
-                            RecordState.OUT_OF_SEQUENCE,
-                            RecordState.PAYLOAD_CUT,
-                            RecordState.PAYLOAD_DAMAGED),
-                    EnumSet.of(NONE)),
+            record(EnumSet.of(SegmentState.WHOLE), EnumSet.of(LAST), broken(), EnumSet.of(NONE)),
             Decision.STOP,
             "a crash interrupted the last batch before the node acknowledged it"),
     TAIL_UNDER_DAMAGED_HEADER(
-            record(
-                    EnumSet.of(SegmentState.HEADER_DAMAGED),
-                    EnumSet.of(LAST),
-                    EnumSet.of(
-                            RecordState.HEADER_CUT,
-                            RecordState.HEADER_DAMAGED,
-                            RecordState.OUT_OF_SEQUENCE,
-                            RecordState.PAYLOAD_CUT,
-                            RecordState.PAYLOAD_DAMAGED),
-                    EnumSet.of(NONE)),
+            record(EnumSet.of(SegmentState.HEADER_DAMAGED), EnumSet.of(LAST), broken(), EnumSet.of(NONE)),
             Decision.REFUSE_PROMISE_LOST,
             "the damaged segment header may hide a proof that this record was forced"),
     VALUE_DAMAGED(
-            new Condition(
-                    EnumSet.of(ACTIVATED),
-                    readable(),
-                    all(Place.class),
-                    EnumSet.of(RecordState.PAYLOAD_DAMAGED, RecordState.PAYLOAD_CUT),
-                    all(Proof.class),
-                    true),
+            forced(EnumSet.of(RecordState.PAYLOAD_DAMAGED, RecordState.PAYLOAD_CUT)),
             Decision.UNKNOWN_SLOT,
             "only the value is lost, and an older vote must not replace it"),
     RECORDS_DAMAGED(
-            new Condition(
-                    EnumSet.of(ACTIVATED),
-                    readable(),
-                    all(Place.class),
-                    EnumSet.of(
-                            RecordState.END_OF_FILE,
-                            RecordState.ZEROS,
-                            RecordState.OLD_BYTES,
-                            RecordState.HEADER_CUT,
-                            RecordState.HEADER_DAMAGED,
-                            RecordState.OUT_OF_SEQUENCE),
-                    all(Proof.class),
-                    true),
+            forced(EnumSet.of(
+                    RecordState.END_OF_FILE,
+                    RecordState.ZEROS,
+                    RecordState.OLD_BYTES,
+                    RecordState.HEADER_CUT,
+                    RecordState.HEADER_DAMAGED,
+                    RecordState.OUT_OF_SEQUENCE)),
             Decision.UNKNOWN_SLOTS,
             "the lost records may concern any open slot; the next intact header holds the promise");
 
@@ -268,14 +223,35 @@ enum RecoveryTable {
         return EnumSet.of(SegmentState.WHOLE, SegmentState.HEADER_DAMAGED);
     }
 
-    private static <E extends Enum<E>> EnumSet<E> all(Class<E> type) {
-        return EnumSet.allOf(type);
+    private static Condition beforeActivation(Set<SegmentState> segments, Set<RecordState> states) {
+        return new Condition(
+                EnumSet.of(DirectoryState.NOT_ACTIVATED), segments, all(Place.class), states, all(Proof.class));
     }
 
-    @SafeVarargs
-    @SuppressWarnings("varargs")
-    private static <E extends Enum<E>> EnumSet<E> not(E first, E... rest) {
-        return EnumSet.complementOf(EnumSet.of(first, rest));
+    /** Matches a record that was forced: it has a proof, or lies before the last segment. */
+    private static Condition forced(Set<RecordState> states) {
+        return new Condition(EnumSet.of(ACTIVATED), readable(), all(Place.class), states, all(Proof.class), true);
+    }
+
+    private static EnumSet<SegmentState> present() {
+        return EnumSet.complementOf(EnumSet.of(SegmentState.MISSING));
+    }
+
+    private static EnumSet<RecordState> absent() {
+        return EnumSet.of(RecordState.END_OF_FILE, RecordState.ZEROS, RecordState.OLD_BYTES);
+    }
+
+    private static EnumSet<RecordState> broken() {
+        return EnumSet.of(
+                RecordState.HEADER_CUT,
+                RecordState.HEADER_DAMAGED,
+                RecordState.OUT_OF_SEQUENCE,
+                RecordState.PAYLOAD_CUT,
+                RecordState.PAYLOAD_DAMAGED);
+    }
+
+    private static <E extends Enum<E>> EnumSet<E> all(Class<E> type) {
+        return EnumSet.allOf(type);
     }
 
     boolean matches(RecoveryCase recoveryCase) {

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,18 +107,13 @@ public final class KnownMembers {
                 .toList();
         filter.onHistory(chosen);
         snapshots.members(others);
-        snapshots.witnessLog().onHistory(chosen);
+        WitnessLog witnessLog = snapshots.witnessLog();
+        witnessLog.onHistory(chosen);
         reports.retain(others);
         states.setFullMembers(
-                others.stream().filter(node -> !votesAsWitness(node, chosen)).toList());
+                others.stream().filter(node -> !witnessLog.votesAsWitness(node)).toList());
         pollAtMillis = Long.MIN_VALUE;
         peersOutdated = true;
-    }
-
-    private static boolean votesAsWitness(NodeId node, MembershipHistory history) {
-        return Stream.concat(Stream.of(history.current()), Stream.ofNullable(history.previous()))
-                .flatMap(membership -> membership.voters().stream())
-                .anyMatch(voter -> voter.isWitness() && voter.node().equals(node));
     }
 
     /** Records the applying thread's table. Ignores null, which means that the initial membership still applies. */

@@ -271,4 +271,9 @@ public final class WitnessLog {
     public List<String> problems() {
         return problems;
     }
+
+    /** Returns whether the node votes as a witness, also in a change in progress. */
+    boolean votesAsWitness(NodeId node) {
+        return witnesses.stream().anyMatch(witness -> witness.node().equals(node));
+    }
 }

@@ -11,6 +11,7 @@ import io.paxos.transport.netty.internal.connect.Address;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -48,13 +49,15 @@ public final class ControlCodec {
     private static final int KIND_OFFSET = 6;
     private static final int TEXT_LENGTH_MAX = 512;
 
-    private static final int HELLO = 1;
-    private static final int WELCOME = 2;
-    private static final int REFUSAL = 3;
-    private static final int RECEIPT = 4;
-    private static final int PROBE = 5;
-    private static final int PING = 6;
-    private static final int PONG = 7;
+    /** The code of a kind is its index plus one. */
+    private static final List<Class<? extends ControlFrame>> KINDS = List.of(
+            ControlFrame.Hello.class,
+            ControlFrame.Welcome.class,
+            ControlFrame.Refusal.class,
+            ControlFrame.Receipt.class,
+            ControlFrame.Probe.class,
+            ControlFrame.Ping.class,
+            ControlFrame.Pong.class);
 
     private ControlCodec() {}
 
@@ -62,7 +65,7 @@ public final class ControlCodec {
         ByteBuffer out = ByteBuffer.allocate(FRAME_BYTES_MAX);
         out.putInt(MAGIC)
                 .putShort((short) VERSION)
-                .putShort((short) kindOf(frame))
+                .putShort((short) (KINDS.indexOf(frame.getClass()) + 1))
                 .putInt(0);
         if (frame instanceof ControlFrame.Hello hello) {
             write(hello.greeting(), out);
@@ -79,25 +82,6 @@ public final class ControlCodec {
         byte[] bytes = new byte[length];
         out.get(0, bytes);
         return bytes;
-    }
-
-    private static int kindOf(ControlFrame frame) {
-        if (frame instanceof ControlFrame.Hello) {
-            return HELLO;
-        }
-        if (frame instanceof ControlFrame.Welcome) {
-            return WELCOME;
-        }
-        if (frame instanceof ControlFrame.Probe) {
-            return PROBE;
-        }
-        if (frame instanceof ControlFrame.Ping) {
-            return PING;
-        }
-        if (frame instanceof ControlFrame.Pong) {
-            return PONG;
-        }
-        return frame instanceof ControlFrame.Refusal ? REFUSAL : RECEIPT;
     }
 
     private static void write(HandshakeInfo greeting, ByteBuffer out) {
@@ -187,29 +171,19 @@ public final class ControlCodec {
     }
 
     private static ControlFrame decodeBody(int kind, ByteBuffer body) {
-        if (kind == HELLO) {
-            return new ControlFrame.Hello(readGreeting(body));
-        }
-        if (kind == WELCOME) {
-            return new ControlFrame.Welcome(readGreeting(body));
-        }
-        if (kind == REFUSAL) {
-            ControlFrame.Reason reason = ControlFrame.Reason.ofCode(Short.toUnsignedInt(body.getShort()));
-            return new ControlFrame.Refusal(reason, printable(readText(Short.toUnsignedInt(body.getShort()), body)));
-        }
-        if (kind == RECEIPT) {
-            return new ControlFrame.Receipt();
-        }
-        if (kind == PROBE) {
-            return new ControlFrame.Probe();
-        }
-        if (kind == PING) {
-            return new ControlFrame.Ping();
-        }
-        if (kind == PONG) {
-            return new ControlFrame.Pong();
-        }
-        throw new MalformedFrameException("hello kind: " + kind + " is unknown to this version");
+        return switch (kind) {
+            case 1 -> new ControlFrame.Hello(readGreeting(body));
+            case 2 -> new ControlFrame.Welcome(readGreeting(body));
+            case 3 ->
+                new ControlFrame.Refusal(
+                        ControlFrame.Reason.ofCode(Short.toUnsignedInt(body.getShort())),
+                        printable(readText(Short.toUnsignedInt(body.getShort()), body)));
+            case 4 -> new ControlFrame.Receipt();
+            case 5 -> new ControlFrame.Probe();
+            case 6 -> new ControlFrame.Ping();
+            case 7 -> new ControlFrame.Pong();
+            default -> throw new MalformedFrameException("hello kind: " + kind + " is unknown to this version");
+        };
     }
 
     private static HandshakeInfo readGreeting(ByteBuffer body) {
