@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.consumer;
 
-import io.paxos.internal.base.Futures;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.node.callback.ConsumerThreads;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;

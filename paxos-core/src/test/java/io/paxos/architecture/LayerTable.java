@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>{@code simulation} uses {@code typed}, because the default model needs only the codec of the commands.
  *   <li>{@code consumer} uses {@code node.callback} for its threads, so that a blocked store delays no node or client.
+ *   <li>{@code consumer} and {@code host.backup} use {@code base.jvm} to unwrap the failures of futures.
  *   <li>{@code typed} uses {@code store} for the hash of a row.
  *   <li>{@code store.rocksdb} uses {@code node.callback} for the thread that frees disk space after a split.
  *   <li>{@code journal} uses {@code hostlog}. Groups share forces, but repair and retention stay per replica.
@@ -100,7 +101,7 @@ final class LayerTable {
                 "host",
                 "base model message storage hostlog journal transport protocol",
                 "node.apply node.driver node.time node.work group host.placement host.relay host.link");
-        row("host.backup", "base model storage journal snapshot node.backup group.sender host.placement");
+        row("host.backup", "base base.jvm model storage journal snapshot node.backup group.sender host.placement");
         rowForAllAbove("host.runtime");
 
         rowForAllAbove("facade", API);
@@ -114,7 +115,7 @@ final class LayerTable {
 
         row("store", "base model storage");
         row("typed", API, "base model store transaction");
-        row("consumer", API, "base model node.callback");
+        row("consumer", API, "base base.jvm model node.callback");
         row("testing", API, "base base.jvm model storage transport facade");
 
         // No other row may use these, because Micrometer, java.sql and RocksDB can be absent at run time.

@@ -3,7 +3,7 @@ package io.paxos.examples.consumer;
 
 import io.paxos.LogReader;
 import io.paxos.PaxosException;
-import io.paxos.internal.base.Futures;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.model.Position;
 import io.paxos.model.Slots;
 import java.util.concurrent.CompletionException;

@@ -4,7 +4,7 @@ package io.paxos.internal.facade.node;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.PaxosNode;
-import io.paxos.internal.base.Futures;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.node.runtime.request.RetryTimer;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;

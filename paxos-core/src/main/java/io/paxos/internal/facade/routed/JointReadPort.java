@@ -9,7 +9,7 @@ import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.ReadResult;
 import io.paxos.ReplicatedGroups;
-import io.paxos.internal.base.Futures;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.group.sender.JointReadRun;
 import io.paxos.internal.host.runtime.RelayThread;
 import io.paxos.model.CommitTimes;

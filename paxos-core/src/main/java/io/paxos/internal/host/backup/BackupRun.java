@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.backup;
 
-import io.paxos.internal.base.Futures;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.group.sender.JointReadRun;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Placement;

@@ -7,7 +7,7 @@ import io.paxos.NoLeaderException;
 import io.paxos.NodeClosedException;
 import io.paxos.OverloadedException;
 import io.paxos.ReadTimedOutException;
-import io.paxos.internal.base.Futures;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LogStatus;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Page;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.paxos.NodeStatus;
 import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
-import io.paxos.internal.base.Futures;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.report.GroupRates;
 import io.paxos.transport.netty.internal.report.LayoutReport;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.internal.base;
+package io.paxos.internal.base.jvm;
 
 import java.util.concurrent.CompletionException;
 
