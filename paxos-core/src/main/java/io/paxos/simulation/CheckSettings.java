@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The optional settings of a {@link StateMachineCheck}. Only a fresh copy is modified, before a new check gets it. */
-final class CheckSettings<M> {
+final class CheckSettings<M> implements Cloneable {
     Function<? super M, byte[]> digest = machine -> new byte[0];
     SimulationOptions options = SimulationOptions.DEFAULT;
     long firstSeed = 1;
@@ -25,19 +25,12 @@ final class CheckSettings<M> {
     long searchMillisMax = 10_000;
     RealTime clock = RealTime.SYSTEM;
 
+    @SuppressWarnings("unchecked") // A clone has the type of its original.
     CheckSettings<M> copy() {
-        CheckSettings<M> copy = new CheckSettings<>();
-        copy.digest = digest;
-        copy.options = options;
-        copy.firstSeed = firstSeed;
-        copy.seedCount = seedCount;
-        copy.reportDirectory = reportDirectory;
-        copy.requiresEqualSnapshots = requiresEqualSnapshots;
-        copy.usesOtherJvms = usesOtherJvms;
-        copy.warnings = warnings;
-        copy.progress = progress;
-        copy.searchMillisMax = searchMillisMax;
-        copy.clock = clock;
-        return copy;
+        try {
+            return (CheckSettings<M>) clone();
+        } catch (CloneNotSupportedException impossible) {
+            throw new IllegalStateException(impossible);
+        }
     }
 }

@@ -2,24 +2,20 @@
 package io.paxos.internal.simulation.machine;
 
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.simulation.machine.RecordedStep.Output;
-import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.BufferUnderflowException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -45,12 +41,11 @@ public final class RecordingFile {
             if (Files.exists(file)) {
                 throw new IOException("it exists; keep the recording of a deployed release, or else delete it");
             }
+            byte[] content = encode(recording);
+            AllowedRange.require("the size of a recording", content.length, "bytes", 0, BYTES_MAX);
             ByteArrayOutputStream packed = new ByteArrayOutputStream();
-            try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(packed)))) {
-                encode(recording, out);
-                if (out.size() > BYTES_MAX) {
-                    throw new IOException("it would exceed 64 MiB; generate smaller commands");
-                }
+            try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+                out.write(content);
             }
             String lines = Base64.getMimeEncoder(76, new byte[] {'\n'}).encodeToString(packed.toByteArray());
             Files.createDirectories(file.toAbsolutePath().resolveSibling("."));
@@ -83,64 +78,40 @@ public final class RecordingFile {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(
                 Base64.getDecoder().decode(text.substring(header.end()).replaceAll("\\s", ""))))) {
             return decode(in.readNBytes(BYTES_MAX + 1));
-        } catch (IOException | IllegalArgumentException damage) {
-            String cause = damage instanceof EOFException ? "it ends too early" : damage.getMessage();
+        } catch (IOException | IllegalArgumentException | BufferUnderflowException damage) {
+            String cause = damage instanceof EOFException || damage.getMessage() == null
+                    ? "it ends too early"
+                    : damage.getMessage();
             throw new IOException("it is damaged (" + cause + "); restore it from version control", damage);
         }
     }
 
-    static void encode(Recording recording, DataOutputStream out) throws IOException {
-        out.writeInt(recording.release());
-        out.writeBoolean(recording.isOnDisk());
-        out.writeBoolean(recording.isLenient());
-        out.writeInt(recording.steps().size());
-        for (RecordedStep step : recording.steps()) {
-            out.writeInt(step.command().number());
-            out.writeBoolean(step.command().isValid());
-            out.writeBoolean(step.command().isRead());
-            writeBytes(step.command().input().getBytes(StandardCharsets.UTF_8), out);
-            writeBytes(step.command().bytes(), out);
-            for (Output output : STORED) {
-                out.writeBoolean(step.outputs().containsKey(output));
-                writeBytes(step.get(output), out);
-            }
-        }
+    static byte[] encode(Recording recording) {
+        FieldBuffer out = FieldBuffer.empty().putInt(recording.release());
+        out.putBoolean(recording.isOnDisk()).putBoolean(recording.isLenient());
+        out.putList(recording.steps(), step -> {
+            ScriptedCommand command = step.command();
+            out.putInt(command.number()).putText(command.input()).putBytes(command.bytes());
+            out.putBoolean(command.isValid()).putBoolean(command.isRead());
+            STORED.forEach(output -> out.putOptional(step.outputs().get(output), out::putBytes));
+        });
+        return out.toArray();
     }
 
-    static Recording decode(byte[] content) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(content));
-        Recording recording = new Recording(in.readInt(), in.readBoolean(), in.readBoolean(), new ArrayList<>());
-        List<RecordedStep> steps = recording.steps();
-        for (int count = in.readInt(); steps.size() < count; ) {
-            int slot = (int) AllowedRange.require("slot", in.readInt(), 1, 1 << 30);
-            boolean isValid = in.readBoolean();
-            boolean isRead = in.readBoolean();
-            String input = new String(readBytes(in), StandardCharsets.UTF_8);
-            ScriptedCommand command = new ScriptedCommand(slot, input, readBytes(in), isValid, isRead);
-            Map<Output, byte[]> outputs = new EnumMap<>(Output.class);
-            for (Output output : STORED) {
-                boolean isPresent = in.readBoolean();
-                byte[] value = readBytes(in);
-                outputs.compute(output, (key, none) -> isPresent ? value : null);
-            }
-            steps.add(new RecordedStep(command, outputs));
-        }
-        if (recording.release() < 0 || steps.isEmpty() || in.available() > 0 || content.length > BYTES_MAX) {
-            throw new IOException("the release, the number of commands or the size is impossible");
-        }
+    static Recording decode(byte[] content) {
+        FieldBuffer in = FieldBuffer.wrap(content);
+        int release = (int) AllowedRange.require("release", in.getInt(), 0, Integer.MAX_VALUE);
+        Recording recording = new Recording(release, in.getBoolean(), in.getBoolean(), in.getList(() -> stepIn(in)));
+        AllowedRange.require("steps", recording.steps().size(), 1, Integer.MAX_VALUE);
+        in.requireEnd();
         return recording;
     }
 
-    private static void writeBytes(byte[] bytes, DataOutputStream out) throws IOException {
-        out.writeInt(bytes.length);
-        out.write(bytes);
-    }
-
-    private static byte[] readBytes(DataInputStream in) throws IOException {
-        int length = in.readInt();
-        if (length < 0 || length > in.available()) {
-            throw new EOFException();
-        }
-        return in.readNBytes(length);
+    private static RecordedStep stepIn(FieldBuffer in) {
+        int slot = (int) AllowedRange.require("slot", in.getInt(), 1, 1 << 30);
+        var command = new ScriptedCommand(slot, in.getText(), in.getBytes(), in.getBoolean(), in.getBoolean());
+        Map<Output, byte[]> outputs = new EnumMap<>(Output.class);
+        STORED.forEach(output -> outputs.compute(output, (key, none) -> in.getOptional(in::getBytes)));
+        return new RecordedStep(command, outputs);
     }
 }

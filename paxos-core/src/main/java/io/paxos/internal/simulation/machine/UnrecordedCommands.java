@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 record UnrecordedCommands(
         CheckSubject<?> subject, Workload<?, ?, ?> workload, Recording old, GuardedMachine validator) {
 
-    /** A word of a text, or the name of a JSON property. */
-    private static final Pattern WORD = Pattern.compile("(?<![\\w\\\\])[A-Za-z](?:\\w*+(?=\":)|[A-Za-z_]*+(?![0-9]))");
+    /** The name of a JSON property, or a word with at most one final digit. More digits suggest an identifier. */
+    private static final Pattern WORD = Pattern.compile("(?<![\\w\\\\])[A-Za-z](?:\\w*+(?=\":)|[A-Za-z_]*+\\d?\\b)");
 
     /** The first byte of a binary command, which is usually its type, or a word that is too long to be chance. */
     private static final Pattern BINARY_WORD = Pattern.compile("(?s)^.|[A-Za-z_]{5,}+");

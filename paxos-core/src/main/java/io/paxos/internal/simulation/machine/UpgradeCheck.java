@@ -205,7 +205,7 @@ public final class UpgradeCheck {
     private void requireSame(
             CheckSubject<?> code, RecordedStep expected, RecordedStep actual, UpgradeMistake mistake, String node) {
         for (Output output : actual.outputs().keySet()) {
-            if (output != Output.SNAPSHOT || (code.equalSnapshots() && !haveSameSnapshot(expected, actual, false))) {
+            if (output != Output.SNAPSHOT || (code.equalSnapshots() && !haveSameSnapshot(expected, actual, true))) {
                 expected.difference(output, actual).ifPresent(difference -> {
                     throw failure(mistake, "between a node with the whole log and " + node + ", " + difference);
                 });

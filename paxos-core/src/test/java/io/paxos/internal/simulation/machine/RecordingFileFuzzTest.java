@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.machine;
 
+import static io.paxos.internal.simulation.machine.RecordingFile.encode;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -11,10 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.paxos.internal.simulation.machine.RecordedStep.Output;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -38,10 +38,10 @@ final class RecordingFileFuzzTest {
                     new ScriptedCommand(7, "a", new byte[] {9}, true, false), Map.of(Output.RESULT, new byte[] {8}))));
 
     static Stream<byte[]> inputs() throws IOException {
-        byte[] content = contentOf(SMALL);
+        byte[] content = encode(SMALL);
         return Stream.concat(
                 Stream.of(content, Files.readAllBytes(SAMPLE)),
-                IntStream.of(0, 6, 10, 16, 21).mapToObj(at -> {
+                IntStream.of(0, 6, 10, 14, 19).mapToObj(at -> {
                     byte[] damaged = content.clone();
                     damaged[at] = (byte) 0xf0;
                     return damaged;
@@ -60,18 +60,18 @@ final class RecordingFileFuzzTest {
         Recording recording;
         try {
             recording = RecordingFile.decode(bytes);
-        } catch (IOException | IllegalArgumentException refused) {
+        } catch (BufferUnderflowException | IllegalArgumentException refused) {
             return;
         }
-        assertArrayEquals(contentOf(recording), contentOf(RecordingFile.decode(contentOf(recording))));
+        assertArrayEquals(encode(recording), encode(RecordingFile.decode(encode(recording))));
     }
 
     @Test
-    void theContentFollowsTheReference() throws IOException {
+    void theContentFollowsTheReference() {
         assertEquals(
-                "00000003" + "0001" + "00000001" + "00000007" + "0100" + "0000000161" + "0000000109" + "010000000108"
-                        + "0000000000".repeat(6),
-                HexFormat.of().formatHex(contentOf(SMALL)));
+                "00000003" + "0001" + "00000001" + "00000007" + "0000000161" + "0000000109" + "0100" + "010000000108"
+                        + "00".repeat(6),
+                HexFormat.of().formatHex(encode(SMALL)));
     }
 
     @Test
@@ -84,7 +84,7 @@ final class RecordingFileFuzzTest {
                 ("\ufeff" + text).getBytes(UTF_8),
                 ("\ufeff" + text).getBytes(UTF_16LE),
                 text.getBytes(UTF_16))) {
-            assertArrayEquals(contentOf(RecordingFile.read(SAMPLE)), contentOf(RecordingFile.parse(saved)));
+            assertArrayEquals(encode(RecordingFile.read(SAMPLE)), encode(RecordingFile.parse(saved)));
         }
     }
 
@@ -109,7 +109,7 @@ final class RecordingFileFuzzTest {
             byte[] damaged = Arrays.copyOf(file, file.length);
             damaged[at] ^= 1;
             try {
-                assertArrayEquals(contentOf(SMALL), contentOf(RecordingFile.parse(damaged)));
+                assertArrayEquals(encode(SMALL), encode(RecordingFile.parse(damaged)));
             } catch (IOException refused) {
                 assertTrue(refused.getMessage().startsWith("it "), refused.getMessage());
             }
@@ -134,11 +134,5 @@ final class RecordingFileFuzzTest {
         String message = assertThrows(IOException.class, () -> RecordingFile.parse(text.getBytes(UTF_8)))
                 .getMessage();
         assertTrue(message.startsWith(reason), message);
-    }
-
-    private static byte[] contentOf(Recording recording) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        RecordingFile.encode(recording, new DataOutputStream(bytes));
-        return bytes.toByteArray();
     }
 }
