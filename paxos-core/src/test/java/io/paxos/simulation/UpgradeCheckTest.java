@@ -236,6 +236,16 @@ final class UpgradeCheckTest {
     }
 
     @Test
+    void aStoreIsReplayedFromItsRecording() {
+        Path file = directory.resolve("old");
+        guests(() -> new SqlVisits("visit VALUES (?, ?)", TABLE), "ann").recordTo(file);
+        StateMachineCheck<?> next = guests(() -> new SqlVisits("visit VALUES (?, upper(?))", TABLE, ""), "ann");
+
+        assertEquals("an old command has a new effect", verdictOf(() -> next.assertUpgradesFrom(file)));
+    }
+
+    @Tag("thorough")
+    @Test
     void aMigrationPassesUnlessItBreaksAnOldStatement() {
         String column = "ALTER TABLE visit ADD COLUMN note TEXT";
 
