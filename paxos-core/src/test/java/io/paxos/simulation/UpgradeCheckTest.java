@@ -184,6 +184,21 @@ final class UpgradeCheckTest {
     }
 
     @Test
+    void theQueriesOfAWorkloadMustKeepTheirAnswers() {
+        KeyValueWorkload workload = new KeyValueWorkload(4);
+        Supplier<StateMachine> withoutQueries = () -> {
+            StateMachine machine = workload.newStateMachine();
+            return entry -> machine.apply(entry).clone();
+        };
+        StateMachineCheck<?> old = StateMachineCheck.of(workload::newStateMachine, workload);
+
+        assertVerdict("good", old, old);
+        AssertionError failure = assertThrows(AssertionError.class, () -> StateMachineCheck.of(withoutQueries, workload)
+                .assertUpgradesFrom(old));
+        assertTrue(failure.getMessage().contains("the answer of query to"), failure.getMessage());
+    }
+
+    @Test
     void theKeysOfACommandMustStay() {
         StateMachineCheck<?> old = guests(() -> perKey(guest -> guest), "ann", "bob");
 
