@@ -24,20 +24,10 @@ import org.jspecify.annotations.Nullable;
  * the chosen value (Paxos Made Simple, P2b). If all votes of this member had lower ballots, the member fetched the
  * value and wrote a {@code CHOSEN} record.
  */
-final class ChosenValueReader {
+record ChosenValueReader(Storage storage, Incarnation incarnation, SlotIndex index) {
 
     /** Maximum size of a window, which is a range of slots whose records are located in one pass. */
     private static final int WINDOW_SLOTS_MAX = 4096;
-
-    private final Storage storage;
-    private final Incarnation incarnation;
-    private final SlotIndex index;
-
-    ChosenValueReader(Storage storage, Incarnation incarnation, SlotIndex index) {
-        this.storage = storage;
-        this.incarnation = incarnation;
-        this.index = index;
-    }
 
     /** A read has discovered that the value of its first slot is unreadable. */
     static final class DamagedValueException extends IOException {

@@ -66,110 +66,50 @@ public record SimulationOptions(
 
     /** Returns a copy with another range for the number of voters. */
     public SimulationOptions withNodes(int min, int max) {
-        return new SimulationOptions(
-                min,
-                max,
-                flexibleQuorums,
-                operations,
-                safetyMillis,
-                heartbeatMillis,
-                electionTimeoutMinMillis,
-                electionTimeoutMaxMillis,
-                retransmitMillis,
-                faults,
-                encodedFramesPercent,
-                checkStepsMax,
-                traceEventsMax);
+        Draft draft = new Draft();
+        draft.nodesMin = min;
+        draft.nodesMax = max;
+        return draft.toOptions();
     }
 
     /** Returns a copy with {@code count} operations and {@code millis} of virtual time with faults. */
     public SimulationOptions withLoad(int count, long millis) {
-        return new SimulationOptions(
-                nodesMin,
-                nodesMax,
-                flexibleQuorums,
-                count,
-                millis,
-                heartbeatMillis,
-                electionTimeoutMinMillis,
-                electionTimeoutMaxMillis,
-                retransmitMillis,
-                faults,
-                encodedFramesPercent,
-                checkStepsMax,
-                traceEventsMax);
+        Draft draft = new Draft();
+        draft.operations = count;
+        draft.safetyMillis = millis;
+        return draft.toOptions();
     }
 
     /** Returns a copy with another heartbeat interval, election timeout and retransmission delay, in milliseconds. */
     public SimulationOptions withTiming(long heartbeat, long electionMin, long electionMax, long retransmit) {
-        return new SimulationOptions(
-                nodesMin,
-                nodesMax,
-                flexibleQuorums,
-                operations,
-                safetyMillis,
-                heartbeat,
-                electionMin,
-                electionMax,
-                retransmit,
-                faults,
-                encodedFramesPercent,
-                checkStepsMax,
-                traceEventsMax);
+        Draft draft = new Draft();
+        draft.heartbeatMillis = heartbeat;
+        draft.electionTimeoutMinMillis = electionMin;
+        draft.electionTimeoutMaxMillis = electionMax;
+        draft.retransmitMillis = retransmit;
+        return draft.toOptions();
     }
 
     /** Returns a copy with other faults. */
     public SimulationOptions withFaults(FaultPlan plan) {
-        return new SimulationOptions(
-                nodesMin,
-                nodesMax,
-                flexibleQuorums,
-                operations,
-                safetyMillis,
-                heartbeatMillis,
-                electionTimeoutMinMillis,
-                electionTimeoutMaxMillis,
-                retransmitMillis,
-                plan,
-                encodedFramesPercent,
-                checkStepsMax,
-                traceEventsMax);
+        Draft draft = new Draft();
+        draft.faults = plan;
+        return draft.toOptions();
     }
 
     /** Returns a copy with other values for {@link #encodedFramesPercent()} and {@link #traceEventsMax()}. */
     public SimulationOptions withTrace(int encodedPercent, int eventsMax) {
-        return new SimulationOptions(
-                nodesMin,
-                nodesMax,
-                flexibleQuorums,
-                operations,
-                safetyMillis,
-                heartbeatMillis,
-                electionTimeoutMinMillis,
-                electionTimeoutMaxMillis,
-                retransmitMillis,
-                faults,
-                encodedPercent,
-                checkStepsMax,
-                eventsMax);
+        Draft draft = new Draft();
+        draft.encodedFramesPercent = encodedPercent;
+        draft.traceEventsMax = eventsMax;
+        return draft.toOptions();
     }
 
     /** Returns a copy with another limit for the linearizability check. */
     public SimulationOptions withCheckStepsMax(long steps) {
-        return new SimulationOptions(
-                nodesMin,
-                nodesMax,
-                flexibleQuorums,
-                operations,
-                safetyMillis,
-                heartbeatMillis,
-                electionTimeoutMinMillis,
-                electionTimeoutMaxMillis,
-                retransmitMillis,
-                faults,
-                encodedFramesPercent,
-                steps,
-                traceEventsMax);
+        Draft draft = new Draft();
+        draft.checkStepsMax = steps;
+        return draft.toOptions();
     }
 
     /** Returns a Java expression that creates these options, for a line that replays a run. */
@@ -186,5 +126,39 @@ public record SimulationOptions(
                 + electionTimeoutMaxMillis
                 + ", " + retransmitMillis + ", " + faults.toJava() + ", " + encodedFramesPercent + ", " + checkStepsMax
                 + "L, " + traceEventsMax + ")";
+    }
+
+    /** A changeable copy of these options. */
+    private final class Draft {
+        int nodesMin = nodesMin();
+        int nodesMax = nodesMax();
+        boolean flexibleQuorums = flexibleQuorums();
+        int operations = operations();
+        long safetyMillis = safetyMillis();
+        long heartbeatMillis = heartbeatMillis();
+        long electionTimeoutMinMillis = electionTimeoutMinMillis();
+        long electionTimeoutMaxMillis = electionTimeoutMaxMillis();
+        long retransmitMillis = retransmitMillis();
+        FaultPlan faults = faults();
+        int encodedFramesPercent = encodedFramesPercent();
+        long checkStepsMax = checkStepsMax();
+        int traceEventsMax = traceEventsMax();
+
+        SimulationOptions toOptions() {
+            return new SimulationOptions(
+                    nodesMin,
+                    nodesMax,
+                    flexibleQuorums,
+                    operations,
+                    safetyMillis,
+                    heartbeatMillis,
+                    electionTimeoutMinMillis,
+                    electionTimeoutMaxMillis,
+                    retransmitMillis,
+                    faults,
+                    encodedFramesPercent,
+                    checkStepsMax,
+                    traceEventsMax);
+        }
     }
 }

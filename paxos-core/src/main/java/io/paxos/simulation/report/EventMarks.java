@@ -13,21 +13,9 @@ import java.util.Locale;
  * Draws the symbols for single events in the {@link SpaceTimeDiagram}. They appear on a node's lane (its vertical
  * line), next to the lane, or across the page.
  */
-final class EventMarks {
+record EventMarks(PageLayout page, TimeScale scale, LabelLayout labels, Markup out) {
 
     private static final double FONT_SIZE = 10;
-
-    private final PageLayout page;
-    private final TimeScale scale;
-    private final LabelLayout labels;
-    private final Markup out;
-
-    EventMarks(PageLayout page, TimeScale scale, LabelLayout labels, Markup out) {
-        this.page = page;
-        this.scale = scale;
-        this.labels = labels;
-        this.out = out;
-    }
 
     /** Returns whether the symbol of this event always has a label. */
     static boolean needsLabel(TraceEvent event) {

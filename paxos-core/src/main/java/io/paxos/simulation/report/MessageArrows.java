@@ -12,7 +12,7 @@ import io.paxos.simulation.trace.TraceEvent.Loss;
 import org.jspecify.annotations.Nullable;
 
 /** Draws messages as arrows between lanes. A lane is the vertical line of one node in the {@link SpaceTimeDiagram}. */
-final class MessageArrows {
+record MessageArrows(PageLayout page, TimeScale scale, LabelLayout labels, Markup out) {
 
     /** Half the width of a lane, in pixels. */
     private static final double LANE_HALF_WIDTH = 6;
@@ -21,18 +21,6 @@ final class MessageArrows {
     private static final double CROSS_RADIUS = 3.5;
     /** The maximum height of an arrow, in pixels. Longer arrows show only their end, to keep the diagram readable. */
     private static final double ARROW_HEIGHT_MAX = 900;
-
-    private final PageLayout page;
-    private final TimeScale scale;
-    private final LabelLayout labels;
-    private final Markup out;
-
-    MessageArrows(PageLayout page, TimeScale scale, LabelLayout labels, Markup out) {
-        this.page = page;
-        this.scale = scale;
-        this.labels = labels;
-        this.out = out;
-    }
 
     void draw(EventTimeline.Flight flight) {
         TraceEvent.MessageSent sent = flight.sent();

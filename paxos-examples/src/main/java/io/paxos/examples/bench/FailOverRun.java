@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Kills the leader repeatedly under a light load, and measures how long the client receives no answer. Each killed node
  * restarts and catches up before the next kill.
  */
-final class FailOverRun {
+record FailOverRun(BenchOptions options, Leftovers leftovers, Progress progress, TsvFile tsv) {
 
     static final List<String> HEADER = List.of("kill", "leader", "successor", "first_answer_ms");
 
@@ -34,18 +34,6 @@ final class FailOverRun {
 
     private static final long TIMEOUT_SECONDS = 60;
     private static final double NANOS_PER_MILLI = 1e6;
-
-    private final BenchOptions options;
-    private final Leftovers leftovers;
-    private final Progress progress;
-    private final TsvFile tsv;
-
-    FailOverRun(BenchOptions options, Leftovers leftovers, Progress progress, TsvFile tsv) {
-        this.options = options;
-        this.leftovers = leftovers;
-        this.progress = progress;
-        this.tsv = tsv;
-    }
 
     List<FailOver> run() throws IOException, InterruptedException {
         tsv.writeRow(HEADER);

@@ -8,7 +8,7 @@ import io.paxos.examples.bench.load.Operation;
 import java.io.IOException;
 
 /** Writes commands until the log has the requested length. */
-final class Prefill {
+record Prefill(Cluster cluster, LoadSource source, Progress progress) {
 
     private static final int IN_FLIGHT_COMMANDS = 1_024;
 
@@ -18,16 +18,6 @@ final class Prefill {
     private static final long FIRST_SPAN_MILLIS = 200;
     private static final long SPAN_MILLIS_MAX = 5_000;
     private static final double MILLIS_PER_SECOND = 1e3;
-
-    private final Cluster cluster;
-    private final LoadSource source;
-    private final Progress progress;
-
-    Prefill(Cluster cluster, LoadSource source, Progress progress) {
-        this.cluster = cluster;
-        this.source = source;
-        this.progress = progress;
-    }
 
     void run(long commands, int sizeBytes) throws IOException, InterruptedException {
         int outstanding = Math.min(IN_FLIGHT_COMMANDS, IN_FLIGHT_BYTES / sizeBytes);

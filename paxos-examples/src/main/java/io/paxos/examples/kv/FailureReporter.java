@@ -23,14 +23,8 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Prints why a command failed, in one line. With {@code --log-format json}, that line is a JSON object. */
-final class FailureReporter implements IParameterExceptionHandler, IExecutionExceptionHandler {
-    private final ArgumentFiles arguments;
-    private final OptionVariables variables;
-
-    FailureReporter(ArgumentFiles arguments, OptionVariables variables) {
-        this.arguments = arguments;
-        this.variables = variables;
-    }
+record FailureReporter(ArgumentFiles arguments, OptionVariables variables)
+        implements IParameterExceptionHandler, IExecutionExceptionHandler {
 
     @Override
     public int handleParseException(ParameterException e, String[] unexpanded) {

@@ -26,25 +26,13 @@ import org.jspecify.annotations.Nullable;
  * Creates and deletes the directories of replicas. A directory gets and loses its name by a rename, so a crash never
  * leaves half of one. Every operation can be repeated after a failure.
  */
-public final class ReplicaDirectories {
+public record ReplicaDirectories(HostStorage storage, HostJournals journals, ClusterId cluster, NodeId self) {
     /** Ends the name of a replica that has ended, but may hold needed data. Only an operator deletes it. */
     public static final String KEPT_SUFFIX = ".kept";
 
     private static final String NEW_SUFFIX = ".new";
     private static final String DELETED_SUFFIX = ".deleted";
     private static final Pattern LEFTOVER = Pattern.compile("\\d+-(restore-)?\\d+\\.(new|deleted)");
-
-    private final HostStorage storage;
-    private final HostJournals journals;
-    private final ClusterId cluster;
-    private final NodeId self;
-
-    public ReplicaDirectories(HostStorage storage, HostJournals journals, ClusterId cluster, NodeId self) {
-        this.storage = storage;
-        this.journals = journals;
-        this.cluster = cluster;
-        this.self = self;
-    }
 
     /** Returns the name of the directory into which one attempt of a restore writes. A restart deletes it. */
     public static String restoreName(int group, long attempt) {

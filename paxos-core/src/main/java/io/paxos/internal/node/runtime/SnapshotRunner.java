@@ -11,25 +11,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** Runs the tasks of a {@link SnapshotWorker}. Only a few replicas of a host write their state at once. */
-final class SnapshotRunner implements SerialTask {
-    private final SnapshotWorker worker;
-    private final SnapshotTasks tasks;
-    private final Consumer<ApplyTask> applyQueue;
-    private final SharedLimits limits;
-    private final StopSignal stop;
-
-    SnapshotRunner(
-            SnapshotWorker worker,
-            SnapshotTasks tasks,
-            Consumer<ApplyTask> applyQueue,
-            SharedLimits limits,
-            StopSignal stop) {
-        this.worker = worker;
-        this.tasks = tasks;
-        this.applyQueue = applyQueue;
-        this.limits = limits;
-        this.stop = stop;
-    }
+record SnapshotRunner(
+        SnapshotWorker worker,
+        SnapshotTasks tasks,
+        Consumer<ApplyTask> applyQueue,
+        SharedLimits limits,
+        StopSignal stop)
+        implements SerialTask {
 
     @Override
     public BatchQueue<?> queue() {

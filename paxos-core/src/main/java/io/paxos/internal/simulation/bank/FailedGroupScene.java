@@ -18,31 +18,17 @@ import java.util.stream.IntStream;
  * Fails one group after all other faults. Another group sends it a message, splits, and then tries transactions with
  * it. {@code FailuresStayLocal}: meanwhile, parent and child still exchange messages, and commit transactions.
  */
-final class FailedGroupScene {
+record FailedGroupScene(
+        HostCluster hosts,
+        KeyHistories histories,
+        ExchangeScenes bank,
+        SimulatedHostProcess process,
+        BiPredicate<Integer, BooleanSupplier> await) {
     private static final int ATTEMPTS_MAX = 8;
     private static final int ATTEMPT_ELECTION_TIMEOUTS = 8;
 
     /** Each attempt with the failed group waits five timeouts for its vote, and then stays in the table. */
     private static final int REFUSED_TRANSACTIONS = 4;
-
-    private final HostCluster hosts;
-    private final KeyHistories histories;
-    private final ExchangeScenes bank;
-    private final SimulatedHostProcess process;
-    private final BiPredicate<Integer, BooleanSupplier> await;
-
-    FailedGroupScene(
-            HostCluster hosts,
-            KeyHistories histories,
-            ExchangeScenes bank,
-            SimulatedHostProcess process,
-            BiPredicate<Integer, BooleanSupplier> await) {
-        this.hosts = hosts;
-        this.histories = histories;
-        this.bank = bank;
-        this.process = process;
-        this.await = await;
-    }
 
     /** Does nothing unless a group has two keys, and another group has one. */
     void run(HostOperator operator) {

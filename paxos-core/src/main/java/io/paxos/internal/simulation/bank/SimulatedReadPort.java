@@ -26,7 +26,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a {@link JointReadRun} to a simulated host. The queries reach their replicas after a random delay. */
-final class SimulatedReadPort implements JointReadRun.Port, JointReadRun.GroupList {
+record SimulatedReadPort(HostCluster hosts, SimulatedHostProcess caller, SplittableRandom random)
+        implements JointReadRun.Port, JointReadRun.GroupList {
 
     private static final long DELAY_MICROS_MAX = 5_000;
 
@@ -40,16 +41,6 @@ final class SimulatedReadPort implements JointReadRun.Port, JointReadRun.GroupLi
      */
     record Query<T>(
             GroupRecord group, NodeId host, BiFunction<SimulatedProcess, ReadTime, LongFunction<Reply<T>>> reader) {}
-
-    private final HostCluster hosts;
-    private final SimulatedHostProcess caller;
-    private final SplittableRandom random;
-
-    SimulatedReadPort(HostCluster hosts, SimulatedHostProcess caller, SplittableRandom random) {
-        this.hosts = hosts;
-        this.caller = caller;
-        this.random = random;
-    }
 
     @Override
     public long nowMillis() {

@@ -6,17 +6,10 @@ import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.simulation.FaultClass;
 
 /** Picks new random network and disk conditions a few times per run. Some bugs appear only when conditions change. */
-public final class EnvironmentFaults implements FaultScheduler.Fault {
+public record EnvironmentFaults(SimulatedCluster cluster, FaultScheduler faultScheduler)
+        implements FaultScheduler.Fault {
 
     private static final long CHANGES_EVERY_MILLIS = 1_500;
-
-    private final SimulatedCluster cluster;
-    private final FaultScheduler faultScheduler;
-
-    public EnvironmentFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) {
-        this.cluster = cluster;
-        this.faultScheduler = faultScheduler;
-    }
 
     @Override
     public void begin() {

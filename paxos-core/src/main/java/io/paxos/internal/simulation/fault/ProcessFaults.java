@@ -8,18 +8,10 @@ import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.trace.TraceEvent;
 
 /** Injects kills, power losses, pauses and clock jumps. It also restarts stopped nodes, as an operator would. */
-final class ProcessFaults implements FaultScheduler.Fault {
+record ProcessFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) implements FaultScheduler.Fault {
 
     private static final long OPERATOR_CHECK_INTERVAL_MILLIS = 40;
     private static final int STARTUP_DISK_CALLS_MAX = 16;
-
-    private final SimulatedCluster cluster;
-    private final FaultScheduler faultScheduler;
-
-    ProcessFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) {
-        this.cluster = cluster;
-        this.faultScheduler = faultScheduler;
-    }
 
     @Override
     public void begin() {

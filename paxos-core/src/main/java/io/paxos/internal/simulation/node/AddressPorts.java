@@ -13,17 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Implements {@link PeerPorts} for one process. The {@link AddressBook} holds the stored addresses. */
-public final class AddressPorts implements PeerPorts {
-
-    private final SimulatedNetwork network;
-    private final SimulatedTransport transport;
-    private final MemberAddress self;
-
-    public AddressPorts(SimulatedNetwork network, SimulatedTransport transport, MemberAddress self) {
-        this.network = network;
-        this.transport = transport;
-        this.self = self;
-    }
+public record AddressPorts(SimulatedNetwork network, SimulatedTransport transport, MemberAddress self)
+        implements PeerPorts {
 
     @Override
     public Set<NodeId> configuredNodes() {

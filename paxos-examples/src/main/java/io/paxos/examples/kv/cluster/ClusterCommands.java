@@ -27,18 +27,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Answers {@code CLUSTER}. Each host appears as a master without replicas, with the slots of the groups it owns. */
-public final class ClusterCommands {
+public record ClusterCommands(ClusterId cluster, ClusterRoutes routes) {
 
     /** A host as Redis clients see it. */
     private record Master(NodeId node, Address address, boolean isReachable, List<GroupLayout> groups) {}
-
-    private final ClusterId cluster;
-    private final ClusterRoutes routes;
-
-    public ClusterCommands(ClusterId cluster, ClusterRoutes routes) {
-        this.cluster = cluster;
-        this.routes = routes;
-    }
 
     /** Translates {@code CLUSTER subcommand ...}. */
     public Action parse(List<byte[]> arguments) {

@@ -24,18 +24,10 @@ import java.util.stream.Collectors;
  * that the first release does not know. This transport then sends nothing to such a member. The member has no leader
  * and refuses its clients, instead of serving an incomplete state. See {@link UpgradeGuard}.
  */
-final class FencedTransport implements Transport {
+record FencedTransport(Transport delegate, Keyspace keyspace) implements Transport {
 
     /** A peer that supports this frame version can also apply extended operations. */
     static final int EXTENDED_FRAME_VERSION = 2;
-
-    private final Transport delegate;
-    private final Keyspace keyspace;
-
-    FencedTransport(Transport delegate, Keyspace keyspace) {
-        this.delegate = delegate;
-        this.keyspace = keyspace;
-    }
 
     private boolean isFenced(NodeId peer) {
         return keyspace.isExtended() && delegate.frameVersion(peer) < EXTENDED_FRAME_VERSION;

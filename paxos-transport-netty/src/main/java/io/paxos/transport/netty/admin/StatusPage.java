@@ -23,20 +23,10 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /** Writes the status page from the fields of a node. The page has no scripts and loads no other files. */
-final class StatusPage {
+record StatusPage(InfoFields info, ActivityHistory history, AdminSettings settings) {
     private static final String STYLE = readStyle();
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
-
-    private final InfoFields info;
-    private final ActivityHistory history;
-    private final AdminSettings settings;
-
-    StatusPage(InfoFields info, ActivityHistory history, AdminSettings settings) {
-        this.settings = settings;
-        this.info = info;
-        this.history = history;
-    }
 
     String html(Instant now) {
         return html(escape(info.role()), sections(now), now);

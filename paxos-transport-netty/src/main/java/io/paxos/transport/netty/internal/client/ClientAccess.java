@@ -11,15 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Derives from the connections what the cluster denies a client, so that such calls fail at once. The client keeps
  * waiting while any node could still allow a call. Runs on the event loop.
  */
-final class ClientAccess {
-
-    private final ClientSettings settings;
-    private final List<NodeConnection> links;
-
-    ClientAccess(ClientSettings settings, List<NodeConnection> links) {
-        this.settings = settings;
-        this.links = links;
-    }
+record ClientAccess(ClientSettings settings, List<NodeConnection> links) {
 
     Denials denials() {
         if (isLoginRefused()) {

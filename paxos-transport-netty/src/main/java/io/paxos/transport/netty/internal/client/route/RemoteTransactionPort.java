@@ -23,7 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Gives one transaction the routes, sessions and reads of its client. {@link ClientTransactions} runs its calls. */
-final class RemoteTransactionPort implements TransactionPort {
+record RemoteTransactionPort(ClientSettings settings, CallRouter calls, ClientTransactions steps)
+        implements TransactionPort {
     private record KnownRoutes(RouteTable table) implements Routes {
         @Override
         public int ownerOf(int hashSlot) {
@@ -34,16 +35,6 @@ final class RemoteTransactionPort implements TransactionPort {
         public boolean hasGroup(int group) {
             return table.group(group) != null;
         }
-    }
-
-    private final ClientSettings settings;
-    private final CallRouter calls;
-    private final ClientTransactions steps;
-
-    RemoteTransactionPort(ClientSettings settings, CallRouter calls, ClientTransactions steps) {
-        this.settings = settings;
-        this.calls = calls;
-        this.steps = steps;
     }
 
     @Override
