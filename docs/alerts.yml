@@ -138,6 +138,13 @@ groups:
           summary: "The task {{ $labels.task }} fails or hangs on {{ $labels.node }} of {{ $labels.cluster }}"
           description: Run paxos-kv status for the reason. The log has the exception, and a thread dump shows a hang.
 
+      - alert: PaxosCommandSkipped
+        expr: increase(paxos_skips_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }} has skipped a failed command"
+          description: The node's log has the exception. Correct the state machine.
+
       - alert: PaxosLastingProblem
         # This rule also covers the problems that have no rule of their own, such as a split that waits for a host.
         expr: paxos_health_reasons > 0

@@ -5,6 +5,13 @@ evaluation_interval: 30s
 tests:
   - interval: 1m
     input_series:
+      - {series: paxos_skips_total, values: 0+0x30 1+0x30}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="PaxosCommandSkipped",alertstate="firing"}) or vector(0)
+        eval_time: 40m30s
+        exp_samples: [{labels: "{}", value: 1}]
+  - interval: 1m
+    input_series:
       - {series: paxos_sessions, values: 49152+0x60}
     promql_expr_test:
       - expr: count(ALERTS{alertname="PaxosManySessions",alertstate="firing"}) or vector(0)

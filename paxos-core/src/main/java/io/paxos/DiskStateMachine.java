@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * may ever commit without the metadata. So give queries their own connection.
  *
  * <p><b>Errors of the data</b> are equal on all nodes, such as a violated constraint, an overflow or a malformed value.
- * Undo the command's writes, and return a result. An exception would stop every node, also after each restart.
+ * Undo the command's writes, and return a result. An exception would stop every node, until an operator corrects the
+ * code or {@linkplain PaxosNode#skipCommand skips the command}.
  *
  * <p><b>Other writers.</b> Only this object may change the store. Lock it, or detect a foreign write and fail every
  * later call, also after a restart. A stored {@link #digest} does not reveal such a write.

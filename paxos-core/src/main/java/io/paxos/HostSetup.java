@@ -7,6 +7,7 @@ import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.host.HostConfiguration;
 import io.paxos.internal.facade.host.HostDirectory;
 import io.paxos.internal.facade.node.CheckedConfiguration;
+import io.paxos.internal.facade.node.ListenerPair;
 import io.paxos.internal.host.HostSettings;
 import io.paxos.internal.host.agent.AgentSettings;
 import io.paxos.internal.host.agent.HostPorts;
@@ -177,6 +178,10 @@ final class HostSetup implements HostConfiguration.Nodes {
         NodeBuilder replica = PaxosNode.builder().alpha(REPLICA_ALPHA).snapshotEveryBytes(REPLICA_SNAPSHOT_EVERY_BYTES);
         replica.failurePolicy = FailurePolicy.WAIT_UNLESS_TEMPORARY;
         adjustment.accept(replica, group);
+        if (replica.failurePolicy == FailurePolicy.WAIT_UNLESS_TEMPORARY
+                && !replica.listener.equals(ListenerPair.NONE)) {
+            replica.failurePolicy = FailurePolicy.STOP; // The application may rely on NodeListener.failed.
+        }
         boolean setsOwnPart = Stream.of(
                         replica.cluster,
                         replica.node,

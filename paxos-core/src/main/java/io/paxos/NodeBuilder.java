@@ -505,7 +505,8 @@ public final class NodeBuilder {
      * needs the answer of every voter. The default is {@code STOP}.
      *
      * <p>The replicas of a host wait by default. They stop instead, and the host restarts them, after an
-     * {@link OutOfMemoryError} or the first failure of a store.
+     * {@link OutOfMemoryError} or the first failure of a store. For a replica with a {@link #listener}, the default is
+     * {@code STOP}, because {@link NodeListener#failed} reports only a stop.
      */
     public NodeBuilder onFailedCommand(FailedCommand.Policy policy) {
         this.failurePolicy =

@@ -48,7 +48,7 @@ public interface NodeListener {
     /**
      * Reports that the node has stopped permanently. Called once, after it has stopped sending and has failed all
      * pending futures. On a leader, {@link #leaderChanged} precedes it. If an earlier event blocks, neither call waits
-     * for it longer than a second.
+     * for it longer than a second. A node that {@linkplain FailedCommand.Policy#WAIT waits} has not stopped.
      *
      * @param reason a message for the operator
      * @param cause the exception that stopped the node, or null

@@ -553,9 +553,18 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
         return runtime.placementNode.restartHazards();
     }
 
-    /** Returns why each failed replica of this host does not run, by group. */
+    /** Returns why each failed replica of this host serves nothing, by group. It includes {@link #waitingGroups}. */
     public Map<Integer, String> failedGroups() {
         return Collections.unmodifiableSortedMap(runtime.problems());
+    }
+
+    /**
+     * Returns the replicas that wait at a {@linkplain PaxosNode#failedCommand failed command}, by group. Use them to
+     * {@linkplain PaxosNode#skipCommand skip} it. Their state is invalid, so {@link #group} and {@link #groups} omit
+     * them.
+     */
+    public Map<Integer, PaxosNode> waitingGroups() {
+        return Collections.unmodifiableSortedMap(runtime.waitingGroups());
     }
 
     /** Returns the node of group 0, for its status and the transport's counters. It accepts no commands of yours. */

@@ -376,8 +376,8 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      *
      * @return the snapshot's slot, once the snapshot is durable and verified, and {@link #status()} shows it. The
      *     future can fail with an exception of the state machine, or an {@link IOException} of the disk. The node
-     *     continues in both cases. An {@link IllegalStateException} means that the node has applied nothing yet or has
-     *     stopped
+     *     continues in both cases. An {@link IllegalStateException} means that the node has applied nothing yet,
+     *     waits at a {@link #failedCommand}, or has stopped
      */
     public CompletableFuture<Long> snapshot() {
         return local.snapshot();

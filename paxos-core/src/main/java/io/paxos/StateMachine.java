@@ -30,7 +30,8 @@ import java.util.OptionalLong;
  *   <caption>Effect of an exception</caption>
  *   <tr><th>Thrown by</th><th>Effect</th></tr>
  *   <tr><td>{@link #validate}</td><td>The node refuses the command.</td></tr>
- *   <tr><td>{@link #apply}</td><td>Every node stops at this command, and again after a restart. Only an
+ *   <tr><td>{@link #apply}</td><td>Every node stops serving, until you correct the code or
+ *       {@linkplain PaxosNode#skipCommand skip the command}. See {@link NodeBuilder#onFailedCommand}. Only an
  *       {@linkplain Entry#emit oversized event} ends just its command.</td></tr>
  *   <tr><td>{@link #query}</td><td>The read fails, and the node continues.</td></tr>
  *   <tr><td>{@link #digest}</td><td>The node logs it and skips this comparison of digests.</td></tr>

@@ -18,9 +18,9 @@ public interface TransactionalStateMachine extends StateMachine {
      * Decides whether this group's commands of a transaction, or one message, may take effect. If all groups accept,
      * {@link #apply} gets the commands in this order, with no other command of their hash slots before them.
      *
-     * <p>The method runs like {@link #apply}, on all replicas, and an exception stops the node. It must be
-     * deterministic, and must change nothing. It may read only the state of the commands' hash slots, and no time. So
-     * it must not accept because of a key that can expire.
+     * <p>The method runs like {@link #apply}, on all replicas, and an exception is a {@link FailedCommand}. It must
+     * be deterministic, and must change nothing. It may read only the state of the commands' hash slots, and no time.
+     * So it must not accept because of a key that can expire.
      *
      * <p>Check the commands together. Two withdrawals can each be covered, while their sum is not.
      *

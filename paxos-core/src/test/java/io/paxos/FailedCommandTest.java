@@ -277,7 +277,7 @@ class FailedCommandTest {
                     .filter(FailedCommand::isPartOfTransaction)
                     .isPresent());
             FailedCommand failed = failureOf(host).orElseThrow();
-            PaxosNode replica = host.group(2).orElseThrow().node();
+            PaxosNode replica = host.waitingGroups().get(2);
             assertTrue(refusalOf(replica.skipCommand(failed.position(), failed.checksum()))
                     .contains("Broken"));
             replica.forceSkipCommand(failed.position(), failed.checksum()).join();
@@ -295,7 +295,7 @@ class FailedCommandTest {
     }
 
     private static Optional<FailedCommand> failureOf(PaxosHost<?> host) {
-        return host.group(2).flatMap(replica -> replica.node().failedCommand());
+        return Optional.ofNullable(host.waitingGroups().get(2)).flatMap(PaxosNode::failedCommand);
     }
 
     private static CompletableFuture<TransactionOutcome> transact(PaxosHost<?> host, String second) {

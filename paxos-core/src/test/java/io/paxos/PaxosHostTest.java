@@ -160,8 +160,9 @@ class PaxosHostTest {
                     .filter(host -> host.failedGroups().containsKey(1))
                     .findFirst()
                     .orElseThrow();
+            eventually("the advice", () -> failed.failedGroups().get(1).contains("All voters have failed there"));
             String reason = failed.failedGroups().get(1);
-            assertTrue(reason.contains("planted") && reason.contains("Fix the cause and restart"), reason);
+            assertTrue(reason.contains("IllegalStateException") && reason.contains(" --group 1`"), reason);
             assertTrue(failed.health().isReady() && failed.health().reasons().contains(reason));
             assertEquals(Optional.empty(), failed.group(1));
         }

@@ -66,7 +66,7 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
     private static final long RESULT_BYTES_MAX = 64 << 20;
     private static final int CHECKED_MAX = 256;
 
-    /** Treats a command of a later release as undecodable: it is refused at its submission, and stops this node. */
+    /** Treats a command of a later release as undecodable: it is refused at its submission, and fails in the log. */
     private static final class ReleaseGate<C> {
         private final Schema schema;
         private ToIntFunction<C> releaseFor = command -> 0;

@@ -10,7 +10,7 @@ import java.util.Optional;
  * {@code SqliteStateMachine} have a {@link #checkTogether}, so their subclasses only declare this interface. For a
  * {@link ValueMachine}, call {@link ValueMachine#withTransactions}.
  *
- * <p>A command that cannot be decoded is refused before the log. In the log, it stops this node, as in {@code apply}.
+ * <p>A command that cannot be decoded is refused before the log. In the log, it is a {@link io.paxos.FailedCommand}.
  * If the machine overrides {@link TypedStateMachine#skipUndecodable}, the check refuses it instead.
  *
  * @param <C> the commands of the {@link TypedStateMachine}

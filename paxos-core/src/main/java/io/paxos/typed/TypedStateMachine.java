@@ -79,7 +79,8 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
     }
 
     /**
-     * Returns the result for a command in the log that cannot be decoded. The default throws, which stops this node.
+     * Returns the result for a command in the log that cannot be decoded. The default throws, which makes it a
+     * {@link io.paxos.FailedCommand}.
      *
      * <p>Override it only if no release applies such a command. An example is a log from the time before the state
      * machine had a {@link StateMachine#validate}.

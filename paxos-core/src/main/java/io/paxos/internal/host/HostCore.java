@@ -52,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   a replica fails ────────────────────────▶ the agent restarts it, or leaves it to the operator
+ *   a replica waits at a command ───────────▶ it counts as failed, but keeps voting
  *   a replica proves to be a copy ──────────▶ the node of group 0 stops as a copy
  *   group 0, the agent or the timer fails ──▶ the host stops permanently
  * </pre>
@@ -374,7 +375,8 @@ public final class HostCore<N extends HostedNode> {
 
         @Override
         public void onProblem(int group, String problem) {
-            String text = problem.isEmpty() ? null : "group " + group + " has stopped on " + self + ": " + problem;
+            String forGroup = problem.replaceAll("(`command skip [^`]*)`", "$1 --group " + group + "`");
+            String text = problem.isEmpty() ? null : "group " + group + " has stopped on " + self + ": " + forGroup;
             synchronized (HostCore.this) {
                 problems.compute(group, (key, old) -> text);
             }

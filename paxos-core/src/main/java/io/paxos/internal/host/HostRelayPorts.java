@@ -41,7 +41,7 @@ record HostRelayPorts<N extends HostedNode>(HostCore<N> core, HostPlatform<N> pl
         if (replica == null) {
             core.requestStart(group);
         }
-        return replica == null || replica.failure() != null || replica.isWitness()
+        return replica == null || replica.failure() != null || replica.failedCommand() != null || replica.isWitness()
                 ? null
                 : platform.relayTargetOf(replica);
     }

@@ -190,7 +190,9 @@ public final class HostHealth {
         for (GroupRecord group : placement.groups().values()) {
             List<String> reasons = new ArrayList<>(reasonsInPlacement(placement, group));
             boolean votes = group.voters().contains(self) && !group.hasLostVote(self);
-            NodeHandle<?> local = host.replica(group.number()).orElse(null);
+            NodeHandle<?> local = host.replica(group.number())
+                    .filter(replica -> !replica.isWaiting())
+                    .orElse(null);
             if (local != null && (votes || HostReadiness.hangs(local))) {
                 reasons.addAll(HealthReasons.of(local.node().status(), COMMAND));
                 reasons.addAll(local.node().runtime().witnessProblems());

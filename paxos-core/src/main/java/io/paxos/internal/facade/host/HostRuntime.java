@@ -9,6 +9,7 @@ import io.paxos.NodeEnd;
 import io.paxos.NodeStartException;
 import io.paxos.Outcome;
 import io.paxos.PaxosHost;
+import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.health.MonitoredTask;
@@ -51,8 +52,10 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -184,9 +187,9 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
         }
     }
 
-    /** Returns the running replica of the group, unless it is a witness. */
+    /** Returns the running replica of the group, unless it is a witness or waits at a failed command. */
     public Optional<NodeHandle<M>> group(int number) {
-        return replica(number).filter(NodeHandle::hasState);
+        return replica(number).filter(NodeHandle::hasValidState);
     }
 
     /** Returns the running replica of the group, even if it is a witness. */
@@ -194,12 +197,22 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
         return Optional.ofNullable(core.replica(number)).filter(NodeHandle::isRunning);
     }
 
-    /** Returns the running replicas that are no witnesses. */
+    /** Returns the running replicas that are no witnesses, and wait at no failed command. */
     public List<NodeHandle<M>> groups() {
         return core.replicas().stream()
                 .filter(NodeHandle::isRunning)
-                .filter(NodeHandle::hasState)
+                .filter(NodeHandle::hasValidState)
                 .toList();
+    }
+
+    /** Implements {@link PaxosHost#waitingGroups}. */
+    public SortedMap<Integer, PaxosNode> waitingGroups() {
+        SortedMap<Integer, PaxosNode> waiting = new TreeMap<>();
+        replicas().stream()
+                .filter(NodeHandle::isWaiting)
+                .forEach(each -> waiting.put(
+                        each.number(), Objects.requireNonNull(each.exported()).node()));
+        return waiting;
     }
 
     /** Returns all running replicas. */

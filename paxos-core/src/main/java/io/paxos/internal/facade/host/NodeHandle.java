@@ -10,6 +10,7 @@ import io.paxos.internal.host.agent.HostedNode;
 import io.paxos.internal.node.apply.Fork;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.model.NodeId;
@@ -34,9 +35,17 @@ public record NodeHandle<M extends StateMachine>(
         return runtime().stopOutcome() == null;
     }
 
+    boolean isWaiting() {
+        return failedCommand() != null;
+    }
+
     /** Returns whether the node runs a state machine of the application. */
     boolean hasState() {
         return exported != null;
+    }
+
+    boolean hasValidState() {
+        return hasState() && !isWaiting();
     }
 
     /** Needs {@link #hasState}. */
@@ -58,6 +67,16 @@ public record NodeHandle<M extends StateMachine>(
         return stopOutcome instanceof CommandOutcome.Failed failed
                 ? new Failure(failed.reason(), node.needsOperator(), failed.cause())
                 : new Failure("it was closed", false, null);
+    }
+
+    @Override
+    public @Nullable FailureView failedCommand() {
+        return runtime().failure();
+    }
+
+    @Override
+    public boolean hasStoppedAtCommand() {
+        return runtime().hasStoppedAtCommand();
     }
 
     @Override

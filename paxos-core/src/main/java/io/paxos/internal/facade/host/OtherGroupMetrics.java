@@ -58,6 +58,7 @@ final class OtherGroupMetrics {
             new Rule("paxos.commands.unknown", Double::sum, each -> each.counts.commandsUnknown()),
             new Rule("paxos.commands.applied", Double::sum, each -> each.counts.commandsApplied()),
             new Rule("paxos.divergences", Double::sum, each -> each.status.divergences()),
+            new Rule("paxos.skips", Double::sum, each -> each.node.runtime().skips()),
             new Rule("paxos.log.holds.dropped", Double::sum, each -> each.log().droppedHolds()),
             // With a sum, the loss of one host would look like unstable leadership.
             new Rule("paxos.elections", Math::max, each -> each.counts.elections()));

@@ -25,6 +25,7 @@ import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.backup.ServedBackup;
 import io.paxos.internal.group.GroupRules;
 import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.internal.node.runtime.WallClock;
 import io.paxos.internal.node.runtime.report.CommandMeter;
@@ -219,7 +220,10 @@ public final class LocalNode {
     }
 
     public CompletableFuture<Long> snapshot() {
-        return runtime.snapshot();
+        FailureView open = runtime.failure();
+        return open == null
+                ? runtime.snapshot()
+                : CompletableFuture.failedFuture(new IllegalStateException(open.describe()));
     }
 
     public CompletableFuture<NodeId> transferLeadership(NodeId target) {

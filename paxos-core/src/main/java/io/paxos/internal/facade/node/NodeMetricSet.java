@@ -174,6 +174,7 @@ public final class NodeMetricSet {
                         "paxos.divergences",
                         "Comparisons in which the node differed from a majority of the voters",
                         () -> status().divergences()),
+                counter("paxos.skips", "Failed commands that the cluster has skipped", node.runtime()::skips),
                 counter("paxos.elections", "Elections whose winner the node has learned", () -> node.counts()
                         .elections()),
                 seconds(

@@ -291,7 +291,9 @@ public final class HostAgent {
         if (changes.isOpen(group.number(), node)) {
             return true;
         }
-        List<MembershipEdits> due = isQuiet ? List.of() : MoveSteps.due(placement, group, leader, absences);
+        // A move cures no failed command, and a skip after a change of the members needs force.
+        List<MembershipEdits> due =
+                isQuiet || replica.isWaiting() ? List.of() : MoveSteps.due(placement, group, leader, absences);
         if (changes.requestOneOf(due, group.number(), node)) {
             return true;
         }

@@ -5,6 +5,7 @@ import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.group.RangeKeeper;
 import io.paxos.internal.node.apply.Fork;
 import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.model.NodeId;
 import java.util.List;
@@ -32,6 +33,16 @@ public interface HostedNode {
     /** Returns why the node has stopped, or null while it runs. */
     @Nullable
     Failure failure();
+
+    /** Returns null unless the node waits at a failed command. It then votes, but counts as failed. */
+    default @Nullable FailureView failedCommand() {
+        return null;
+    }
+
+    /** Returns whether the node has stopped at a command that a new replica may not pass either. */
+    default boolean hasStoppedAtCommand() {
+        return false;
+    }
 
     /** Returns whether the node has stopped because its directory is a copy. */
     default boolean hasStoppedAsCopy() {

@@ -8,6 +8,7 @@ import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.ReplicaRecord;
 import io.paxos.internal.node.apply.Fork;
 import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.driver.member.MembersView;
 import io.paxos.model.Founding;
 import io.paxos.model.Incarnation;
@@ -61,6 +62,13 @@ final class LocalReplica {
     private @Nullable CompletableFuture<ReplicaWork.Result> pending;
     private String problem = "";
     private boolean needsOperator;
+
+    /** Why the running node waits at a failed command, or the empty string. */
+    private String waitReason = "";
+
+    /** Whether a command has stopped the replica, and may stop all others. No remedy may then discard the files. */
+    private boolean isStoppedByCommand;
+
     private long retryAtMillis = Long.MIN_VALUE;
     private long retryPauseMillis;
     private long startedMillis;
@@ -172,6 +180,11 @@ final class LocalReplica {
         return problem;
     }
 
+    /** Returns whether the node waits at a failed command. */
+    boolean isWaiting() {
+        return !waitReason.isEmpty();
+    }
+
     ReplicaCondition condition() {
         return condition;
     }
@@ -211,10 +224,24 @@ final class LocalReplica {
             work.ports().onProblem(group, problem);
             condition.onProblem();
         }
-        if (condition.needsProof() && isProven(nowMillis)) {
+        if (pending == null) {
+            reportWait();
+        }
+        if (isWaiting()) {
+            condition.onProblem();
+        } else if (condition.needsProof() && isProven(nowMillis)) {
             condition.onProven();
         }
         isIncoming = isIncoming && problem.isEmpty() && !isAbsent() && isCatchingUp(nowMillis);
+    }
+
+    private void reportWait() {
+        FailureView open = node == null ? null : node.failedCommand();
+        String reason = open == null ? "" : open.describe();
+        if (!reason.equals(waitReason) && problem.isEmpty()) {
+            work.ports().onProblem(group, reason);
+        }
+        waitReason = reason;
     }
 
     /** A replica cannot become ready while its group has no majority. */
@@ -232,6 +259,7 @@ final class LocalReplica {
         startBegun = null;
         startOverdueMillis = Long.MAX_VALUE;
         needsOperator = (needsOperator || result.needsOperator()) && directory != null;
+        isStoppedByCommand |= result.needsOperator(); // A command has exhausted the heap of the last process.
         if (!result.problem().isEmpty()) {
             retryPauseMillis = needsOperator
                     ? timeoutMillis
@@ -247,10 +275,11 @@ final class LocalReplica {
     }
 
     private String remedy() {
-        return directory == null
-                ? ". The host tries again"
-                : (needsOperator ? ". Fix the cause and restart " + self : ". The host tries again. Fix the cause")
-                        + ", or move " + work.directories().describe(directory) + " away and run host replace " + self;
+        String restart = needsOperator ? ". Fix the cause and restart " + self : ". The host tries again";
+        return directory == null || isStoppedByCommand
+                ? restart
+                : restart + (needsOperator ? "" : ". Fix the cause") + ", or move "
+                        + work.directories().describe(directory) + " away and run host replace " + self;
     }
 
     private boolean isCatchingUp(long nowMillis) {
@@ -395,6 +424,7 @@ final class LocalReplica {
             CompletableFuture<Boolean> begun = new CompletableFuture<>();
             startBegun = begun;
             condition.setUnusable(false);
+            isStoppedByCommand = false;
             begin(() -> {
                 begun.complete(true);
                 return work.start(current, log);
@@ -416,6 +446,7 @@ final class LocalReplica {
         if (failure != null) {
             startTimeouts = START_TIMEOUTS_MAX;
             condition.setUnusable(failure.needsOperator());
+            isStoppedByCommand = running.hasStoppedAtCommand();
             needsOperator = failure.needsOperator() || work.ports().repeatsFailure(group, running);
             retryPauseMillis = ageMillis > retryPauseMillis + JOIN_TIMEOUTS_MAX * timeoutMillis ? 0 : retryPauseMillis;
             begin(() -> work.close(current, running, failure.reason()));

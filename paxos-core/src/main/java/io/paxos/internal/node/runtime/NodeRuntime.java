@@ -164,6 +164,7 @@ public final class NodeRuntime {
         this.leaderTasks =
                 new LeaderTasks(node, stop, callbacks::run, instruments::uptimeNanos, Thread::start, tasks());
         tasks().include(MonitoredTask.LEADER_TASK, leaderTasks::problems);
+        leaderTasks.pauseWhile(failures::isActive);
         publisher.observe(leaderTasks);
         this.coreLock = loop.lock();
         this.threads = new NodeThreads(node, stop, components.threads());
@@ -419,6 +420,18 @@ public final class NodeRuntime {
     /** Returns null unless the node waits at a failed command. */
     public @Nullable FailureView failure() {
         return failures.view();
+    }
+
+    /** Returns whether the node has stopped at a command, and knows of no voter that has applied it. */
+    public boolean hasStoppedAtCommand() {
+        StopSignal.Stop reason = stop.reason();
+        FailureView open = failure();
+        return reason != null && reason.concernsCommand() && (open == null || !open.isLocal());
+    }
+
+    /** Returns how many skips this node has stored since its start. */
+    public long skips() {
+        return reporter.skips();
     }
 
     /** Returns whether this node holds the lease of a local reader. */

@@ -8,6 +8,7 @@ import io.paxos.internal.node.apply.store.StoreFailedException;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.failure.MissedSkipException;
+import io.paxos.internal.node.failure.RestartNeededException;
 import io.paxos.internal.protocol.InvariantViolation;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -50,6 +51,11 @@ public final class StopSignal {
         boolean needsOperator(boolean isStateOnDisk) {
             return kind == Kind.UNSAFE
                     || (kind == Kind.APPLY_FAILED && !isStateOnDisk && !(cause instanceof OutOfMemoryError));
+        }
+
+        /** Returns whether a command has caused the stop, or its skip. */
+        boolean concernsCommand() {
+            return kind == Kind.APPLY_FAILED || cause instanceof RestartNeededException;
         }
 
         CommandOutcome outcome() {

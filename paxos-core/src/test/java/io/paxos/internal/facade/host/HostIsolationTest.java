@@ -169,7 +169,7 @@ class HostIsolationTest {
             hosts.stop(hosts.host(3));
             Files.writeString(hosts.directory(3).resolve("out-of-memory"), "1\n");
             PaxosHost<?> third = hosts.start(3);
-            awaitFailure(third, 1, "away and run host replace n3");
+            assertTrue(awaitFailure(third, 1, "ran out of memory").endsWith("Fix the cause and restart n3"));
 
             Files.move(replica, root.resolve("moved"));
             hosts.host(1).replaceHost(third.node(), TIMEOUT).join();
@@ -233,7 +233,7 @@ class HostIsolationTest {
             PaxosHost<?> host = hosts.start(1);
             host.awaitReady(TIMEOUT);
             var unused = hosts.replica(1).node().execute(throwCommand());
-            String reason = awaitFailure(host, 1, "planted");
+            String reason = awaitFailure(host, 1, "All voters have failed there");
             assertEquals(
                     "live, not ready: " + NO_GROUP + "; " + reason,
                     host.health().toString());

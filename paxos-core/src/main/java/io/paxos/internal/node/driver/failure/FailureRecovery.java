@@ -309,7 +309,7 @@ public final class FailureRecovery {
             skipAtMillis = submit(SkipCodec.commandFor(open.lastSlot() + 1, failure.skip()));
         }
         String advice = adviceFor(open, members, nowMillis);
-        view = new FailureView(failure, advice);
+        view = new FailureView(failure, advice, !open.passedVoters(members).isEmpty());
         if (open.isOutvoted(members) && open.hasReadToPassed() && nowMillis - lastPassedMillis >= pollMillis) {
             send(new ApplyTask.GiveUp(advice));
         }

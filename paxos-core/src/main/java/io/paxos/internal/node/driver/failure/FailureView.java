@@ -7,8 +7,13 @@ import io.paxos.internal.node.failure.ApplyFailure;
  * An open failure of the state machine, for any thread.
  *
  * @param advice what the other members report, and what the operator should do
+ * @param isLocal whether another voter has applied the command
  */
-public record FailureView(ApplyFailure failure, String advice) {
+public record FailureView(ApplyFailure failure, String advice, boolean isLocal) {
+
+    FailureView(ApplyFailure failure, String advice) {
+        this(failure, advice, false);
+    }
 
     /** Returns the reason for the health. It omits the exception's text, which can hold the application's data. */
     public String describe() {

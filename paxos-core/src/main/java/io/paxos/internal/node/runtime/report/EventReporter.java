@@ -17,6 +17,7 @@ import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -25,6 +26,7 @@ import org.slf4j.event.Level;
 public final class EventReporter {
 
     private static final Logger LOG = LoggerFactory.getLogger(EventReporter.class);
+    private static final Logger AUDIT = LoggerFactory.getLogger("io.paxos.audit");
     private static final long REPEAT_MILLIS = 5_000;
     private static final long REFUSED_REPEAT_MILLIS = 30_000;
     private static final long GAVE_WAY_REPEAT_MILLIS = 60_000;
@@ -36,6 +38,7 @@ public final class EventReporter {
     private final MembershipReporter membershipReporter;
     private final LeaderReporter leaderReporter;
     private final Set<NodeId> uncomparedPeers = new TreeSet<>();
+    private final AtomicLong skips = new AtomicLong();
     private long nowMillis;
     private long foundingLoggedMillis;
     private long refusalLoggedMillis = Long.MIN_VALUE;
@@ -175,7 +178,14 @@ public final class EventReporter {
     }
 
     public void onSkipped(Skip skip) {
+        skips.incrementAndGet();
         LOG.warn("{}: the cluster has skipped the command at position {}: {}", node, skip.position(), skip.reason());
+        AUDIT.info("{}: the command at position {} is skipped", node, skip.position());
+    }
+
+    /** Any thread may call this method. */
+    public long skips() {
+        return skips.get();
     }
 
     public void onDivergence(Divergence divergence) {

@@ -76,6 +76,7 @@ public final class LeaderTasks implements StatusObserver {
     private final LongSupplier clockNanos;
     private final Consumer<Thread> threadStarter;
     private final List<Runner> runners = new CopyOnWriteArrayList<>();
+    private BooleanSupplier mustPause = () -> false;
 
     // Guarded by this object's monitor, like the mutable fields of periods and runners.
     private long reportedToken;
@@ -106,9 +107,14 @@ public final class LeaderTasks implements StatusObserver {
         return () -> update(() -> runner.removed = true);
     }
 
+    /** Ends the periods while the condition holds. Call it before the first status, whose thread checks it. */
+    public void pauseWhile(BooleanSupplier condition) {
+        mustPause = condition;
+    }
+
     @Override
     public void onStatus(DriverStatus status) {
-        onToken(status.fencingToken());
+        onToken(mustPause.getAsBoolean() ? 0 : status.fencingToken());
     }
 
     void onToken(long token) {

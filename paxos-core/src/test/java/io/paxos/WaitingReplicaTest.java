@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.CommandCounter.MEMORY;
+import static io.paxos.Eventually.TIMEOUT;
+import static io.paxos.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.FailedCommand.Policy;
+import io.paxos.model.NodeId;
+import io.paxos.testing.TestCluster;
+import io.paxos.testing.TestHostCluster;
+import io.paxos.typed.Codec;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What operators and applications see of a replica whose state machine has thrown. */
+@Timeout(120)
+class WaitingReplicaTest {
+    private static final byte[] BAD = Codec.STRING.encode("bad");
+    private static final byte[] GOOD = Codec.STRING.encode("good");
+
+    @TempDir
+    Path root;
+
+    private static TestHostCluster<StateMachine> oneHost(IntFunction<StateMachine> machines) {
+        return TestHostCluster.builder(machines).hosts(1).groups(1).build();
+    }
+
+    private static String awaitFailure(PaxosHost<?> host, String text) {
+        eventually(text, () -> host.failedGroups().getOrDefault(1, "").contains(text));
+        return host.failedGroups().getOrDefault(1, "");
+    }
+
+    private static void skip(PaxosNode node) {
+        FailedCommand failed = node.failedCommand().orElseThrow();
+        node.skipCommand(failed.position(), failed.checksum()).join();
+    }
+
+    /** Has no snapshots. */
+    private static StateMachine stateless() {
+        StateMachine faulty = MEMORY.faulty();
+        return entry -> faulty.apply(entry);
+    }
+
+    @Test
+    void aWaitingGroupCountsAsFailedAndItsMoveContinuesAfterTheSkip() {
+        AtomicInteger tasks = new AtomicInteger();
+        try (var cluster = TestHostCluster.<StateMachine>builder(group -> MEMORY.faulty())
+                .groups(1)
+                .start()) {
+            PaxosHost<?> added = cluster.add();
+            cluster.move(1, 1, 2, 3);
+            PaxosHost<?> host = cluster.host(1);
+            PaxosNode node = host.group(1).orElseThrow().node();
+            for (int number = 1; number <= 3; number++) {
+                var unused = cluster.host(number).group(1).orElseThrow().node().whileLeading(leadership -> {
+                    tasks.incrementAndGet();
+                    return tasks::decrementAndGet;
+                });
+            }
+            eventually("the task runs", () -> tasks.get() == 1);
+            CompletableFuture<Outcome> relayed = added.log(1).execute(BAD, Duration.ofMinutes(1));
+
+            assertFalse(awaitFailure(host, "All voters have failed there").contains("away"));
+            assertEquals(Set.of(1), host.waitingGroups().keySet());
+            assertEquals(List.of(), host.groups());
+            eventually(
+                    "the layout",
+                    () -> added.layout().failedGroupsOn(host.node()).equals(List.of(1)));
+            eventually("the task stops", () -> tasks.get() == 0);
+            assertInstanceOf(
+                    IllegalStateException.class,
+                    assertThrows(CompletionException.class, node.snapshot()::join)
+                            .getCause());
+            assertThrows(IOException.class, () -> host.backup(root));
+            assertThrows(CompletionException.class, () -> added.log(1)
+                    .query(ReadLevel.LINEARIZABLE, GOOD, Duration.ofMillis(200))
+                    .join());
+            host.replaceHost(new NodeId(2), TIMEOUT).join();
+            host.moveGroup(1, List.of(new NodeId(1), new NodeId(2), added.node()), TIMEOUT)
+                    .join();
+            var settled = CompletableFuture.runAsync(() ->
+                    eventually("the move", () -> host.layout().pendingWork().isEmpty()));
+            assertThrows(TimeoutException.class, () -> settled.get(1, TimeUnit.SECONDS));
+
+            skip(node);
+
+            assertInstanceOf(Outcome.Refused.class, relayed.join());
+            settled.join();
+            eventually(
+                    "no failure",
+                    () -> host.failedGroups().isEmpty()
+                            && added.layout().failedGroupsOn(host.node()).isEmpty());
+            eventually(
+                    "the task runs again",
+                    () -> tasks.get() == 1
+                            || added.group(1).orElseThrow().node().isLeader());
+            assertEquals(1, Codec.LONG.decode(added.log(1).submitAndWait(GOOD, TIMEOUT)));
+        }
+    }
+
+    @Test
+    void hostsWhoseReplicasWaitUseTheOneThatHasApplied() {
+        try (var cluster = TestHostCluster.<StateMachine>builder(group -> MEMORY.faulty())
+                .groups(1)
+                .build()) {
+            PaxosHost<?> working = cluster.start(1, group -> MEMORY.corrected(), builder -> {});
+            cluster.startAll().move(1, 2, 1, 3);
+            eventually(
+                    "n2 leads",
+                    () -> cluster.host(2).group(1).orElseThrow().node().isLeader());
+            assertEquals(1, Codec.LONG.decode(working.log(1).submitAndWait(BAD, TIMEOUT)));
+            awaitFailure(cluster.host(2), "[n1] has applied the command");
+            awaitFailure(cluster.host(3), "[n1] has applied the command");
+
+            ReplicatedLog log = cluster.host(3).log(1);
+            assertEquals(2, Codec.LONG.decode(log.submitAndWait(GOOD, TIMEOUT)));
+            assertEquals(
+                    2,
+                    Codec.LONG.decode(log.query(ReadLevel.LINEARIZABLE, GOOD, TIMEOUT)
+                            .join()
+                            .value()));
+        }
+    }
+
+    @Test
+    void aReplicaThatFailsAloneIsBypassedAndReplaced() {
+        try (var cluster = TestHostCluster.<StateMachine>builder(group -> MEMORY.corrected())
+                .groups(1)
+                .start()) {
+            List<StateMachine> machines = new ArrayList<>(List.of(MEMORY.faulty()));
+            PaxosHost<?> odd = cluster.restart(
+                    cluster.host(3), group -> machines.isEmpty() ? MEMORY.corrected() : machines.remove(0));
+            odd.awaitReady(TIMEOUT);
+
+            assertEquals(1, Codec.LONG.decode(odd.log(1).submitAndWait(BAD, TIMEOUT)));
+
+            awaitFailure(odd, "away and run host replace n3");
+            assertEquals(Map.of(), odd.waitingGroups());
+            cluster.host(1).replaceHost(odd.node(), TIMEOUT).join();
+            eventually(
+                    "the new replica",
+                    () -> odd.failedGroups().isEmpty() && odd.group(1).isPresent());
+        }
+    }
+
+    @Test
+    void aReplicaWithAListenerStopsAndItsHostAdvisesNoMove() {
+        CompletableFuture<String> reported = new CompletableFuture<>();
+        NodeListener listener = new NodeListener() {
+            @Override
+            public void failed(String reason, Throwable cause) {
+                reported.complete(reason);
+            }
+        };
+        try (var cluster = oneHost(group -> MEMORY.faulty())) {
+            PaxosHost<?> host = cluster.start(1, builder -> builder.eachReplica(replica -> replica.listener(listener)));
+            host.awaitReady(TIMEOUT);
+            var unused = host.log(1).execute(BAD);
+
+            assertTrue(reported.join().contains("cannot handle bad"));
+            String reason = awaitFailure(host, " --group 1`");
+            assertTrue(reason.endsWith("Fix the cause and restart n1"), reason);
+        }
+    }
+
+    @Test
+    void aHostRestartsAReplicaWithoutSnapshotsAfterASkip() {
+        try (var cluster = oneHost(group -> stateless())) {
+            PaxosHost<?> host = cluster.start(1);
+            host.awaitReady(TIMEOUT);
+            var unused = host.log(1).execute(BAD);
+            awaitFailure(host, "All voters have failed there");
+
+            skip(host.waitingGroups().get(1));
+
+            awaitFailure(host, "continues without the command. The host tries again");
+            assertFalse(host.failedGroups().toString().contains("away"));
+            assertEquals(1, Codec.LONG.decode(host.log(1).submitAndWait(GOOD, TIMEOUT)));
+        }
+    }
+
+    @Test
+    void aNodeWithoutSnapshotsNeedsOnlyARestartAfterASkip() throws InterruptedException {
+        try (var cluster = TestCluster.builder(WaitingReplicaTest::stateless)
+                .voters(1)
+                .configure(node -> node.onFailedCommand(Policy.WAIT))
+                .start()) {
+            PaxosNode node = cluster.node(1);
+            var unused = node.execute(BAD);
+            eventually("the failure", () -> node.failedCommand().isPresent());
+            assertFalse(node.needsOperator());
+
+            skip(node);
+
+            assertTrue(node.awaitEnd().failed());
+            assertFalse(node.needsOperator());
+            PaxosNode restarted = cluster.restart(node);
+            restarted.awaitReady(TIMEOUT);
+            assertEquals(1, Codec.LONG.decode(restarted.submitAndWait(GOOD, TIMEOUT)));
+        }
+    }
+}
