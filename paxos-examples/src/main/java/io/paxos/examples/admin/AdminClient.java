@@ -3,6 +3,7 @@ package io.paxos.examples.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.examples.cli.UsageErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,6 +12,9 @@ import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.SocketException;
 import java.net.URI;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
 
 /**
  * Sends requests to the admin port of one node. It uses no proxy and follows no redirect, so that the secret reaches
@@ -22,12 +26,34 @@ public record AdminClient(ServerAddress server, int timeoutMillis) {
 
     private static final int REPLY_BYTES_MAX = 1 << 20;
 
+    /** The reply to a {@code POST} can quote a failed command, with four characters for a byte. */
+    private static final int POST_REPLY_BYTES_MAX = 1 << 28;
+
     /** A reply. Its text has no control characters except line feeds. */
-    public record AdminReply(boolean isSuccess, String text) {}
+    public record AdminReply(boolean isSuccess, String text) {
+        /** Returns the text, or throws it without its code. */
+        String requireSuccess() throws IOException {
+            if (!isSuccess) {
+                throw new IOException(text.replaceFirst("^([A-Z]++ )++", ""));
+            }
+            return text;
+        }
+    }
+
+    /** Reads the value of {@code --server}, which must be one admin port. */
+    static AdminClient of(CommandLine command, String server, int timeoutMillis) {
+        List<ServerAddress> addresses = server.isEmpty()
+                ? List.of()
+                : UsageErrors.read(command, () -> ServerAddress.parseList("--server", server));
+        if (addresses.size() != 1 || !addresses.get(0).isHttp()) {
+            throw new ParameterException(command, "--server: name one admin port, as http://HOST:PORT");
+        }
+        return new AdminClient(addresses.get(0), timeoutMillis);
+    }
 
     /** Reads a path. */
     public AdminReply get(String path) throws IOException {
-        return replyOf(open(path));
+        return replyOf(open(path), REPLY_BYTES_MAX);
     }
 
     /** Requests a change. */
@@ -41,7 +67,12 @@ public record AdminClient(ServerAddress server, int timeoutMillis) {
         try (OutputStream out = connection.getOutputStream()) {
             out.write(body.getBytes(UTF_8));
         }
-        AdminReply reply = replyOf(connection);
+        AdminReply reply;
+        try {
+            reply = replyOf(connection, POST_REPLY_BYTES_MAX);
+        } catch (ConnectException repeated) { // The JDK repeats a request whose connection has ended without a reply.
+            throw new IOException("the server has stopped after it received the request", repeated);
+        }
         return secret.isEmpty() && connection.getResponseCode() == HttpURLConnection.HTTP_UNAUTHORIZED
                 ? new AdminReply(false, "NOPERM a change needs the secret; use --secret-file or PAXOS_ADMIN_SECRET")
                 : reply;
@@ -55,7 +86,7 @@ public record AdminClient(ServerAddress server, int timeoutMillis) {
         return connection;
     }
 
-    private static AdminReply replyOf(HttpURLConnection connection) throws IOException {
+    private static AdminReply replyOf(HttpURLConnection connection, int bytesMax) throws IOException {
         boolean isSuccess;
         try {
             isSuccess = connection.getResponseCode() / 100 == 2;
@@ -71,7 +102,7 @@ public record AdminClient(ServerAddress server, int timeoutMillis) {
             throw new IOException("this is no admin port, or one of an older release");
         }
         try (body) {
-            byte[] bytes = body.readNBytes(REPLY_BYTES_MAX);
+            byte[] bytes = body.readNBytes(bytesMax);
             if (bytes.length != connection.getContentLength()) {
                 throw new IOException("the reply is incomplete");
             }

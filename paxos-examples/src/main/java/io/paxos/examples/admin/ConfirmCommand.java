@@ -4,13 +4,11 @@ package io.paxos.examples.admin;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.UsageErrors;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -44,17 +42,9 @@ public final class ConfirmCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        List<ServerAddress> addresses =
-                UsageErrors.read(spec.commandLine(), () -> ServerAddress.parseList("--server", server));
-        if (addresses.size() != 1 || !addresses.get(0).isHttp()) {
-            throw new ParameterException(spec.commandLine(), "--server: name one admin port, as http://HOST:PORT");
-        }
-        AdminClient.AdminReply reply = new AdminClient(addresses.get(0), TIMEOUT_MILLIS)
+        AdminClient.AdminReply reply = AdminClient.of(spec.commandLine(), server, TIMEOUT_MILLIS)
                 .post("/release", Integer.toString(release), UsageErrors.read(spec.commandLine(), secret::value));
-        if (!reply.isSuccess()) {
-            throw new IOException(reply.text().replaceFirst("^([A-Z]++ )++", ""));
-        }
-        spec.commandLine().getOut().println(reply.text());
+        spec.commandLine().getOut().println(reply.requireSuccess());
         spec.commandLine().getOut().flush();
         return 0;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.FailedCommand;
 import io.paxos.NodeBuilder;
 import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.cli.ClusterOption;
@@ -96,10 +97,14 @@ public final class KvServer implements AutoCloseable {
             TimeOptions time,
             LocalReadOptions localReads,
             int automaticReleaseMax,
+            FailedCommand.@Nullable Policy onFailedCommand,
             String version) {
 
         /** Applies the settings that a single node and the replica of a group have in common. */
         public NodeBuilder applyTo(NodeBuilder node) {
+            if (onFailedCommand != null) {
+                node.onFailedCommand(onFailedCommand);
+            }
             return protocol.applyTo(log.applyTo(localReads.applyTo(node, id)))
                     .directWrites(directWrites)
                     .automaticReleaseMax(automaticReleaseMax)

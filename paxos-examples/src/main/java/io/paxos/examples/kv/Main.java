@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.admin.ConfirmCommand;
+import io.paxos.examples.admin.FailedCommandCli;
 import io.paxos.examples.admin.GroupCommand;
 import io.paxos.examples.admin.HostCommand;
 import io.paxos.examples.admin.MemberCommand;
@@ -60,6 +61,7 @@ public final class Main implements Runnable {
             TransactionCommand.class,
             TransferCommand.class,
             ConfirmCommand.class,
+            FailedCommandCli.class,
             UserCommand.class,
             BackupCommand.class,
             RestoreCommand.class,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.FailedCommand;
 import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
@@ -221,6 +222,13 @@ public final class ServerCommand implements Callable<Integer> {
                     + " an older release, or to 0.4.0 (default: 0, so only 'paxos-kv confirm' raises it).")
     private int automaticReleaseMax;
 
+    @Option(
+            names = "--on-failed-command",
+            paramLabel = "ACTION",
+            description = "If a command throws: stop, wait for 'paxos-kv command skip', or skip it"
+                    + " automatically. Equal on all nodes (default: stop, or wait with groups).")
+    private FailedCommand.@Nullable Policy onFailedCommand;
+
     @Option(names = "--parent", hidden = true, description = "Stop when the process with this id exits.")
     private long parent;
 
@@ -286,6 +294,7 @@ public final class ServerCommand implements Callable<Integer> {
                 time,
                 localReads,
                 automaticReleaseMax,
+                onFailedCommand,
                 Main.Version.text());
         try {
             return KvServer.start(settings, tls, security.load(id, host, tls, settings.groups() != null), admin);

@@ -34,6 +34,10 @@ import org.slf4j.LoggerFactory;
  *   <tr><td>{@code /transactions}</td><td>The arguments of {@code TRANSACTION}.</td></tr>
  *   <tr><td>{@code /leader}</td><td>The id of the next leader, or nothing. Send it to the current leader.</td></tr>
  *   <tr><td>{@code /release}</td><td>The release to {@linkplain io.paxos.PaxosServer#confirmRelease confirm}.</td></tr>
+ *   <tr><td>{@code /failed-command}</td><td>Nothing, or {@code GROUP 7}. It only shows the command, but that is the
+ *       application's data.</td></tr>
+ *   <tr><td>{@code /skip}</td><td>The position and the checksum of the {@linkplain PaxosNode#skipCommand command to
+ *       skip}, then {@code GROUP 7} on a host, and optionally {@code FORCE}.</td></tr>
  *   <tr><td>{@code /snapshot}</td><td>Nothing.</td></tr>
  * </table>
  *

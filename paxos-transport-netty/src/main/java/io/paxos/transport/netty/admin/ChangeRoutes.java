@@ -32,6 +32,8 @@ final class ChangeRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final Set<String> LISTINGS = Set.of("/members", "/hosts", "/groups", "/transactions");
+    private static final Set<String> ONLY_POST =
+            Set.of("/leader", "/release", "/snapshot", FailedCommandRoutes.SHOW, FailedCommandRoutes.SKIP);
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Pattern SPACES = Pattern.compile("\\s+");
@@ -43,7 +45,7 @@ final class ChangeRoutes {
     }
 
     static boolean serves(String path) {
-        return lists(path) || path.equals("/leader") || path.equals("/release") || path.equals("/snapshot");
+        return lists(path) || ONLY_POST.contains(path);
     }
 
     /** Returns whether the path also answers {@code GET}. */
@@ -63,6 +65,10 @@ final class ChangeRoutes {
                 .filter(word -> !word.isEmpty())
                 .toList();
         try {
+            if (request.path().equals(FailedCommandRoutes.SHOW)
+                    || request.path().equals(FailedCommandRoutes.SKIP)) {
+                return FailedCommandRoutes.answer(subject, request.path(), String.join(" ", words), client);
+            }
             return subject instanceof AttachedHost host
                     ? change(host, request.path(), words, client)
                     : change((AttachedNode) subject, request.path(), words, client);
@@ -205,7 +211,9 @@ final class ChangeRoutes {
     /** Does not wait, because a large snapshot takes minutes. The field {@code snapshot_slot} shows the result. */
     private static HttpReply snapshot(NodeId self, List<PaxosNode> nodes, String client) {
         List<PaxosNode> able = nodes.stream()
-                .filter(node -> node.health().isLive() && node.status().applied() > 0)
+                .filter(node -> node.health().isLive()
+                        && node.status().applied() > 0
+                        && node.failedCommand().isEmpty())
                 .toList();
         if (able.isEmpty()) {
             return HttpReply.unavailable("TRYAGAIN this node has stopped, or has applied nothing yet");

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import io.paxos.FailedCommand;
+import io.paxos.examples.admin.AdminClient.AdminReply;
+import io.paxos.examples.admin.ChangeClient.ChangeEnd;
+import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.cli.UsageErrors;
+import io.paxos.internal.host.agent.ReplicaDirectory;
+import io.paxos.internal.host.runtime.FileHostStorage;
+import io.paxos.storage.FileStorage;
+import io.paxos.storage.IoFailures;
+import io.paxos.transport.netty.internal.report.FailedCommandText;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+
+/** Shows and skips a failed command of any node or host, also one of another application. */
+@Command(
+        name = "command",
+        description = "Shows or skips a command at which the state machine has thrown. See docs/failed-commands.md.",
+        footer = {"", "Example:", "  paxos-kv command skip 5:0 0ba972b8 --server http://10.0.0.1:8001"})
+public final class FailedCommandCli {
+    private static final int TIMEOUT_MILLIS = 60_000;
+
+    @Option(
+            names = "--server",
+            scope = ScopeType.INHERIT,
+            paramLabel = "URL",
+            description = "An admin port, as http://HOST:PORT.")
+    private String server = "";
+
+    @Option(names = "--group", scope = ScopeType.INHERIT, paramLabel = "N", description = "The group, on a host.")
+    private @Nullable Integer group;
+
+    @Mixin
+    SecretOption secret = new SecretOption();
+
+    @Mixin
+    HelpOption help = new HelpOption();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Command(description = "Prints the failed command, or that of each group. Exits with 1 if there is none.")
+    int show(
+            @Option(
+                            names = "--data",
+                            paramLabel = "DIR",
+                            description = "The directory of a node or a host, which may be stopped.")
+                    @Nullable
+                    Path data,
+            @Option(
+                            names = "--out",
+                            paramLabel = "FILE",
+                            description = "Writes the command's bytes to this new file. Further commands of a"
+                                    + " transaction go to FILE.2 and so on.")
+                    @Nullable
+                    Path out,
+            @Mixin HelpOption help)
+            throws IOException {
+        CommandLine command = subcommand("show");
+        if (server.isEmpty() == (data == null)) {
+            throw new ParameterException(command, "name either --server or --data");
+        }
+        String text = data != null
+                ? read(data)
+                : post(command, "/failed-command", groupWords()).requireSuccess();
+        if (out != null && group == null && text.startsWith("group: ")) {
+            throw new ParameterException(command, "--out needs --group on a host");
+        }
+        command.getOut().println(text);
+        command.getOut().flush();
+        List<byte[]> commands = out == null ? List.of() : FailedCommandText.commandsIn(text);
+        for (int i = 0; i < commands.size(); i++) {
+            Path file = Path.of(out + (i == 0 ? "" : "." + (i + 1)));
+            try {
+                Files.write(file, commands.get(i), StandardOpenOption.CREATE_NEW);
+            } catch (IOException failed) {
+                throw new IOException("--out: " + IoFailures.describe(failed), failed);
+            }
+        }
+        return 0;
+    }
+
+    private String read(Path data) throws IOException {
+        Path replicas = data.resolve(FileHostStorage.NAME);
+        StringJoiner text = new StringJoiner("\n\n");
+        if (Files.isDirectory(replicas)) {
+            for (String name : new FileStorage(replicas).list()) {
+                int number = ReplicaDirectory.named(name)
+                        .map(ReplicaDirectory::group)
+                        .orElse(0);
+                if (number != 0 && (group == null || group == number)) {
+                    FailedCommand.readFrom(replicas.resolve(name))
+                            .ifPresent(failed -> text.add(FailedCommandText.of(number, failed, group != null)));
+                }
+            }
+        } else if (group == null) {
+            FailedCommand.readFrom(data).ifPresent(failed -> text.add(FailedCommandText.of(0, failed, true)));
+        } else {
+            throw new IOException("--group: " + data + " is not the directory of a host");
+        }
+        if (text.length() == 0) {
+            throw new IOException(data + " holds no failed command" + (group == null ? "" : " of group " + group));
+        }
+        return text.toString();
+    }
+
+    @Command(
+            description = "Makes all members continue without the command. Exits with 1 after a refusal, and with 3 if"
+                    + " the outcome is unknown. Repeating it is harmless.")
+    int skip(
+            @Parameters(paramLabel = "POSITION", description = "The position, such as 5:0.") String position,
+            @Parameters(paramLabel = "CHECKSUM", description = "The eight digits that confirm the command.")
+                    String checksum,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Accepts that the skip may remove an acknowledged command, or break a transaction.")
+                    boolean force,
+            @Mixin HelpOption help)
+            throws IOException {
+        CommandLine command = subcommand("skip");
+        if (!position.matches("[0-9]{1,18}:[0-9]{1,9}") || !checksum.matches("\\p{XDigit}{8}")) {
+            throw new ParameterException(command, "expected a position and a checksum, such as 5:0 0ba972b8");
+        }
+        String request = position + " " + checksum + groupWords() + (force ? " FORCE" : "");
+        AdminReply reply;
+        try {
+            reply = post(command, "/skip", request);
+        } catch (ConnectException notSent) {
+            throw notSent;
+        } catch (IOException unanswered) {
+            reply = new AdminReply(false, "UNKNOWN the outcome is unknown: " + unanswered.getMessage());
+        }
+        if (reply.text().startsWith("UNKNOWN ")) {
+            command.getCommandSpec().exitCodeOnExecutionException(ChangeEnd.OPEN.exitCode);
+        }
+        command.getOut().println(reply.requireSuccess());
+        command.getOut().flush();
+        return 0;
+    }
+
+    private CommandLine subcommand(String name) {
+        CommandLine command = Objects.requireNonNull(spec.subcommands().get(name));
+        OptionRange.require(command, "--group", group == null ? 1 : group, 1, 9_999_999);
+        return command;
+    }
+
+    private String groupWords() {
+        return group == null ? "" : " GROUP " + group;
+    }
+
+    private AdminReply post(CommandLine command, String path, String body) throws IOException {
+        AdminClient client = AdminClient.of(command, server, TIMEOUT_MILLIS);
+        try {
+            return client.post(path, body, UsageErrors.read(command, secret::value));
+        } catch (ConnectException | UnknownHostException notSent) {
+            throw new ConnectException("cannot connect to " + server + ": " + notSent.getMessage());
+        }
+    }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin;
+
+import io.paxos.PaxosNode;
+import io.paxos.model.Position;
+import io.paxos.transport.netty.internal.report.FailedCommandText;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Shows and skips failed commands. Both need the secret, because a command is the application's data. */
+final class FailedCommandRoutes {
+    static final String SHOW = "/failed-command";
+    static final String SKIP = "/skip";
+
+    private static final Logger AUDIT = LoggerFactory.getLogger("io.paxos.audit");
+    private static final String GROUP = "(?:GROUP (?<group>[1-9][0-9]{0,6}) )?";
+    private static final Pattern SHOW_BODY = Pattern.compile(GROUP, Pattern.CASE_INSENSITIVE);
+    private static final Pattern SKIP_BODY =
+            Pattern.compile("([0-9]+:[0-9]+) ([0-9a-f]{8}) " + GROUP + "(?<force>FORCE )?", Pattern.CASE_INSENSITIVE);
+
+    private FailedCommandRoutes() {}
+
+    /** @throws IllegalArgumentException if the request is malformed */
+    static CompletableFuture<HttpReply> answer(AdminSubject subject, String path, String words, String client) {
+        Matcher body = (path.equals(SHOW) ? SHOW_BODY : SKIP_BODY).matcher(words.isEmpty() ? "" : words + " ");
+        if (!body.matches()) {
+            throw new IllegalArgumentException(
+                    path.equals(SHOW)
+                            ? "expected GROUP and its number, or nothing"
+                            : "expected a position and a checksum, such as 5:0 0ba972b8, then GROUP and its number"
+                                    + " on a host, and"
+                                    + " optionally FORCE");
+        }
+        int group = body.group("group") == null ? 0 : Integer.parseInt(body.group("group"));
+        if (group != 0 && subject instanceof AttachedNode) {
+            throw new IllegalArgumentException("this server has one log, so name no group");
+        }
+        return path.equals(SHOW) ? show(subject, group, client).now() : skip(subject, group, body, client);
+    }
+
+    private static Map<Integer, PaxosNode> waitingIn(AdminSubject subject) {
+        return subject instanceof AttachedHost host ? host.host().waitingGroups() : Map.of(0, subject.node());
+    }
+
+    private static HttpReply show(AdminSubject subject, int group, String client) {
+        StringJoiner text = new StringJoiner("\n\n");
+        waitingIn(subject).forEach((number, node) -> node.failedCommand()
+                .filter(failed -> group == 0 || group == number)
+                .ifPresent(failed -> text.add(FailedCommandText.of(number, failed, group == number))));
+        AUDIT.info("{}: {} requests the failed command", subject.node().node(), client);
+        return text.length() > 0
+                ? HttpReply.text("200 OK", text.toString())
+                : HttpReply.text(
+                        "409 Conflict",
+                        "ERR nothing waits at a failed command here. For a node that has stopped at one,"
+                                + " read its directory with --data");
+    }
+
+    private static CompletableFuture<HttpReply> skip(AdminSubject subject, int group, Matcher body, String client) {
+        Position position = Position.parse(body.group(1));
+        PaxosNode node = waitingIn(subject).get(group);
+        if (node == null && subject instanceof AttachedHost host) { // A repeated request finds the group running again.
+            node = host.host().group(group).map(replica -> replica.node()).orElse(null);
+        }
+        if (node == null) {
+            throw new IllegalArgumentException(
+                    (group == 0 ? "name the group with --group" : "no replica of group " + group + " runs here")
+                            + "; the waiting groups are " + waitingIn(subject).keySet());
+        }
+        String request = node.node() + ": " + client + " requests the skip of "
+                + body.group().strip();
+        AUDIT.info("{}", request);
+        var skipped = body.group("force") == null
+                ? node.skipCommand(position, body.group(2))
+                : node.forceSkipCommand(position, body.group(2));
+        return skipped.handle((none, failure) -> {
+            if (failure == null) {
+                return HttpReply.text("200 OK", "the cluster has skipped the command at position " + position);
+            }
+            AUDIT.info("{}, but {}", request, failure.getMessage());
+            return failure instanceof IllegalStateException
+                    ? HttpReply.text("409 Conflict", "ERR " + failure.getMessage())
+                    : HttpReply.text("504 Gateway Timeout", "UNKNOWN " + failure.getMessage());
+        });
+    }
+}
