@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Timing: {@link #heartbeat}, {@link #electionTimeout}, {@link #retransmit}, {@link #submitTimeout}
  *   <li>Clients and reads: {@link #clientAddress}, {@link #leasedReads}, {@link #localReaders}
  *   <li>Commit time: {@link #commitTime}, {@link #clockErrorMax}
- *   <li>Upgrades of the state machine: {@link #automaticReleaseMax}
+ *   <li>The state machine: {@link #automaticReleaseMax}, {@link #onFailedCommand}
  *   <li>Callbacks: {@link #listener}, {@link #completionExecutor}, {@link #completeInline}
  *   <li>The disk: {@link #directWrites}, {@link #diskResignAfter}, {@link #diskWellAfter}, {@link #diskStopAfter}
  *   <li>Snapshots: {@link #snapshotEveryBytes}, {@link #snapshotEverySlots}, {@link #snapshotRetainedBytesMax},

@@ -2,9 +2,9 @@
 package io.paxos;
 
 import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.backup.NodeBackup;
 import io.paxos.internal.facade.node.CommandSkips;
 import io.paxos.internal.facade.node.LocalNode;
-import io.paxos.internal.facade.node.NodeBackup;
 import io.paxos.internal.facade.node.NodeMBean;
 import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.facade.node.ReleaseConfirmation;

@@ -10,7 +10,6 @@ import io.paxos.GroupLayout;
 import io.paxos.PaxosHost;
 import io.paxos.internal.facade.host.HostRuntime;
 import io.paxos.internal.facade.host.RunningHost;
-import io.paxos.internal.facade.node.NodeBackup;
 import io.paxos.internal.host.backup.BackupCollection;
 import io.paxos.internal.host.backup.BackupCollection.GroupBackup;
 import io.paxos.internal.host.backup.BackupManifest;

@@ -39,6 +39,7 @@ final class FailureKeeper {
 
     private final LogApplier log;
     private final StateKeeper keeper;
+    private final boolean isOnDisk;
     private final ReportInbox inbox;
 
     /** A step of a save, and the attachments of connected clients. */
@@ -58,7 +59,8 @@ final class FailureKeeper {
     /** No earlier process has applied an entry from this position on. Null if that is unknown. */
     private @Nullable Position firstNew;
 
-    FailureKeeper(LogApplier log, StateKeeper keeper, ReportInbox inbox) {
+    FailureKeeper(LogApplier log, StateKeeper keeper, boolean isOnDisk, ReportInbox inbox) {
+        this.isOnDisk = isOnDisk;
         this.log = log;
         this.keeper = keeper;
         this.inbox = inbox;
@@ -142,7 +144,7 @@ final class FailureKeeper {
     private boolean mayBeTemporary(ApplyFailedException exception, Position position) {
         return policy == FailurePolicy.WAIT_UNLESS_TEMPORARY
                 && (exception.getCause() instanceof OutOfMemoryError
-                        || (keeper.diskState() != null && !position.equals(failedBeforeStart)));
+                        || (isOnDisk && !position.equals(failedBeforeStart)));
     }
 
     private String adviceAfterStop(ApplyFailure failure) {

@@ -103,7 +103,7 @@ public final class TaskApplier {
         this.logApplier = logApplier;
         this.snapshots = snapshots;
         this.keeper = snapshots.keeper();
-        this.failures = new FailureKeeper(logApplier, keeper, inbox);
+        this.failures = new FailureKeeper(logApplier, keeper, keeper.diskState() != null, inbox);
         this.inbox = inbox;
         this.clockMillis = clockMillis;
     }

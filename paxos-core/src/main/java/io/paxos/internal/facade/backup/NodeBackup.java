@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.internal.facade.node;
+package io.paxos.internal.facade.backup;
 
 import io.paxos.BackupInfo;
 import io.paxos.BackupListener;
 import io.paxos.BackupReport;
 import io.paxos.PaxosNode;
 import io.paxos.ReadResult;
-import io.paxos.internal.facade.backup.DirectoryBackups;
+import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.node.backup.BackupWriter;
 import io.paxos.storage.IoFailures;
 import io.paxos.storage.PathCheck;
