@@ -5,18 +5,13 @@ import io.paxos.internal.simulation.world.SimulatedCluster;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
-/** Drives a phase between a run's random faults and its check of progress. The ordinary clients pause meanwhile. */
-public final class ExtraPhase {
+/**
+ * Drives a phase between a run's random faults and its check of progress. The ordinary clients pause meanwhile.
+ *
+ * @param runUntil runs the simulation up to a time in microseconds, or up to its first violation
+ */
+public record ExtraPhase(SimulatedCluster cluster, LongConsumer runUntil) {
     private static final long STEP_MICROS = 5_000;
-
-    private final SimulatedCluster cluster;
-    private final LongConsumer runUntil;
-
-    /** @param runUntil runs the simulation up to a time in microseconds, or up to its first violation */
-    public ExtraPhase(SimulatedCluster cluster, LongConsumer runUntil) {
-        this.cluster = cluster;
-        this.runUntil = runUntil;
-    }
 
     public void run(long millis) {
         runUntil.accept(cluster.nowMicros() + 1_000 * millis);

@@ -14,14 +14,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the requests that need a single log on a host, which has many. {@link ClusterRequests} takes all keys. */
-final class HostKvLog implements KvLog {
-    private final Supplier<@Nullable RedisLayout> layout;
-
-    /** @param layout returns null until the host has started */
-    HostKvLog(Supplier<@Nullable RedisLayout> layout) {
-        this.layout = layout;
-    }
+/**
+ * Answers the requests that need a single log on a host, which has many. {@link ClusterRequests} takes all keys.
+ *
+ * @param layout returns null until the host has started
+ */
+record HostKvLog(Supplier<@Nullable RedisLayout> layout) implements KvLog {
 
     @Override
     public CompletableFuture<byte[]> submit(KvCommand command) {

@@ -11,25 +11,14 @@ import java.util.stream.IntStream;
 /**
  * Connects to the leader addresses that nodes report. Drops such a <em>discovered</em> address when it stops answering,
  * but never drops a configured one. Runs on the event loop.
+ *
+ * @param links the configured connections, followed by the discovered ones
+ * @param connector creates a connection at an index of the list, or at its end
  */
-final class LeaderDiscovery {
+record LeaderDiscovery(ClientSettings settings, List<NodeConnection> links, ObjIntConsumer<Address> connector) {
 
     /** Maximum number of addresses that the client learns from nodes. */
     static final int DISCOVERED_MAX = 16;
-
-    private final ClientSettings settings;
-    private final List<NodeConnection> links;
-    private final ObjIntConsumer<Address> connector;
-
-    /**
-     * @param links the configured connections, followed by the discovered ones
-     * @param connector creates a connection at an index of the list, or at its end
-     */
-    LeaderDiscovery(ClientSettings settings, List<NodeConnection> links, ObjIntConsumer<Address> connector) {
-        this.settings = settings;
-        this.links = links;
-        this.connector = connector;
-    }
 
     void tick(long nowMillis) {
         boolean anyConnected = false;

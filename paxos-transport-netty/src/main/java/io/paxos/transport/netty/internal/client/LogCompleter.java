@@ -18,18 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Completes the futures of {@link LogCall}s, and converts the answers of nodes into exceptions. */
-final class LogCompleter {
-    private final InFlightLimiter limiter;
-    private final FutureCompleter completer;
-    private final Supplier<String> addresses;
-
-    /** @param addresses describes the state of each connection */
-    LogCompleter(InFlightLimiter limiter, FutureCompleter completer, Supplier<String> addresses) {
-        this.limiter = limiter;
-        this.completer = completer;
-        this.addresses = addresses;
-    }
+/**
+ * Completes the futures of {@link LogCall}s, and converts the answers of nodes into exceptions.
+ *
+ * @param addresses describes the state of each connection
+ */
+record LogCompleter(InFlightLimiter limiter, FutureCompleter completer, Supplier<String> addresses) {
 
     <T> void complete(CompletableFuture<T> future, @Nullable T value) {
         limiter.releaseRead();
