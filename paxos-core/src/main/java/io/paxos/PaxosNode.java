@@ -2,12 +2,12 @@
 package io.paxos;
 
 import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.ReleaseConfirmation;
 import io.paxos.internal.facade.backup.NodeBackup;
 import io.paxos.internal.facade.node.CommandSkips;
 import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.facade.node.NodeMBean;
 import io.paxos.internal.facade.node.NodeStarter;
-import io.paxos.internal.facade.node.ReleaseConfirmation;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;

@@ -78,7 +78,7 @@ public interface ReplicatedGroups {
 
     /** Reads the lowest {@linkplain ReplicatedLog#agreedRelease agreed release} of all groups, or 1 without groups. */
     default CompletableFuture<Integer> agreedRelease() {
-        return ReleaseQuery.lowestOf(this);
+        return groupNumbers().thenCompose(numbers -> ReleaseQuery.lowestOf(this, numbers));
     }
 
     /** Like {@link ReplicatedLog#awaitRelease}, for all groups. */

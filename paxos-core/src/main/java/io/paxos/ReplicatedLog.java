@@ -102,8 +102,8 @@ public interface ReplicatedLog {
 
     /**
      * Reads the {@linkplain io.paxos.model.Entry#agreedRelease agreed release} of the state machine, linearizably. The
-     * future fails like that of a query. A node of version 0.4.0 passes this read to its state machine as a query of 16
-     * bytes. The result is then 1, or that query's failure.
+     * future fails with the cause of a failed query. A node of version 0.4.0 passes this read to its state machine as
+     * a query of 16 bytes. The result is then 1, or that query's failure.
      */
     default CompletableFuture<Integer> agreedRelease() {
         return ReleaseQuery.ofLog(this);
@@ -115,7 +115,7 @@ public interface ReplicatedLog {
      * tell that the command is new. Another member may still refuse the command for a moment, until it has caught up.
      *
      * @return false if the timeout has passed first. Failed reads are repeated until then
-     * @throws PaxosException if the node or host has stopped
+     * @throws PaxosException if the node or host has stopped, or if the last read has failed for a lasting reason
      */
     default boolean awaitRelease(int release, Duration timeout) throws InterruptedException {
         return ReleaseQuery.await(this::agreedRelease, release, timeout);

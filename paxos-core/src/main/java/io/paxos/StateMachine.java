@@ -114,13 +114,15 @@ public interface StateMachine {
     }
 
     /**
-     * Returns the lowest {@link #release} that can apply a valid command. The node refuses the command unless all
-     * members have that release, because the others would stop or diverge at it. That includes the parts of a
-     * transaction. A message waits instead.
+     * Returns the lowest {@link #release} that can apply a valid command. The node refuses the command until the
+     * {@linkplain Entry#agreedRelease agreed release} has reached that number, because an older member would stop or
+     * diverge at it. That includes the parts of a transaction. A message waits instead. The refusal is transient, and
+     * has a {@link InvalidCommandException#missingRelease}.
      *
-     * <p>After its start, a node asks all members for their releases, and the command waits for their answers. A member
-     * that does not answer counts as too old, until it is started or removed. It counts as release 1 if this node has a
-     * later one, and otherwise as release 0.
+     * <p>A cluster that {@linkplain NodeBuilder#automaticReleaseMax does not use the agreed release} relies on reports,
+     * and so does release 1. After its start, a node asks all members for their releases, and the command waits for
+     * their answers. A member that does not answer counts as too old, until it is started or removed. It counts as
+     * release 1 if this node has a later one, and otherwise as release 0.
      *
      * <p>The rules of {@link #validate} hold for this method too. The node calls it only until it knows that no member
      * is older. A host also calls it for the commands that it passes to other hosts.

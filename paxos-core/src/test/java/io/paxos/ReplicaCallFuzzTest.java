@@ -33,6 +33,7 @@ final class ReplicaCallFuzzTest {
             ReplicaCall.read(Position.FIRST, 0),
             ReplicaCall.keepForBackup(1, Duration.ofSeconds(1)),
             ReplicaCall.backupChunk(1, 1, 0),
+            ReplicaCall.confirmRelease(2, true),
             ReplicaCall.first(),
             ReplicaCall.end(),
             ReplicaCall.hold(new HoldName("a"), Position.FIRST),

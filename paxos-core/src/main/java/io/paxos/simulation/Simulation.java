@@ -7,6 +7,8 @@ import io.paxos.internal.simulation.host.HostRun;
 import io.paxos.internal.simulation.node.LogRun;
 import io.paxos.internal.simulation.world.RunOverrides;
 import io.paxos.internal.simulation.world.SearchBudget;
+import io.paxos.internal.simulation.world.SimulatedCluster;
+import io.paxos.internal.simulation.world.Upgrades;
 import io.paxos.model.QuorumSystem;
 import io.paxos.simulation.property.ClientsSeeOneOrder;
 import io.paxos.simulation.property.Properties;
@@ -14,6 +16,7 @@ import io.paxos.simulation.property.Property;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -176,6 +179,11 @@ public final class Simulation<S, I, O> {
      */
     public Simulation<S, I, O> withCommitTime() {
         return new Simulation<>(workload, options, properties, overrides.withCommitTime(), budget);
+    }
+
+    /** Call this last, because the other methods drop the upgrades. */
+    Simulation<S, I, O> withUpgrades(Function<SimulatedCluster, Upgrades> ofLog) {
+        return new Simulation<>(workload, options, properties, overrides.with(ofLog), budget);
     }
 
     HostRun<S, I, O> newHostRun(long seed, Workload<S, I, O> adapted) {

@@ -31,7 +31,7 @@ final class StateViews {
         }
         Snapshot snapshot;
         try {
-            snapshot = machine.snapshot();
+            snapshot = machine.snapshot(Math.max(1, machine.release()));
         } catch (UnsupportedOperationException unsupported) {
             throw new IllegalStateException(
                     "the state machine has neither a digest nor snapshots; pass a function to awaitEqualState",

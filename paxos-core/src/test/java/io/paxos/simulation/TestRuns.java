@@ -79,7 +79,7 @@ public final class TestRuns {
     private TestRuns() {}
 
     /** Returns the simulation of a kind, such as {@code plain} or {@code hosts}. */
-    static Simulation<?, ?, ?> ofKind(String kind, SimulationOptions options) {
+    public static Simulation<?, ?, ?> ofKind(String kind, SimulationOptions options) {
         Simulation<?, ?, ?> plain = Simulation.of(new KeyValueWorkload(4)).with(options);
         return switch (kind) {
             case "plain" -> plain;
@@ -88,9 +88,13 @@ public final class TestRuns {
             case "time" -> plain.withCommitTime();
             case "splits" -> plain.withSplittingHosts();
             case "transactions" -> plain.withTransactions();
+            case "upgrades" -> RollingUpgrades.ofOneLog(plain);
+            case "host-upgrades" -> RollingUpgrades.ofGroups(plain.withSplittingHosts());
+            case "transaction-upgrades" -> RollingUpgrades.ofGroups(plain.withTransactions());
             default ->
                 throw new IllegalArgumentException(
-                        kind + " is none of plain, stores, time, hosts, splits and transactions");
+                        kind
+                                + " is none of plain, stores, time, hosts, splits, transactions, upgrades, host-upgrades and transaction-upgrades");
         };
     }
 

@@ -52,11 +52,7 @@ public final class ReleaseQuery {
         return isOfLibrary ? ByteBuffer.wrap(answer).getInt(QUERY.length) : 1;
     }
 
-    public static CompletableFuture<Integer> lowestOf(ReplicatedGroups groups) {
-        return groups.groupNumbers().thenCompose(numbers -> lowestOf(groups, numbers));
-    }
-
-    private static CompletableFuture<Integer> lowestOf(ReplicatedGroups groups, List<Integer> numbers) {
+    public static CompletableFuture<Integer> lowestOf(ReplicatedGroups groups, List<Integer> numbers) {
         CompletableFuture<Integer> lowest =
                 CompletableFuture.completedFuture(numbers.isEmpty() ? 1 : Integer.MAX_VALUE);
         for (int from = 0; from < numbers.size(); from += GROUPS_AT_ONCE) {
@@ -75,19 +71,24 @@ public final class ReleaseQuery {
             throws InterruptedException {
         long deadlineMillis = RelayThread.nowMillis() + Timeouts.millisOf(timeout);
         CallbackDispatcher.beforeBlocking();
+        PaxosException lasting = null;
         for (long pauseMillis = 10; ; pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX)) {
             try {
                 if (reader.get().get(deadlineMillis - RelayThread.nowMillis(), TimeUnit.MILLISECONDS) >= release) {
                     return true;
                 }
+                lasting = null;
             } catch (ExecutionException | TimeoutException failed) {
                 if (failed.getCause() instanceof NodeClosedException
                         || failed.getCause() instanceof NodeFailedException) {
                     throw (PaxosException) failed.getCause();
                 }
+                lasting = failed.getCause() instanceof PaxosException cause && !cause.isTransient() ? cause : lasting;
             }
             long leftMillis = deadlineMillis - RelayThread.nowMillis();
-            if (leftMillis <= 0) {
+            if (leftMillis <= 0 && lasting != null) {
+                throw lasting;
+            } else if (leftMillis <= 0) {
                 return false;
             }
             Thread.sleep(Math.min(pauseMillis, leftMillis));

@@ -47,6 +47,7 @@ final class Ledger {
         all.addAll(SplitMutants.all());
         all.addAll(ExchangeMutants.all());
         all.addAll(CommitTimeMutants.all());
+        all.addAll(ReleaseMutants.all());
         all.addAll(EPaxosMutants.all());
         all.addAll(LearnerMutants.all());
         all.addAll(AddressMutants.all());

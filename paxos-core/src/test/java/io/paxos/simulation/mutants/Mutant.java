@@ -83,6 +83,10 @@ record Mutant(
         return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.COMMIT_TIME);
     }
 
+    Mutant inRunsWithUpgrades() {
+        return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.UPGRADES);
+    }
+
     /** Returns a copy for a bug that needs local readers. */
     Mutant inRunsWithLocalReaders() {
         return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.LOCAL_READERS);

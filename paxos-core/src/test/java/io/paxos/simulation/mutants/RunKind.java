@@ -20,7 +20,8 @@ enum RunKind {
     WITNESS_HOSTS,
     HOSTS,
     SPLITS,
-    TRANSACTIONS;
+    TRANSACTIONS,
+    UPGRADES;
 
     SimulationOptions options() {
         return switch (this) {
@@ -34,7 +35,7 @@ enum RunKind {
                 TestRuns.TRANSACTIONS.withFaults(TestRuns.TRANSACTIONS.faults().with(FaultClass.WITNESS));
             case LOCAL_READERS -> TestRuns.LOCAL_READERS;
             case KEYED_READERS -> TestRuns.HOSTS.withFaults(FaultPlan.only(FaultClass.LOCAL_READERS, FaultClass.DELAY));
-            case COMMIT_TIME -> TestRuns.FIXED_MEMBERS;
+            case COMMIT_TIME, UPGRADES -> TestRuns.FIXED_MEMBERS;
             case HOSTS -> TestRuns.HOSTS;
             case SPLITS -> TestRuns.HOSTS.withFaults(TestRuns.HOSTS.faults().without(FaultClass.RESTORES));
             case TRANSACTIONS -> TestRuns.TRANSACTIONS;

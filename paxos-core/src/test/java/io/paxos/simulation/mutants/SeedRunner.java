@@ -4,6 +4,7 @@ package io.paxos.simulation.mutants;
 import io.paxos.simulation.KeyValueWorkload;
 import io.paxos.simulation.Simulation;
 import io.paxos.simulation.SimulationResult;
+import io.paxos.simulation.TestRuns;
 import io.paxos.simulation.property.Judges;
 import java.util.function.BiFunction;
 
@@ -24,6 +25,7 @@ public final class SeedRunner implements BiFunction<Long, String, String[]> {
         var ofKind =
                 switch (kind) {
                     case COMMIT_TIME -> simulation.withCommitTime();
+                    case UPGRADES -> TestRuns.ofKind("upgrades", kind.options());
                     case HOSTS -> simulation.withHosts();
                     case SPLITS, KEYED_READERS -> simulation.withSplittingHosts();
                     case TRANSACTIONS, WITNESS_HOSTS -> simulation.withTransactions();

@@ -37,7 +37,7 @@ public interface InitialState {
     private static byte @Nullable [] snapshotOf(StateMachine machine) {
         try {
             var bytes = new ByteArrayOutputStream();
-            Snapshot snapshot = machine.snapshot();
+            Snapshot snapshot = machine.snapshot(1);
             try {
                 snapshot.writeTo(new DataOutputStream(bytes));
             } finally {

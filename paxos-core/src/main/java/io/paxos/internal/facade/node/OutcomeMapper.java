@@ -127,7 +127,7 @@ public final class OutcomeMapper {
     }
 
     /** Returns the exception that describes a stopped node without reference to a command. */
-    static PaxosException stopExceptionOf(CommandOutcome stopOutcome) {
+    public static PaxosException stopExceptionOf(CommandOutcome stopOutcome) {
         return stopOutcome instanceof CommandOutcome.Failed failed
                 ? failureOf(failed, false)
                 : api().closed("the node was closed");

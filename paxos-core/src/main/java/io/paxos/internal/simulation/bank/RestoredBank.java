@@ -253,6 +253,11 @@ final class RestoredBank implements CourierPorts {
         }
 
         @Override
+        public int release() {
+            return Integer.MAX_VALUE;
+        }
+
+        @Override
         public Optional<String> check(List<byte[]> commands) {
             return counts.check(commands);
         }

@@ -141,6 +141,9 @@ final class SimulatedConnection {
         private final SessionId id;
         private final SessionAdmission admission = new SessionAdmission(this::sendRejection);
 
+        /** Later commands wait until the client has repeated this one, because the trace needs them in order. */
+        private long deferred = Long.MAX_VALUE;
+
         Attachment(SessionId id) {
             this.id = id;
         }
@@ -148,7 +151,12 @@ final class SimulatedConnection {
         void submit(List<Command> commands) {
             List<Command> accepted = new ArrayList<>();
             for (Command command : commands) {
-                if (admission.decide(command, this::objectionTo) == SessionAdmission.Decision.FORWARD) {
+                if (command.sequence() > deferred) {
+                    break;
+                }
+                SessionAdmission.Decision decision = admission.decide(command, this::objectionTo);
+                deferred = decision == SessionAdmission.Decision.DEFER ? command.sequence() : Long.MAX_VALUE;
+                if (decision == SessionAdmission.Decision.FORWARD) {
                     client.onForwarded(command);
                     accepted.add(command);
                 }
@@ -159,7 +167,9 @@ final class SimulatedConnection {
         }
 
         private @Nullable Objection objectionTo(Command command) {
-            return client.isRejectedBy(node, command) ? Objection.invalid("a simulated rejection") : null;
+            return client.isRejectedBy(node, command)
+                    ? Objection.invalid("a simulated rejection")
+                    : command.kind() == Command.Kind.COMMAND ? process.objectionToRelease(command.payload()) : null;
         }
 
         private void sendRejection(long sequence, boolean neverForwarded, String reason) {

@@ -59,7 +59,17 @@ public final class RestoreOracle {
 
     /** Applies the slots that the restored cluster must have exactly as the old one chose them. */
     public void applyOldLog(Membership founding, List<Proposal> log) {
-        Application machine = this::applyOldCommand;
+        Application machine = new Application() {
+            @Override
+            public byte[] apply(Entry entry) {
+                return applyOldCommand(entry);
+            }
+
+            @Override
+            public int release() {
+                return Integer.MAX_VALUE;
+            }
+        };
         LogApplier applier = new LogApplier(machine, new GroupRules(machine), SessionId.NONE, 1, Long.MAX_VALUE);
         applier.setFoundingMembership(founding);
         applier.apply(log);

@@ -106,7 +106,9 @@ final class SimulatedRelayTarget implements RelayTarget {
 
     @Override
     public @Nullable Objection validate(byte[] command) {
-        return clients.rejects(replica.node().id(), command) ? Objection.invalid("a simulated rejection") : null;
+        return clients.rejects(replica.node().id(), command)
+                ? Objection.invalid("a simulated rejection")
+                : process.objectionToRelease(command);
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
+import io.paxos.internal.base.admission.OldReleaseException;
 import io.paxos.internal.node.apply.AppliedReport;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.ApplyTask;
@@ -100,6 +101,10 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
         } catch (StoreFailedException failed) {
             process.fail(failed.toString(), node.disk().hasFailed());
             return;
+        } catch (OldReleaseException old) {
+            process.fail(old.toString(), true);
+            cluster.upgrades().onTooOld(node);
+            return;
         } catch (ApplyFailedException failed) {
             process.fail(String.valueOf(failed.getMessage()), false);
             return;
@@ -161,7 +166,7 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
             node.disk().losePowerAtCall(1 + node.crashRandom().nextInt(INSTALL_DISK_CALLS_MAX));
             try {
                 applier.run(List.of(install), () -> false);
-            } catch (IOException | StoreFailedException interrupted) {
+            } catch (IOException | StoreFailedException | OldReleaseException interrupted) {
                 return; // the next start finds what the installation has left
             }
         }
@@ -180,6 +185,7 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
     @Override
     public void afterSlots(AppliedReport report) {
         application.checkMembers(report.slot(), report.members());
+        cluster.upgrades().onApplied(applier.state().agreedRelease());
     }
 
     @Override

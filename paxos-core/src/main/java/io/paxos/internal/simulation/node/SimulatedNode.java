@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
+import io.paxos.internal.base.admission.OldReleaseException;
 import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
@@ -173,7 +174,10 @@ public final class SimulatedNode {
 
     /** Selects the release of the next start. The node must be down. */
     public void installRelease(boolean old) {
-        oldRelease = old && !hasStore && !cluster.config().has(FaultClass.WITNESS);
+        oldRelease = old
+                && cluster.upgrades().automaticReleaseMax() == 0
+                && !hasStore
+                && !cluster.config().has(FaultClass.WITNESS);
     }
 
     /** Returns whether the node's current or last process keeps its state in a store. */
@@ -489,6 +493,10 @@ public final class SimulatedNode {
             SimulatedProcess started = new SimulatedProcess(this, cluster, journal, parts);
             process = started;
             started.begin();
+        } catch (OldReleaseException old) {
+            disk.kill();
+            cluster.recorder().record(new TraceEvent.Stopped(cluster.nowMicros(), id, old.toString(), true));
+            cluster.upgrades().onTooOld(this);
         } catch (IOException refused) {
             refusal = refused;
             disk.kill();
@@ -524,8 +532,8 @@ public final class SimulatedNode {
                 disk.losePowerAtCall(1 + crashRandom.nextInt(STORE_START_CALLS_MAX));
                 SimulatedProcess.openStoreOnly(this, cluster, journal);
             }
-        } catch (IOException powerCut) {
-            // The power cut scheduled above interrupted the recovery, as intended.
+        } catch (IOException | OldReleaseException interrupted) {
+            // The power cut scheduled above interrupted the recovery, as intended, or a rollback did.
         }
         disk.powerLoss();
         cluster.recorder().record(new TraceEvent.Crashed(cluster.nowMicros(), id, true));

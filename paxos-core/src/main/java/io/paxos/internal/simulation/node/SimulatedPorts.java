@@ -46,6 +46,7 @@ final class SimulatedPorts implements DriverPorts {
     @Override
     public void send(NodeId to, Frame frame) {
         boolean isLost = frame.message() instanceof Message.MemberState
+                && cluster.upgrades().automaticReleaseMax() == 0
                 && !cluster.config().has(FaultClass.PREFERRED_LEADERS)
                 && !cluster.config().has(FaultClass.MEMBERSHIP);
         if (!process.isDead() && !isLost) {

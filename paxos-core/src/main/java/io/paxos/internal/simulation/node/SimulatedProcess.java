@@ -3,6 +3,7 @@ package io.paxos.internal.simulation.node;
 
 import io.paxos.StateMachine;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.group.GroupRules;
 import io.paxos.internal.group.RangeKeeper;
 import io.paxos.internal.group.exchange.Exchange;
@@ -24,6 +25,7 @@ import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
 import io.paxos.internal.node.driver.member.ChangeOutcome;
+import io.paxos.internal.node.driver.member.MemberReleases;
 import io.paxos.internal.node.driver.member.MembersView;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.node.event.EventLog;
@@ -139,7 +141,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         RunConfig config = cluster.config();
         DurableState recovered = journal.recovered();
         this.limiter = new SubmissionLimiter(config.submittedCommandsMax(), config.submittedBytesMax());
-        this.release = cluster.hasExchange()
+        this.release = cluster.hasExchange() || cluster.upgrades().automaticReleaseMax() > 0
                 ? new SimulatedRelease(0) // It would take the replies of the exchange for marked results.
                 : SimulatedRelease.draw(scheduler, node.id(), recovered.boot());
         this.application = new TracedApplication(node, cluster, release, recovered.boot());
@@ -428,7 +430,8 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         }
         OnceCompletion pending = new OnceCompletion(this, completion);
         pendingCommands.add(pending);
-        enqueue(target -> target.submit(new SubmittedCommand(payload, timeoutMillis, pending)));
+        int required = cluster.upgrades().requiredRelease(payload);
+        enqueue(target -> target.submit(new SubmittedCommand(payload, timeoutMillis, required, pending)));
         return true;
     }
 
@@ -530,6 +533,13 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
 
     public KeyCounts keyCounts() {
         return application.counts();
+    }
+
+    /** Returns why the command's release keeps it out of the log, or null. */
+    public @Nullable Objection objectionToRelease(byte[] command) {
+        int required = cluster.upgrades().requiredRelease(command);
+        MembersView members = required == 0 ? null : status().cluster().members();
+        return (members == null ? MemberReleases.NONE : members.releases()).objectionTo(required);
     }
 
     public boolean isWitnessFull() {

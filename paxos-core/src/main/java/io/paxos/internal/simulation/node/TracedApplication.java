@@ -46,6 +46,10 @@ final class TracedApplication implements Application {
     private final SimulatedCluster cluster;
     private final SimulatedRelease release;
     private final long boot;
+
+    /** The release in a run with upgrades, otherwise 0. */
+    private final int installed;
+
     private StateMachine machine;
 
     /** Null unless the run has splits. */
@@ -62,6 +66,7 @@ final class TracedApplication implements Application {
         this.cluster = cluster;
         this.release = release;
         this.boot = boot;
+        this.installed = cluster.upgrades().install(node);
         this.machine = cluster.newStateMachine();
         KeyHistories histories = cluster.keyHistories();
         this.counts = histories == null ? null : new KeyCounts(histories, cluster.name());
@@ -135,6 +140,7 @@ final class TracedApplication implements Application {
 
     @Override
     public byte[] apply(Entry entry) {
+        cluster.upgrades().onEntry(node, installed, entry);
         WallClocks clocks = cluster.wallClocks();
         if (clocks != null && entry.position().slot() >= cluster.firstSlot()) {
             clocks.check(cluster, entry);
@@ -253,7 +259,7 @@ final class TracedApplication implements Application {
 
     @Override
     public int release() {
-        return release.releaseOf(machine);
+        return installed > 0 ? installed : release.releaseOf(machine);
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -76,6 +77,7 @@ public final class RunConfig {
     private final long tinyWitnessBytes;
 
     private final PreferredLeaders preferredLeaders;
+    final Function<SimulatedCluster, Upgrades> upgrades;
     private final LogRetention retention;
     private final ExchangeLimits exchangeLimits;
 
@@ -85,6 +87,7 @@ public final class RunConfig {
             SplittableRandom random,
             SplittableRandom separateRandom,
             RunOverrides overrides) {
+        this.upgrades = overrides.upgrades();
         boolean defaults = overrides.nodeDefaults();
         this.options = options;
         FaultDraws draws = new FaultDraws(options.faults());

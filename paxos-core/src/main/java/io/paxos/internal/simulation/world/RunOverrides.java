@@ -3,6 +3,7 @@ package io.paxos.internal.simulation.world;
 
 import io.paxos.model.QuorumSystem;
 import io.paxos.simulation.SimulationOptions;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param splits whether those groups split
  * @param exchange whether they also exchange messages and transactions
  * @param commitTime whether the nodes have a time of day, and give it to their entries
+ * @param upgrades creates the upgrades of each log
  */
 public record RunOverrides(
         @Nullable QuorumSystem quorums,
@@ -23,12 +25,28 @@ public record RunOverrides(
         boolean hosts,
         boolean splits,
         boolean exchange,
-        boolean commitTime) {
+        boolean commitTime,
+        Function<SimulatedCluster, Upgrades> upgrades) {
 
     public static final RunOverrides NONE = new RunOverrides(null, false, false, false);
 
     public RunOverrides(@Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults, boolean hosts) {
         this(quorums, exactTiming, nodeDefaults, hosts, false, false, false);
+    }
+
+    public RunOverrides(
+            @Nullable QuorumSystem quorums,
+            boolean exactTiming,
+            boolean nodeDefaults,
+            boolean hosts,
+            boolean splits,
+            boolean exchange,
+            boolean commitTime) {
+        this(quorums, exactTiming, nodeDefaults, hosts, splits, exchange, commitTime, log -> Upgrades.NONE);
+    }
+
+    public RunOverrides with(Function<SimulatedCluster, Upgrades> ofLog) {
+        return new RunOverrides(quorums, exactTiming, nodeDefaults, hosts, splits, exchange, commitTime, ofLog);
     }
 
     public RunOverrides with(@Nullable QuorumSystem otherQuorums, boolean isExact) {

@@ -47,6 +47,7 @@ public final class SimulatedCluster {
     private final SnapshotCounters snapshotCounters = new SnapshotCounters();
     private final LossBudget lossBudget = new LossBudget(this);
     private final StoreChecks storeChecks;
+    private final Upgrades upgrades;
     private LogObserver logObserver = LogObserver.NONE;
     private boolean mayHaveStores = true;
     private long firstSlot = 1;
@@ -79,7 +80,8 @@ public final class SimulatedCluster {
         this.config = config;
         this.storeChecks = new StoreChecks(recorder);
         this.stateMachines = stateMachines;
-        this.driverOptions = config.driverOptions();
+        this.upgrades = config.upgrades.apply(this);
+        this.driverOptions = config.driverOptions().withAutomaticReleaseMax(upgrades.automaticReleaseMax());
         this.journalOptions = new JournalOptions(config.segmentBytesMax(), config.segmentBytesMax() <= 64 << 10);
         for (NodeId id : firstIds(plan.voters().size() + plan.learners().size() + spareNodes)) {
             long drift = config.driftPartsPerMillion(id.number());
@@ -150,6 +152,10 @@ public final class SimulatedCluster {
 
     public void setLogObserver(LogObserver observer) {
         logObserver = observer;
+    }
+
+    public Upgrades upgrades() {
+        return upgrades;
     }
 
     public StoreChecks storeChecks() {

@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -534,7 +535,20 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     /** Reads the lowest agreed release of all groups. The view of a group or a key reads that of its own group. */
     @Override
     public CompletableFuture<Integer> agreedRelease() {
-        return target instanceof CallTarget.OnlyLog ? ReleaseQuery.lowestOf(this) : ReleaseQuery.ofLog(this);
+        if (!(target instanceof CallTarget.OnlyLog)) {
+            return ReleaseQuery.ofLog(this);
+        }
+        // A cluster with one log refuses to list groups. The view of a hash slot reaches that log.
+        return groupNumbers()
+                .handle((numbers, failure) -> {
+                    if (failure == null || (failure instanceof RemoteReadException refused && !refused.isTransient())) {
+                        return Optional.ofNullable(numbers);
+                    }
+                    throw new CompletionException(failure);
+                })
+                .thenCompose(numbers -> numbers.isPresent()
+                        ? ReleaseQuery.lowestOf(this, numbers.get())
+                        : ReleaseQuery.ofLog(views.ofHashSlot(0)));
     }
 
     @Override

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *      └── deadline ──▶ NoLeader or Overloaded           because later commands cannot be applied before it
  * </pre>
  *
- * <p>A caller's command also waits while a witness is full, and until the members have reported the release that it
+ * <p>A caller's command also waits while a witness is full, and until the node can decide on the release that it
  * needs. The node's own commands overtake it, because they can be needed to end such a wait.
  */
 final class OwnCommands {

@@ -66,7 +66,8 @@ public final class ReleaseAgreement {
         if (own <= 1) {
             return;
         }
-        int agreed = applied.getAsInt();
+        // A replica that rebuilds its state passes through its earlier releases.
+        int agreed = Math.max(applied.getAsInt(), states.releases().agreed().number());
         // Once one group has risen, this host cannot be rolled back. So the others follow, and so does a new group.
         int highest = ofHost.applyAsInt(agreed);
         int limit = highest > 1 ? Math.max(automaticMax, highest) : automaticMax;

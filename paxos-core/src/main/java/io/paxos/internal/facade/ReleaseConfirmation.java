@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.internal.facade.node;
+package io.paxos.internal.facade;
 
 import static io.paxos.internal.facade.ApiAccess.api;
 
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.admission.Objection;
-import io.paxos.internal.facade.Timeouts;
+import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.OutcomeMapper;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.runtime.NodeRuntime;

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.paxos.internal.base.admission.Objection;
+import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.protocol.ProtocolLimits;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** When the agreed release rises, and which commands a node admits meanwhile. */
+class ReleaseAgreementTest {
+    private static final String NEEDS = "the command needs release 3 of the state machine; ";
+
+    private TurnedCluster cluster;
+
+    /** Upgrades three nodes to release 3. They cannot exchange messages until the cluster runs. */
+    private void upgrade(int automaticMax) {
+        cluster = new TurnedCluster(
+                3,
+                DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000)
+                        .withAutomaticReleaseMax(automaticMax));
+        cluster.settle();
+        cluster.release = 3;
+        for (int number = 1; number <= 3; number++) {
+            restart(number, 2);
+        }
+    }
+
+    private void restart(int number, long boot) {
+        TurnedNode node = cluster.restart(number, boot);
+        node.driver.agreement().connect(node.apply::agreedRelease, release -> release);
+    }
+
+    private List<Integer> agreedAfterAWhile() {
+        cluster.run(5_000);
+        return cluster.nodes.stream().map(node -> node.apply.agreedRelease()).toList();
+    }
+
+    private CommandOutcome outcomeOfCommandOf(int release) {
+        cluster.tick();
+        List<CommandOutcome> outcomes = cluster.node(1).submit("new", 20_000, release);
+        cluster.runUntil("the command has an outcome", () -> !outcomes.isEmpty());
+        return outcomes.get(0);
+    }
+
+    private Objection confirm(int release) {
+        return cluster.node(1).driver.agreement().confirm(release, false);
+    }
+
+    @Test
+    void theReleaseRisesUpToItsLimitAndFurtherAfterAConfirmation() {
+        upgrade(2);
+
+        assertInstanceOf(CommandOutcome.Applied.class, outcomeOfCommandOf(2));
+        assertEquals(2, cluster.node(1).entries.get(0).agreedRelease());
+        assertEquals(
+                NEEDS + "the agreed release is 2, so first confirm the new one",
+                assertInstanceOf(CommandOutcome.Refused.class, outcomeOfCommandOf(3))
+                        .detail());
+        assertEquals(List.of(2, 2, 2), agreedAfterAWhile());
+
+        assertNull(confirm(3));
+        assertEquals(List.of(3, 3, 3), agreedAfterAWhile());
+    }
+
+    @Test
+    void aMemberWithAnOlderLibraryPreventsTheRiseAndTheReportsDecide() {
+        upgrade(3);
+        cluster.nodes.forEach(node -> node.frameVersions =
+                peer -> peer.number() == 3 || node.self.node().number() == 3 ? 5 : 6);
+
+        assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
+        assertEquals(NEEDS + "first upgrade the library on [n3]", confirm(3).reason());
+        assertInstanceOf(CommandOutcome.Applied.class, outcomeOfCommandOf(3));
+    }
+
+    @Test
+    void aMemberThatHasStoppedSinceItsReportPreventsTheRise() {
+        upgrade(1);
+        assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
+
+        cluster.node(1).reachable = peer -> peer.number() != 3;
+
+        assertEquals(NEEDS + "first start or remove [n3]", confirm(3).reason());
+    }
+
+    @Test
+    void aRestartedNodeDecidesOnlyAfterItHasAppliedItsLog() {
+        upgrade(0);
+        assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
+        assertNull(confirm(2));
+        assertEquals(List.of(2, 2, 2), agreedAfterAWhile());
+
+        restart(1, 3);
+        cluster.node(1).applyStuck = true;
+        cluster.tick();
+        List<CommandOutcome> outcomes = cluster.node(1).submit("held", 20_000, 3);
+        cluster.run(3_000);
+        cluster.node(1).applyStuck = false;
+        cluster.runUntil("the command has an outcome", () -> !outcomes.isEmpty());
+
+        assertEquals(
+                3,
+                Objection.releaseIn(assertInstanceOf(CommandOutcome.Refused.class, outcomes.get(0))
+                        .detail()));
+    }
+
+    @Test
+    void aRestartedNodeAcceptsTheAgreedReleaseWhileAMemberIsDown() {
+        upgrade(3);
+        assertEquals(List.of(3, 3, 3), agreedAfterAWhile());
+
+        cluster.down.add(3);
+        restart(1, 3);
+
+        assertInstanceOf(CommandOutcome.Applied.class, outcomeOfCommandOf(3));
+    }
+}

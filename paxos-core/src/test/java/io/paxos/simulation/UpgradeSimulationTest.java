@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs {@link RollingUpgrades} under all faults. The planted bugs run further seeds with one log. */
+@Tag("thorough")
+class UpgradeSimulationTest {
+    @ParameterizedTest
+    @CsvSource({"upgrades, 40", "host-upgrades, 4", "transaction-upgrades, 4"})
+    void noReplicaAppliesACommandOfALaterRelease(String kind, int seeds) {
+        for (long seed = 1; seed <= seeds; seed++) {
+            SimulationResult result =
+                    TestRuns.ofKind(kind, SimulationOptions.DEFAULT).run(seed);
+            assertTrue(result.isGood(), result::summary);
+        }
+    }
+}
