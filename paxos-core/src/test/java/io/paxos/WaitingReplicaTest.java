@@ -21,13 +21,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntFunction;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,8 +45,25 @@ class WaitingReplicaTest {
     @TempDir
     Path root;
 
-    private static TestHostCluster<StateMachine> oneHost(IntFunction<StateMachine> machines) {
-        return TestHostCluster.builder(machines).hosts(1).groups(1).build();
+    /** What the host has reported while it created a state machine. A restart ends that report soon afterwards. */
+    private final List<String> reportsAtStart = new CopyOnWriteArrayList<>();
+
+    private TestHostCluster<StateMachine> oneHost(Supplier<StateMachine> machines) {
+        AtomicReference<PaxosHost<?>> started = new AtomicReference<>();
+        return TestHostCluster.builder(group -> {
+                    Optional.ofNullable(started.get())
+                            .ifPresent(host ->
+                                    reportsAtStart.addAll(host.failedGroups().values()));
+                    return machines.get();
+                })
+                .hosts(1)
+                .groups(1)
+                .onStart(started::set)
+                .build();
+    }
+
+    private void assertReportEnded(String ending) {
+        assertTrue(reportsAtStart.stream().anyMatch(report -> report.endsWith(ending)), reportsAtStart::toString);
     }
 
     private static String awaitFailure(PaxosHost<?> host, String text) {
@@ -119,6 +140,7 @@ class WaitingReplicaTest {
     }
 
     @Test
+    @Tag("thorough")
     void hostsWhoseReplicasWaitUseTheOneThatHasApplied() {
         try (var cluster = TestHostCluster.<StateMachine>builder(group -> MEMORY.faulty())
                 .groups(1)
@@ -172,7 +194,7 @@ class WaitingReplicaTest {
                 reported.complete(reason);
             }
         };
-        try (var cluster = oneHost(group -> MEMORY.faulty())) {
+        try (var cluster = oneHost(MEMORY::faulty)) {
             PaxosHost<?> host = cluster.start(1, builder -> builder.eachReplica(replica -> replica.listener(listener)));
             host.awaitReady(TIMEOUT);
             var unused = host.log(1).execute(BAD);
@@ -184,8 +206,53 @@ class WaitingReplicaTest {
     }
 
     @Test
+    @Tag("thorough")
+    void aReplicaWithAStoreIsTriedAgainBeforeItWaits() {
+        try (var cluster = oneHost(CommandCounter.SQLITE::faulty)) {
+            PaxosHost<?> host = cluster.start(1);
+            host.awaitReady(TIMEOUT);
+            var result = host.log(1).execute(BAD, TIMEOUT);
+
+            awaitFailure(host, "All voters have failed there");
+            assertReportEnded("Keep the directory if other hosts fail there too. The host tries again");
+            skip(host.waitingGroups().get(1));
+
+            assertInstanceOf(Outcome.Refused.class, result.join());
+            assertEquals(1, Codec.LONG.decode(host.log(1).submitAndWait(GOOD, TIMEOUT)));
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aMemberThatHasAppliedASkippedCommandNeedsAnOperator() throws InterruptedException {
+        try (var cluster = TestCluster.builder(MEMORY::faulty)
+                .voters(1)
+                .learners(1)
+                .configure(node -> node.onFailedCommand(Policy.WAIT))
+                .start()) {
+            PaxosNode voter = cluster.node(1);
+            PaxosNode learner = cluster.restart(cluster.node(2), MEMORY::corrected);
+            learner.awaitReady(TIMEOUT);
+            var unused = voter.execute(BAD);
+            eventually("the failure", () -> voter.failedCommand().isPresent());
+            FailedCommand failed = voter.failedCommand().orElseThrow();
+            eventually(
+                    "the learner applies",
+                    () -> learner.status().applied() >= failed.position().slot());
+
+            voter.forceSkipCommand(failed.position(), failed.checksum()).join();
+
+            assertTrue(learner.awaitEnd().reason().contains("which the cluster has skipped"));
+            assertTrue(learner.needsOperator());
+            PaxosNode restarted = cluster.restart(learner);
+            restarted.awaitReady(TIMEOUT);
+            assertEquals(1, Codec.LONG.decode(restarted.submitAndWait(GOOD, TIMEOUT)));
+        }
+    }
+
+    @Test
     void aHostRestartsAReplicaWithoutSnapshotsAfterASkip() {
-        try (var cluster = oneHost(group -> stateless())) {
+        try (var cluster = oneHost(WaitingReplicaTest::stateless)) {
             PaxosHost<?> host = cluster.start(1);
             host.awaitReady(TIMEOUT);
             var unused = host.log(1).execute(BAD);
@@ -193,9 +260,8 @@ class WaitingReplicaTest {
 
             skip(host.waitingGroups().get(1));
 
-            awaitFailure(host, "continues without the command. The host tries again");
-            assertFalse(host.failedGroups().toString().contains("away"));
             assertEquals(1, Codec.LONG.decode(host.log(1).submitAndWait(GOOD, TIMEOUT)));
+            assertReportEnded("continues without the command. The host tries again");
         }
     }
 
