@@ -40,11 +40,7 @@ import picocli.CommandLine.Spec;
 public final class FailedCommandCli {
     private static final int TIMEOUT_MILLIS = 60_000;
 
-    @Option(
-            names = "--server",
-            scope = ScopeType.INHERIT,
-            paramLabel = "URL",
-            description = "An admin port, as http://HOST:PORT.")
+    @Option(names = "--server", scope = ScopeType.INHERIT, paramLabel = "URL", description = "An http:// admin port.")
     private String server = "";
 
     @Option(names = "--group", scope = ScopeType.INHERIT, paramLabel = "N", description = "The group, on a host.")
@@ -61,17 +57,9 @@ public final class FailedCommandCli {
 
     @Command(description = "Prints the failed command, or that of each group. Exits with 1 if there is none.")
     int show(
-            @Option(
-                            names = "--data",
-                            paramLabel = "DIR",
-                            description = "The directory of a node or a host, which may be stopped.")
-                    @Nullable
+            @Option(names = "--data", paramLabel = "DIR", description = "The directory of a node or a host.") @Nullable
                     Path data,
-            @Option(
-                            names = "--out",
-                            paramLabel = "FILE",
-                            description = "Writes the command's bytes to this new file. Further commands of a"
-                                    + " transaction go to FILE.2 and so on.")
+            @Option(names = "--out", paramLabel = "FILE", description = "Saves the bytes; several go to FILE.2 etc.")
                     @Nullable
                     Path out,
             @Mixin HelpOption help)
@@ -124,17 +112,11 @@ public final class FailedCommandCli {
         return text.toString();
     }
 
-    @Command(
-            description = "Makes all members continue without the command. Exits with 1 after a refusal, and with 3 if"
-                    + " the outcome is unknown. Repeating it is harmless.")
+    @Command(description = "Skips it on all members. Exits with 1 after a refusal, and 3 if the outcome is unknown.")
     int skip(
             @Parameters(paramLabel = "POSITION", description = "The position, such as 5:0.") String position,
-            @Parameters(paramLabel = "CHECKSUM", description = "The eight digits that confirm the command.")
-                    String checksum,
-            @Option(
-                            names = "--force",
-                            description =
-                                    "Accepts that the skip may remove an acknowledged command, or break a transaction.")
+            @Parameters(paramLabel = "CHECKSUM", description = "The command's eight digits.") String checksum,
+            @Option(names = "--force", description = "May lose an acknowledged command, or break a transaction.")
                     boolean force,
             @Mixin HelpOption help)
             throws IOException {

@@ -29,12 +29,8 @@ final class FailedCommandRoutes {
     static CompletableFuture<HttpReply> answer(AdminSubject subject, String path, String words, String client) {
         Matcher body = (path.equals(SHOW) ? SHOW_BODY : SKIP_BODY).matcher(words.isEmpty() ? "" : words + " ");
         if (!body.matches()) {
-            throw new IllegalArgumentException(
-                    path.equals(SHOW)
-                            ? "expected GROUP and its number, or nothing"
-                            : "expected a position and a checksum, such as 5:0 0ba972b8, then GROUP and its number"
-                                    + " on a host, and"
-                                    + " optionally FORCE");
+            String usage = path.equals(SHOW) ? "[GROUP N]" : "POSITION CHECKSUM [GROUP N] [FORCE]";
+            throw new IllegalArgumentException("expected " + usage);
         }
         int group = body.group("group") == null ? 0 : Integer.parseInt(body.group("group"));
         if (group != 0 && subject instanceof AttachedNode) {
@@ -56,9 +52,7 @@ final class FailedCommandRoutes {
         return text.length() > 0
                 ? HttpReply.text("200 OK", text.toString())
                 : HttpReply.text(
-                        "409 Conflict",
-                        "ERR nothing waits at a failed command here. For a node that has stopped at one,"
-                                + " read its directory with --data");
+                        "409 Conflict", "ERR nothing waits at a failed command; for a stopped node, use --data");
     }
 
     private static CompletableFuture<HttpReply> skip(AdminSubject subject, int group, Matcher body, String client) {
@@ -72,9 +66,11 @@ final class FailedCommandRoutes {
                     (group == 0 ? "name the group with --group" : "no replica of group " + group + " runs here")
                             + "; the waiting groups are " + waitingIn(subject).keySet());
         }
-        String request = node.node() + ": " + client + " requests the skip of "
-                + body.group().strip();
-        AUDIT.info("{}", request);
+        AUDIT.info(
+                "{}: {} requests the skip of {}",
+                node.node(),
+                client,
+                body.group().strip());
         var skipped = body.group("force") == null
                 ? node.skipCommand(position, body.group(2))
                 : node.forceSkipCommand(position, body.group(2));
@@ -82,7 +78,7 @@ final class FailedCommandRoutes {
             if (failure == null) {
                 return HttpReply.text("200 OK", "the cluster has skipped the command at position " + position);
             }
-            AUDIT.info("{}, but {}", request, failure.getMessage());
+            AUDIT.info("the request of {} has failed: {}", client, failure.getMessage());
             return failure instanceof IllegalStateException
                     ? HttpReply.text("409 Conflict", "ERR " + failure.getMessage())
                     : HttpReply.text("504 Gateway Timeout", "UNKNOWN " + failure.getMessage());

@@ -90,11 +90,12 @@ class AdminChangesTest {
                 "400 ERR INVALID target: n7 is not one of the other voters of [n1]",
                 exchange("POST", "/leader", AUTHORIZED, "n7"));
         for (String body : List.of("", "5:0", "5:0 0ba972b8 GROUP", "5:0 0ba972b8 GROUP 0", "5:0 0ba972b8 NOW")) {
-            assertTrue(exchange("POST", "/skip", AUTHORIZED, body).startsWith("400 ERR INVALID expected a position"));
+            assertTrue(exchange("POST", "/skip", AUTHORIZED, body).startsWith("400 ERR INVALID expected POSITION"));
         }
         assertTrue(
                 exchange("POST", "/skip", AUTHORIZED, "5:99999999999 0ba972b8").endsWith("is too large"));
-        assertTrue(exchange("POST", "/failed-command", AUTHORIZED, "7").startsWith("400 ERR INVALID expected GROUP"));
+        assertTrue(
+                exchange("POST", "/failed-command", AUTHORIZED, "7").startsWith("400 ERR INVALID expected [GROUP N]"));
         assertEquals("413 the body exceeds 16 KiB", exchange("POST", "/members", AUTHORIZED, "x".repeat(20_000)));
         assertTrue(exchange("POST", "/members", "Transfer-Encoding: chunked\r\n", "")
                 .startsWith("411 "));
