@@ -76,6 +76,16 @@ public final class TestRuns {
                     .withDrawn(FaultClass.PARTITIONS)
                     .withDrawn(FaultClass.DELAY));
 
+    /** For {@link FaultyBuilds}: few faults, so that many skips are decided, and are followed by replays and copies. */
+    public static final SimulationOptions MISTAKES = SimulationOptions.DEFAULT
+            .withNodes(1, 3)
+            .withFaults(FaultPlan.only(FaultClass.LOG_READERS)
+                    .withDrawn(FaultClass.SNAPSHOTS)
+                    .withDrawn(FaultClass.STORES_ON_DISK)
+                    .withDrawn(FaultClass.POWER_LOSS)
+                    .withDrawn(FaultClass.WIPED_DIRECTORY)
+                    .withDrawn(FaultClass.RESTORES));
+
     private TestRuns() {}
 
     /** Returns the simulation of a kind, such as {@code plain} or {@code hosts}. */
@@ -88,13 +98,14 @@ public final class TestRuns {
             case "time" -> plain.withCommitTime();
             case "splits" -> plain.withSplittingHosts();
             case "transactions" -> plain.withTransactions();
+            case "time-mistakes" -> FaultyBuilds.ofOneLog(plain.withCommitTime());
+            case "mistakes" -> FaultyBuilds.ofOneLog(plain);
+            case "host-mistakes" -> FaultyBuilds.ofGroups(plain.withSplittingHosts());
+            case "transaction-mistakes" -> FaultyBuilds.ofGroups(plain.withTransactions());
             case "upgrades" -> RollingUpgrades.ofOneLog(plain);
             case "host-upgrades" -> RollingUpgrades.ofGroups(plain.withSplittingHosts());
             case "transaction-upgrades" -> RollingUpgrades.ofGroups(plain.withTransactions());
-            default ->
-                throw new IllegalArgumentException(
-                        kind
-                                + " is none of plain, stores, time, hosts, splits, transactions, upgrades, host-upgrades and transaction-upgrades");
+            default -> throw new IllegalArgumentException("no kind of run is called " + kind);
         };
     }
 

@@ -54,6 +54,7 @@ final class Ledger {
         all.addAll(SessionMutants.all());
         all.addAll(ClientSessionMutants.all());
         all.addAll(MembershipMutants.all());
+        all.addAll(SkipMutants.all());
         return all;
     }
 }

@@ -97,6 +97,11 @@ record Mutant(
         return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.KEYED_READERS);
     }
 
+    /** Returns a copy for a bug that needs state machines that throw. */
+    Mutant inRunsWithMistakes() {
+        return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.MISTAKES);
+    }
+
     /** Returns a copy for a bug that needs a witness. */
     Mutant inRunsWithWitness() {
         return new Mutant(id, hazard, story, edits, witness, reason, stalls, RunKind.WITNESS);

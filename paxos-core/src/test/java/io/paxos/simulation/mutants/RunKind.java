@@ -19,6 +19,7 @@ enum RunKind {
     WITNESS_OF_FIVE,
     WITNESS_HOSTS,
     HOSTS,
+    MISTAKES,
     SPLITS,
     TRANSACTIONS,
     UPGRADES;
@@ -36,6 +37,7 @@ enum RunKind {
             case LOCAL_READERS -> TestRuns.LOCAL_READERS;
             case KEYED_READERS -> TestRuns.HOSTS.withFaults(FaultPlan.only(FaultClass.LOCAL_READERS, FaultClass.DELAY));
             case COMMIT_TIME, UPGRADES -> TestRuns.FIXED_MEMBERS;
+            case MISTAKES -> TestRuns.MISTAKES;
             case HOSTS -> TestRuns.HOSTS;
             case SPLITS -> TestRuns.HOSTS.withFaults(TestRuns.HOSTS.faults().without(FaultClass.RESTORES));
             case TRANSACTIONS -> TestRuns.TRANSACTIONS;

@@ -26,6 +26,7 @@ public final class SeedRunner implements BiFunction<Long, String, String[]> {
                 switch (kind) {
                     case COMMIT_TIME -> simulation.withCommitTime();
                     case UPGRADES -> TestRuns.ofKind("upgrades", kind.options());
+                    case MISTAKES -> TestRuns.ofKind("time-mistakes", kind.options());
                     case HOSTS -> simulation.withHosts();
                     case SPLITS, KEYED_READERS -> simulation.withSplittingHosts();
                     case TRANSACTIONS, WITNESS_HOSTS -> simulation.withTransactions();

@@ -3,6 +3,7 @@ package io.paxos.internal.node.apply;
 
 import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoreBase;
+import io.paxos.internal.node.failure.MissedSkipException;
 import io.paxos.model.Batch;
 import io.paxos.model.MembershipCommands;
 import io.paxos.model.Proposal;
@@ -74,7 +75,7 @@ public final class OldClusterReplay {
                 }
                 onApplied.accept(old);
             }));
-        } catch (ApplyFailedException | MissingKeysException failed) {
+        } catch (ApplyFailedException | MissingKeysException | MissedSkipException failed) {
             throw new IOException("the log of the old cluster cannot be applied: " + failed.getMessage(), failed);
         }
         tables.unconfirmedSkips.clear(); // The backup can end before the decision.

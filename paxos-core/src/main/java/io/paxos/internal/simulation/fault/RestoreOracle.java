@@ -7,6 +7,7 @@ import io.paxos.internal.group.GroupRules;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.backup.RestoredSlots;
+import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.simulation.client.OperationPayload;
 import io.paxos.model.Entry;
 import io.paxos.model.Membership;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -57,8 +59,12 @@ public final class RestoreOracle {
         this.violations = violations;
     }
 
-    /** Applies the slots that the restored cluster must have exactly as the old one chose them. */
-    public void applyOldLog(Membership founding, List<Proposal> log) {
+    /**
+     * Applies the slots that the restored cluster must have exactly as the old one chose them.
+     *
+     * @param copied also the uncertain slots, which can decide to skip an earlier command
+     */
+    public void applyOldLog(Membership founding, List<Proposal> log, List<Proposal> copied) {
         Application machine = new Application() {
             @Override
             public byte[] apply(Entry entry) {
@@ -72,6 +78,7 @@ public final class RestoreOracle {
         };
         LogApplier applier = new LogApplier(machine, new GroupRules(machine), SessionId.NONE, 1, Long.MAX_VALUE);
         applier.setFoundingMembership(founding);
+        copied.stream().map(SkipCodec::decidedIn).filter(Objects::nonNull).forEach(applier.skips()::add);
         applier.apply(log);
         keptSlot = applier.applied();
         agreedTimeMillis = applier.agreedTimeMillis();

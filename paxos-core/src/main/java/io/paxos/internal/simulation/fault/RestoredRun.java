@@ -152,7 +152,8 @@ final class RestoredRun<I, O> {
             kept++;
         }
         RestoreOracle created = new RestoreOracle(workload.newStateMachine(), slots, this::report);
-        created.applyOldLog(oldCluster.recorder().historyAsOf(0).current(), old.logUpTo(kept));
+        created.applyOldLog(
+                oldCluster.recorder().historyAsOf(0).current(), old.logUpTo(kept), old.logUpTo(slots.last()));
         recorder.setEventListener(event -> {
             if (event instanceof TraceEvent.Executed executed) {
                 created.onExecuted(executed);

@@ -254,7 +254,10 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
         }
         var oracle = new RestoreOracle(workload.newStateMachine(), slots, text -> cluster.recorder()
                 .reportViolation("RestoreKeepsState", text));
-        oracle.applyOldLog(cluster.recorder().historyAsOf(0).current(), chosenLog.logUpTo(slots.certain()));
+        oracle.applyOldLog(
+                cluster.recorder().historyAsOf(0).current(),
+                chosenLog.logUpTo(slots.certain()),
+                chosenLog.logUpTo(slots.last()));
         return new RestoredData(oracle, slots.firstNew());
     }
 

@@ -106,7 +106,7 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
             cluster.upgrades().onTooOld(node);
             return;
         } catch (ApplyFailedException failed) {
-            process.fail(String.valueOf(failed.getMessage()), false);
+            process.fail(String.valueOf(failed.getMessage()), cluster.upgrades().onApplyFailed(node));
             return;
         } catch (RuntimeException | AssertionError | StackOverflowError thrown) {
             // An injected failure to force the events also arrives here, and justifies the stop.
@@ -186,6 +186,11 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
     public void afterSlots(AppliedReport report) {
         application.checkMembers(report.slot(), report.members());
         cluster.upgrades().onApplied(applier.state().agreedRelease());
+    }
+
+    @Override
+    public void afterRewind() {
+        application.recordRestore(applier.state().restorePoint(0));
     }
 
     @Override

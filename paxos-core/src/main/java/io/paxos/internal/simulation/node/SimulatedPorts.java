@@ -10,6 +10,7 @@ import io.paxos.internal.simulation.world.SimulatedTransport;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
+import io.paxos.message.Skip;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.trace.TraceEvent;
@@ -114,6 +115,11 @@ final class SimulatedPorts implements DriverPorts {
         if (!cluster.conditions().hasWrongResults()) {
             process.fail(divergence.toString(), false); // no other fault excuses replicas that differ
         }
+    }
+
+    @Override
+    public void onSkipped(Skip skip) {
+        cluster.upgrades().onSkipped(node, skip);
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.paxos.internal.node.driver.JournalRead;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
+import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.driver.member.ChangeOutcome;
 import io.paxos.internal.node.driver.member.MemberReleases;
 import io.paxos.internal.node.driver.member.MembersView;
@@ -164,7 +165,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
                 workers,
                 node.plan(),
                 node.isJoining(),
-                optionsOf(node, cluster),
+                optionsOf(node, cluster).with(cluster.upgrades().failurePolicy(node)),
                 limiter,
                 new SimulatedPorts(this, node, cluster, parts, recovered.boot()),
                 NodeSeeds.draw(node.random()));
@@ -540,6 +541,10 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         int required = cluster.upgrades().requiredRelease(command);
         MembersView members = required == 0 ? null : status().cluster().members();
         return (members == null ? MemberReleases.NONE : members.releases()).objectionTo(required);
+    }
+
+    public @Nullable FailureView failure() {
+        return driver.failures().view();
     }
 
     public boolean isWitnessFull() {

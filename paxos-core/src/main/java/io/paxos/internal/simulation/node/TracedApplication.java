@@ -305,6 +305,14 @@ final class TracedApplication implements Application {
     }
 
     @Override
+    public boolean restoreInitial() {
+        machine = cluster.newStateMachine();
+        counts = counts == null ? null : counts.newEmpty();
+        appliedHash = 0;
+        return true;
+    }
+
+    @Override
     public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
         if (node.isWitness()) {
             return Optional.empty();

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.world;
 
+import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.simulation.node.SimulatedNode;
+import io.paxos.message.Skip;
 import io.paxos.model.Entry;
 
-/** Upgrades and rolls back the state machine of one log, and judges the agreed release. The defaults do nothing. */
+/** Deploys builds of the state machine on one log, also faulty ones, and judges them. The defaults do nothing. */
 public interface Upgrades {
     Upgrades NONE = new Upgrades() {};
 
@@ -22,6 +24,7 @@ public interface Upgrades {
         return 0;
     }
 
+    /** Precedes the state machine, and throws if the build is faulty. */
     default void onEntry(SimulatedNode node, int release, Entry entry) {}
 
     /** Receives the agreed release of a node that has applied slots. */
@@ -29,4 +32,19 @@ public interface Upgrades {
 
     /** Reports that the node has stopped, because its release is older than the agreed one. */
     default void onTooOld(SimulatedNode node) {}
+
+    /** Returns the setting of the process that {@link #install} has just seen. */
+    default FailurePolicy failurePolicy(SimulatedNode node) {
+        return FailurePolicy.STOP;
+    }
+
+    /**
+     * Reports that the node stops, because its state machine has thrown. Returns whether a faulty build explains it.
+     */
+    default boolean onApplyFailed(SimulatedNode node) {
+        return false;
+    }
+
+    /** Reports that the node has stored a skip. */
+    default void onSkipped(SimulatedNode node, Skip skip) {}
 }

@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.node.failure.MissedSkipException;
+import io.paxos.internal.node.failure.SkipCodec;
+import io.paxos.message.Skip;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
@@ -240,6 +243,17 @@ class LogApplierTest {
         var thrown = assertThrows(
                 ApplyFailedException.class, () -> broken.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2)))));
         assertEquals("apply() returned null", thrown.getCause().getMessage());
+    }
+
+    @Test
+    void aReplicaThatHasAppliedASkippedCommandStopsAtTheDecision() {
+        var skip = new Skip(new Position(1, 1), 0, "");
+        sequence.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2)), slot(2, 0, SkipCodec.commandFor(9, skip))));
+
+        var missed = assertThrows(
+                MissedSkipException.class, () -> sequence.apply(List.of(slot(3, 0, SkipCodec.commandFor(3, skip)))));
+
+        assertEquals(skip, missed.skip());
     }
 
     // ---- snapshots ------------------------------------------------------------------------------------------

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.StateDigest;
+import io.paxos.internal.node.failure.FailurePolicy;
+import io.paxos.message.Message;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +54,27 @@ class BrokenStateMachinesTest {
         assertEquals(1, stoppedAt.size(), stoppedAt::toString);
         assertEquals(1, applied.size(), applied::toString);
         assertEquals(stoppedAt.first() - 1, applied.first());
+    }
+
+    @Test
+    void aNewMemberGetsASkippedCommandOnlyAfterItHasStoredTheSkip() {
+        var skipping = new TurnedCluster(3, cluster.options.with(FailurePolicy.SKIP));
+        skipping.nodes.forEach(node -> node.machine = BrokenStateMachinesTest::unlessPoison);
+        TurnedNode leader = skipping.settle();
+        leader.submit(POISON, 5_000);
+        leader.submit("after", 5_000);
+        skipping.runUntil("all have skipped", () -> skipping.nodes.stream()
+                .allMatch(node -> node.applied().contains("after")));
+
+        skipping.lost = sent -> sent.frame().message() instanceof Message.StoredSkips;
+        TurnedNode corrected =
+                skipping.join(skipping.followers().get(0).self.node().number());
+        skipping.run(3_000);
+        assertEquals(List.of(), corrected.applied());
+
+        skipping.lost = sent -> false;
+        skipping.runUntil("it has caught up", () -> !corrected.applied().isEmpty());
+        assertEquals(List.of("after"), corrected.applied());
     }
 
     @Test

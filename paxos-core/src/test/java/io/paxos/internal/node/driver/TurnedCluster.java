@@ -29,7 +29,7 @@ public final class TurnedCluster {
     public final List<TurnedNode> nodes = new ArrayList<>();
     public final TreeSet<Integer> down = new TreeSet<>();
     private final FoundingPlan plan;
-    private final DriverOptions options;
+    final DriverOptions options;
     private final Set<Long> seeds = new TreeSet<>();
     public long nowMillis = 1_000_000;
 

@@ -125,6 +125,12 @@ public final class TurnedNode implements DriverPorts {
             }
 
             @Override
+            public boolean restoreInitial() {
+                entries.clear();
+                return true;
+            }
+
+            @Override
             public CapturedState capture() {
                 return takesSnapshots ? out -> {} : Application.super.capture();
             }

@@ -12,9 +12,12 @@ import io.paxos.internal.node.apply.StateDigest;
 import io.paxos.internal.node.apply.store.StoreBase;
 import io.paxos.internal.node.apply.store.StoreFailedException;
 import io.paxos.internal.node.apply.store.StoreFlush;
+import io.paxos.internal.node.failure.SkipCodec;
+import io.paxos.message.Skip;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
+import io.paxos.model.Position;
 import io.paxos.model.Proposal;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
@@ -37,6 +40,24 @@ class StoreReplayTest {
         assertEquals(3, rig.start(0, 9).slot());
         rig.assertContinuesTo(10);
         assertEquals(1, rig.sum.applyCalls);
+    }
+
+    @Test
+    void replayRepeatsASkipThatOnlyTheStoreKnows() throws IOException {
+        var skip = new Skip(new Position(4, 0), 0, "Odd");
+        StoreRig rig = StoreRig.withSlots(1, 3, 3);
+        rig.applier.skips().add(skip);
+        rig.applyUpTo(5);
+
+        rig.start(0, 5);
+        rig.applyUpTo(5);
+
+        assertEquals(
+                SessionTable.Fate.NEVER,
+                rig.applier.statusOf(StoreRig.CLIENT, 1, 4).fate());
+        Batch decision = new Batch(0, 6, 0, List.of(SkipCodec.commandFor(6, skip)));
+        var chosen = new Proposal(6, StoreRig.slot(6).ballot(), decision.encode());
+        assertEquals(6, rig.applier.apply(List.of(chosen)).slot());
     }
 
     @Test

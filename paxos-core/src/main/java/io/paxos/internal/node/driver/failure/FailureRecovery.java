@@ -17,6 +17,7 @@ import io.paxos.internal.protocol.Event;
 import io.paxos.message.Skip;
 import io.paxos.model.Command;
 import io.paxos.model.MembershipHistory;
+import io.paxos.model.Position;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import java.util.ArrayList;
@@ -66,6 +67,9 @@ public final class FailureRecovery {
     private @Nullable Incident incident;
     private volatile @Nullable FailureView view;
 
+    /** The position of the failure while the stage is {@code RESTARTED}. */
+    private volatile @Nullable Position retried;
+
     /** Whether the applying thread has a step whose report is missing. */
     private boolean awaitsStep;
 
@@ -96,6 +100,7 @@ public final class FailureRecovery {
         ApplyFailure failure = file.failure();
         if (failure != null && failure.isReported() && !skips.isStored(failure.skip())) {
             parts.feed.hold();
+            retried = failure.position();
             begin(Stage.RESTARTED, failure);
         }
     }
@@ -108,7 +113,7 @@ public final class FailureRecovery {
         return stage != Stage.NONE;
     }
 
-    /** Returns null unless a failure is open. Any thread may call this. */
+    /** Returns null unless the state machine has thrown in this process. Any thread may call this. */
     public @Nullable FailureView view() {
         return view;
     }
@@ -116,13 +121,17 @@ public final class FailureRecovery {
     /** Returns the reason for the health, if there is one. Any thread may call this. */
     public List<String> problems() {
         FailureView open = view;
+        Position earlier = retried;
+        if (earlier != null) {
+            return List.of("an earlier process has failed at position " + earlier
+                    + ". This node needs a leader to learn whether that command is skipped");
+        }
         return open == null ? List.of() : List.of(open.describe());
     }
 
     private void begin(Stage first, ApplyFailure failure) {
         stage = first;
         incident = new Incident(failure);
-        view = new FailureView(failure, "This node asks the other members");
         awaitsStep = false;
         read = null;
         readAtMillis = Long.MIN_VALUE;
@@ -135,6 +144,7 @@ public final class FailureRecovery {
         stage = Stage.NONE;
         incident = null;
         view = null;
+        retried = null;
         read = null;
         parts.feed.endHold();
         parts.commandFeeder.setPaused(false);
@@ -145,6 +155,7 @@ public final class FailureRecovery {
 
     /** The feed holds already. */
     public void onFailed(ApplyFailure failure) {
+        view = new FailureView(failure, "This node asks the other members");
         begin(Stage.FAILED, failure);
         parts.commandFeeder.setPaused(true);
     }

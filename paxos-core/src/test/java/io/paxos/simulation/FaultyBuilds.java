@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.internal.node.driver.failure.FailureView;
+import io.paxos.internal.node.driver.failure.SkipRequest;
+import io.paxos.internal.node.failure.FailurePolicy;
+import io.paxos.internal.simulation.bank.KeyedCommand;
+import io.paxos.internal.simulation.client.OperationPayload;
+import io.paxos.internal.simulation.node.SimulatedNode;
+import io.paxos.internal.simulation.node.SimulatedProcess;
+import io.paxos.internal.simulation.world.SimulatedCluster;
+import io.paxos.internal.simulation.world.Upgrades;
+import io.paxos.message.Skip;
+import io.paxos.model.Entry;
+import io.paxos.model.GroupName;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.simulation.property.AppliesInOrder;
+import io.paxos.simulation.property.Property;
+import io.paxos.simulation.property.SessionsInOrder;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Deploys builds that throw for some commands, after they have changed the state. An operator skips those commands,
+ * with and without force, or deploys another build. Once the faults end, every build is correct.
+ *
+ * <p>{@code SkippedNowhereApplied}: no replica applies a command that is skipped, before or after the decision. The
+ * ordinary properties cover the rest: the refusal, equal states after a rebuild, readers, and all later commands.
+ */
+final class FaultyBuilds implements Upgrades {
+
+    /** The skips in all runs of this JVM, which show that the runs reach them. */
+    static final LongAdder SKIPS = new LongAdder();
+
+    /** Where a command throws. */
+    private enum Mistake {
+        NONE,
+        /** In every build but a corrected one. */
+        EVERYWHERE,
+        /** In one of two builds. */
+        IN_ONE_BUILD,
+        /** In some processes, whatever their build. */
+        LOCAL
+    }
+
+    /** @param number counts the starts of the run */
+    private record Build(int number, boolean isSecond, boolean isCorrected, FailurePolicy policy) {}
+
+    private final SimulatedCluster log;
+    private final SplittableRandom random;
+    private final long endMicros;
+    private final long salt;
+    private final int mistakeOneIn;
+    private final int correctedOneIn;
+    private final int restartOneIn;
+    private final FailurePolicy policy;
+
+    private final Map<NodeId, Build> builds = new HashMap<>();
+    private final Set<NodeId> stoppedOnce = new HashSet<>();
+    private final Set<Position> applied = new HashSet<>();
+    private final Set<Position> failed = new HashSet<>();
+    private final Set<Position> forced = new HashSet<>();
+
+    /** The members that have stored each skip. */
+    private final Map<Position, Set<MemberId>> skipped = new HashMap<>();
+
+    /** For each member, the skips that all others had stored before its first start. */
+    private final Map<MemberId, Set<Position>> skippedBeforeStart = new HashMap<>();
+
+    private int starts;
+
+    private FaultyBuilds(SimulatedCluster log) {
+        this.log = log;
+        this.random = log.scheduler().independentRandom("mistakes of " + log.name());
+        this.endMicros = log.config().faultPhaseMicros();
+        this.salt = random.nextLong();
+        this.mistakeOneIn = 4 << random.nextInt(4);
+        this.correctedOneIn = 2 << random.nextInt(4);
+        this.restartOneIn = 4 << random.nextInt(4);
+        this.policy = List.of(FailurePolicy.values()).get(random.nextInt(FailurePolicy.values().length));
+        scheduleOperator();
+    }
+
+    /** A restored cluster runs a corrected build. */
+    static Simulation<?, ?, ?> ofOneLog(Simulation<?, ?, ?> simulation) {
+        return simulation.withUpgrades(log -> log.name().equals(SimulatedCluster.NAME) ? new FaultyBuilds(log) : NONE);
+    }
+
+    static Simulation<?, ?, ?> ofGroups(Simulation<?, ?, ?> simulation) {
+        return simulation.withUpgrades(
+                log -> GroupName.parse(log.name()).map(GroupName::group).orElse(0) > 0 ? new FaultyBuilds(log) : NONE);
+    }
+
+    private boolean hasEnded() {
+        return log.nowMicros() >= endMicros;
+    }
+
+    // ---- builds ---------------------------------------------------------------------------------------------
+
+    @Override
+    public int install(SimulatedNode node) {
+        boolean followsAdvice = policy == FailurePolicy.STOP && stoppedOnce.contains(node.id());
+        builds.put(
+                node.id(),
+                new Build(
+                        ++starts,
+                        random.nextBoolean(),
+                        random.nextInt(correctedOneIn) == 0,
+                        followsAdvice ? FailurePolicy.WAIT : policy));
+        skippedBeforeStart.computeIfAbsent(node.member(), member -> skipsOfAllOthers(member));
+        return 0;
+    }
+
+    private Set<Position> skipsOfAllOthers(MemberId self) {
+        List<MemberId> others = log.nodes().stream()
+                .map(SimulatedNode::member)
+                .filter(member -> !member.equals(self) && skippedBeforeStart.containsKey(member))
+                .toList();
+        Set<Position> positions = new HashSet<>(skipped.keySet());
+        positions.removeIf(position -> !skipped.get(position).containsAll(others));
+        return positions;
+    }
+
+    /** Any value above 0 lets the members exchange their states. */
+    @Override
+    public int automaticReleaseMax() {
+        return 1;
+    }
+
+    @Override
+    public FailurePolicy failurePolicy(SimulatedNode node) {
+        return builds.get(node.id()).policy();
+    }
+
+    @Override
+    public void onEntry(SimulatedNode node, int release, Entry entry) {
+        SimulatedProcess process = node.process();
+        if (process == null || KeyedCommand.in(entry.command()) != null) {
+            return;
+        }
+        long operation = OperationPayload.operationOf(entry.command());
+        if (throwsFor(node, operation, entry.position())) {
+            byte[] command = OperationPayload.commandOf(entry.command());
+            process.stateMachine()
+                    .apply(new Entry(entry.position(), entry.agreedTimeMillis(), entry.session(), command));
+            failed.add(entry.position());
+            excuse(node, operation, entry.position());
+            throw new ArithmeticException("a mistake in operation " + operation);
+        }
+        applied.add(entry.position());
+        checkNotBoth(node, entry.position());
+    }
+
+    private boolean throwsFor(SimulatedNode node, long operation, Position position) {
+        SplittableRandom ofOperation = new SplittableRandom(salt + operation);
+        Mistake mistake = ofOperation.nextInt(mistakeOneIn) > 0
+                ? Mistake.NONE
+                : List.of(Mistake.EVERYWHERE, Mistake.EVERYWHERE, Mistake.IN_ONE_BUILD, Mistake.LOCAL)
+                        .get(ofOperation.nextInt(4));
+        if (mistake == Mistake.NONE) {
+            return false;
+        }
+        if (!applied.contains(position) && isUnprotected(node, position)) {
+            return !hasEnded() || failed.contains(position);
+        }
+        Build build = builds.get(node.id());
+        return !hasEnded()
+                && switch (mistake) {
+                    case EVERYWHERE -> !build.isCorrected();
+                    case IN_ONE_BUILD -> build.isSecond();
+                    default -> new SplittableRandom(salt + operation + 7_919L * build.number()).nextInt(3) == 0;
+                };
+    }
+
+    /**
+     * Returns whether the node could apply the command although the voters skip it. The library only detects that
+     * afterwards, so such a node runs the faulty build.
+     */
+    private boolean isUnprotected(SimulatedNode node, Position position) {
+        boolean isVoter =
+                log.recorder().historyAsOf(position.slot() - 1).current().isVoter(node.member());
+        boolean isAsked = isVoter && !node.isDamaged() && !forced.contains(position);
+        return !isAsked && !skippedBeforeStart.get(node.member()).contains(position);
+    }
+
+    /** Prepares two properties for a state that goes back, and for a sequence number without an effect. */
+    private void excuse(SimulatedNode node, long operation, Position position) {
+        for (Property property : log.recorder().judges().properties()) {
+            if (property instanceof AppliesInOrder) {
+                property.observe(new TraceEvent.Restored(log.nowMicros(), node.id(), 0, 0, 0));
+            } else if (property instanceof SessionsInOrder) {
+                property.observe(new TraceEvent.Executed(log.nowMicros(), node.id(), 0, operation, position, 0));
+            }
+        }
+    }
+
+    @Override
+    public void onSkipped(SimulatedNode node, Skip skip) {
+        SKIPS.add(skipped.containsKey(skip.position()) ? 0 : 1);
+        skipped.computeIfAbsent(skip.position(), position -> new HashSet<>()).add(node.member());
+        checkNotBoth(node, skip.position());
+    }
+
+    private void checkNotBoth(SimulatedNode node, Position position) {
+        if (applied.contains(position) && skipped.containsKey(position)) {
+            log.recorder()
+                    .reportViolation(
+                            "SkippedNowhereApplied",
+                            "the command at " + position + " is both applied and skipped, last by " + node.id());
+        }
+    }
+
+    // ---- the operator ---------------------------------------------------------------------------------------
+
+    @Override
+    public boolean onApplyFailed(SimulatedNode node) {
+        stoppedOnce.add(node.id());
+        log.scheduler().after(1 + random.nextLong(timeoutMicros() / 4), node::start);
+        return true;
+    }
+
+    private long timeoutMicros() {
+        return 1_000 * log.config().electionTimeoutMaxMillis();
+    }
+
+    private void scheduleOperator() {
+        log.scheduler().after(1 + random.nextLong(timeoutMicros() / 2), () -> {
+            for (SimulatedNode node : log.nodes()) {
+                SimulatedProcess process = node.process();
+                FailureView view = process == null ? null : process.failure();
+                if (view != null && !process.isDead()) {
+                    repair(node, process, view);
+                }
+            }
+            scheduleOperator();
+        });
+    }
+
+    private void repair(SimulatedNode node, SimulatedProcess process, FailureView view) {
+        Position position = view.failure().position();
+        boolean mustForce = hasEnded() && forced.contains(position) && !applied.contains(position);
+        if (hasEnded() && skipped.containsKey(position)) {
+            return; // The node must get past the command by itself.
+        }
+        if (hasEnded() ? !mustForce : random.nextInt(restartOneIn) == 0) {
+            restart(node, process);
+        } else if (mustForce || policy != FailurePolicy.SKIP || random.nextInt(4) == 0) {
+            boolean force = mustForce || (!applied.contains(position) && random.nextInt(8) == 0);
+            if (force) {
+                forced.add(position);
+            }
+            long timeoutMillis = timeoutMicros() / 1_000 * (mustForce ? 5 : 1 + random.nextInt(5));
+            process.enqueue(driver -> driver.failures()
+                    .skip(new SkipRequest(
+                            position, view.failure().checksumText(), force, timeoutMillis, outcome -> {})));
+        }
+    }
+
+    /** A host starts its replica again by itself. */
+    private void restart(SimulatedNode node, SimulatedProcess process) {
+        if (node.isReplica()) {
+            process.fail("the operator deploys another build", true);
+        } else {
+            node.crash(random.nextBoolean());
+            node.start();
+        }
+    }
+}

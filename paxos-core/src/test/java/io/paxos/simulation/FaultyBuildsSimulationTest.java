@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+/** Runs seeds with state machines that throw. {@link SimulationSpeed} runs long searches of the same kinds. */
+class FaultyBuildsSimulationTest {
+
+    private static void assertGoodWithSkips(String kind, SimulationOptions options, int seeds) {
+        long skipsBefore = FaultyBuilds.SKIPS.sum();
+        for (long seed = 1; seed <= seeds; seed++) {
+            SimulationResult result = TestRuns.ofKind(kind, options).run(seed);
+            assertTrue(result.isGood(), result::summary);
+        }
+        assertTrue(FaultyBuilds.SKIPS.sum() > skipsBefore, "no run has skipped a command");
+    }
+
+    @Test
+    void oneLogGetsPastFailedCommandsUnderAllFaults() {
+        assertGoodWithSkips("mistakes", SimulationOptions.DEFAULT, 12);
+    }
+
+    @Test
+    void groupsGetPastFailedCommandsBetweenSplitsAndTransactions() {
+        assertGoodWithSkips("transaction-mistakes", TestRuns.TRANSACTIONS, 3);
+    }
+}
