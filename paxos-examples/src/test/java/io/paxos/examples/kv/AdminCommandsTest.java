@@ -63,6 +63,17 @@ class AdminCommandsTest {
     }
 
     @Test
+    void aReleaseIsConfirmedOnlyIfAllMembersHaveIt() {
+        CommandRun.of("confirm", "1", "--server", url(1), "--secret-file", secretFile)
+                .assertSucceeded();
+        CommandRun.of("confirm", "99", "--server", url(1), "--secret-file", secretFile)
+                .assertFailed(1, "first upgrade [n1");
+        CommandRun.of("confirm", "0", "--server", url(1), "--secret-file", secretFile)
+                .assertFailed(1, "name one release");
+        CommandRun.of("confirm", "2", "--server", url(1)).assertFailed(1, "secret");
+    }
+
+    @Test
     void aLostDiskIsReportedAndReplaced() {
         assertEquals(
                 4, CommandRun.of("status", urls()).assertSucceeded().lines().count());
