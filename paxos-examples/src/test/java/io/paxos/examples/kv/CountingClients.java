@@ -22,7 +22,7 @@ final class CountingClients implements AutoCloseable {
     private static final int CLIENTS = 4;
     private static final int PROGRESS = Effort.of(16, 40);
     private static final long RETRY_MILLIS = 5;
-    private static final long THROTTLE_MILLIS = 200;
+    private static final long THROTTLE_MILLIS = 600;
     private static final int KEYS_PER_READ = 50;
 
     private final KvCluster cluster;

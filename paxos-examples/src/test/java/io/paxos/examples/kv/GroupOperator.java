@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 
 /** Runs the commands of an operator against a cluster with groups. {@code ~} stands for the test's directory. */
 record GroupOperator(KvCluster cluster, Path home) {
+    /** A command costs far more than an ordinary poll, so it is repeated less often. */
+    private static final long RETRY_MILLIS = 150;
+
     /** Runs a command. {@code @2} stands for the Redis port of n2. */
     CommandRun run(String arguments) {
         return CommandRun.of(Stream.of(arguments.split(" ")).map(this::expand).toArray(String[]::new));
@@ -34,6 +37,9 @@ record GroupOperator(KvCluster cluster, Path home) {
     String await(String arguments, int exitCode) {
         CommandRun[] last = new CommandRun[1];
         KvCluster.await("exit code " + exitCode + " of " + arguments, () -> {
+            if (last[0] != null) {
+                KvCluster.pause(RETRY_MILLIS);
+            }
             last[0] = run(arguments);
             return last[0].exitCode() == exitCode;
         });
