@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.JointRead;
 import io.paxos.ReplicatedGroups;
+import io.paxos.examples.kv.CurrentServer;
 import io.paxos.transaction.Transaction;
 import io.paxos.transaction.TransactionOutcome;
 import io.paxos.transport.netty.Ports;
@@ -76,7 +77,7 @@ final class BankCluster implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvmOptions);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), BankProcess.class.getName()));
+        command.addAll(CurrentServer.program(BankProcess.class));
         command.addAll(List.of(arguments));
         var log = ProcessBuilder.Redirect.appendTo(
                 directory.resolve(name + ".log").toFile());

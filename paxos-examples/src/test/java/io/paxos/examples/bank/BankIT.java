@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.ReadLevel;
+import io.paxos.examples.kv.CurrentServer;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,12 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class BankIT {
     /** The processes are short-lived, so these options favour their start. */
-    static final List<String> JVM_OPTIONS = List.of(
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote",
-            "-Xmn64m");
+    static final List<String> JVM_OPTIONS = Stream.concat(CurrentServer.SHORT_RUN.stream(), Stream.of("-Xmn64m"))
+            .toList();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;

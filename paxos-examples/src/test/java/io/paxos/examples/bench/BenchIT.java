@@ -29,7 +29,7 @@ import org.xml.sax.InputSource;
 class BenchIT {
 
     private static final long END_SECONDS = 180;
-    private static final String SMALL = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+    private static final String SMALL = "-Xmx256m " + String.join(" ", CurrentServer.SHORT_RUN);
 
     @TempDir
     Path home;

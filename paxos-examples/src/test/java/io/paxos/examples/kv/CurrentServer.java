@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Starts the program of this build: {@code paxos-kv.jar} in Maven's integration tests, and the class path elsewhere.
@@ -16,12 +18,24 @@ import java.util.List;
  */
 public final class CurrentServer {
 
+    /**
+     * Options for a short-lived JVM. It does not verify classes, because the test JVMs verify the same ones.
+     */
+    public static final List<String> SHORT_RUN = List.of(
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:C1MaxInlineSize=10",
+            "-XX:C1MaxInlineLevel=3",
+            "-XX:-UsePerfData",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
+
     private static final String JAR = System.getProperty("kv.jar", "");
 
     private CurrentServer() {}
 
     /** Returns the JVM arguments that precede the program's own. */
-    public static synchronized List<String> program() {
+    public static List<String> program() {
         if (JAR.isEmpty()) {
             // The test class path can hold a logback-test.xml, which would take precedence.
             return List.of(
@@ -30,8 +44,22 @@ public final class CurrentServer {
                     System.getProperty("java.class.path"),
                     Main.class.getName());
         }
+        return withArchive("-jar", JAR);
+    }
+
+    /** Like {@link #program()}, for a main class of the tests. The archive requires that the jar comes first. */
+    public static List<String> program(Class<?> main) {
+        String classPath = System.getProperty("java.class.path");
+        return JAR.isEmpty()
+                ? List.of("-cp", classPath, main.getName())
+                : withArchive("-cp", JAR + File.pathSeparator + classPath, main.getName());
+    }
+
+    private static synchronized List<String> withArchive(String... program) {
         try {
-            return List.of("-XX:SharedArchiveFile=" + classArchive(), "-Xlog:cds*=off", "-jar", JAR);
+            return Stream.concat(
+                            Stream.of("-XX:SharedArchiveFile=" + classArchive(), "-Xlog:cds*=off"), Stream.of(program))
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -56,7 +84,7 @@ public final class CurrentServer {
     private static void recordClasses(Path home, Path archive) {
         try (KvCluster cluster = new KvCluster(home);
                 KvClient client = new KvClient()) {
-            cluster.start(0, List.of("-XX:ArchiveClassesAtExit=" + archive, "-jar", JAR), List.of());
+            cluster.start(0, List.of("-XX:ArchiveClassesAtExit=" + archive, "-jar", JAR), cluster.remoteOption(0));
             cluster.embed(1, List.of());
             cluster.embed(2, List.of());
             cluster.awaitReady(0);

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the demo as the README does, kills a node, and restarts that node with the command that the demo prints. */
 class DemoIT {
 
+    private static final String SMALL = "-Xmx384m " + String.join(" ", CurrentServer.SHORT_RUN);
+
     @TempDir
     Path home;
 
@@ -34,10 +36,7 @@ class DemoIT {
         ProcessBuilder builder = readmeCommand("--tls", "--base-port", "" + port, "--dir", data.toString());
         // The nodes inherit these options. The first ones save processor time at the start. The locale has digits that
         // a shell cannot read.
-        builder.environment()
-                .put(
-                        "JAVA_TOOL_OPTIONS",
-                        "-Xmx384m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Duser.language=ar -Duser.country=EG");
+        builder.environment().put("JAVA_TOOL_OPTIONS", SMALL + " -Duser.language=ar -Duser.country=EG");
         Process demo =
                 builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();
         List<ProcessHandle> nodes = new ArrayList<>();
@@ -87,7 +86,7 @@ class DemoIT {
                 "--admin-port=" + (port + 7),
                 "--dir=" + home.resolve("data"));
         ProcessBuilder builder = new ProcessBuilder(KvCluster.java(arguments));
-        builder.environment().put("JAVA_TOOL_OPTIONS", "-Xmx384m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+        builder.environment().put("JAVA_TOOL_OPTIONS", SMALL);
         Process demo =
                 builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();
         try {

@@ -34,11 +34,10 @@ class DiskStoreIT {
 
     @Test
     void repliesRepeatAfterAllServersAreKilledAndNoneFetchesTheState() throws IOException {
-        List<String> jvm = List.of(
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + home.resolve("absent"));
+        List<String> jvm = Stream.concat(
+                        CurrentServer.SHORT_RUN.stream(),
+                        Stream.of("-Xmx256m", "-Djava.io.tmpdir=" + home.resolve("absent")))
+                .toList();
         try (KvCluster cluster = new KvCluster(home, jvm);
                 KvClient client = new KvClient()) {
             cluster.restartStopped(

@@ -34,7 +34,8 @@ public final class KvCluster implements AutoCloseable {
     private static final long POLL_MILLIS = 40;
 
     /** JVM options for short runs on a small machine: a small heap and little JIT compilation. */
-    private static final List<String> SMALL = List.of("-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    private static final List<String> SMALL = Stream.concat(Stream.of("-Xmx384m"), CurrentServer.SHORT_RUN.stream())
+            .toList();
 
     private final Path home;
     private final List<String> virtualMachine;

@@ -4,6 +4,7 @@ package io.paxos.examples.manual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.kv.CurrentServer;
 import io.paxos.transport.netty.Ports;
 import java.io.File;
 import java.io.IOException;
@@ -50,7 +51,7 @@ class TutorialIT {
         String page = steps.replaceAll("\\b720(\\d)\\b", "170$1")
                 .replaceAll("\\b730(\\d)\\b", "171$1")
                 .replaceAll("\\b800(\\d)\\b", "172$1");
-        String options = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.sqlite.tmpdir=" + project;
+        String options = String.join(" ", CurrentServer.SHORT_RUN) + " -Dorg.sqlite.tmpdir=" + project;
         try (Ports.Range ports = Ports.reserve(1700, 30);
                 ShellSession shell = new ShellSession(project, Map.of("JDK_JAVA_OPTIONS", options))) {
             for (MatchResult block : BLOCK.matcher(page).results().toList()) {

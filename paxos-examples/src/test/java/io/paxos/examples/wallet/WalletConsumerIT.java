@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.PaxosHost;
+import io.paxos.examples.kv.CurrentServer;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Ports;
 import java.io.IOException;
@@ -51,12 +52,9 @@ class WalletConsumerIT {
     private void start(String name, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Dorg.sqlite.tmpdir=" + directory,
-                "-cp",
-                System.getProperty("java.class.path"),
-                WalletProcess.class.getName()));
+                "-Dorg.sqlite.tmpdir=" + directory));
+        command.addAll(CurrentServer.SHORT_RUN);
+        command.addAll(CurrentServer.program(WalletProcess.class));
         command.addAll(List.of(arguments));
         var log = ProcessBuilder.Redirect.appendTo(
                 directory.resolve(name + ".log").toFile());
