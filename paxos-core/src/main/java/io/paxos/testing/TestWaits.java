@@ -26,7 +26,8 @@ import java.util.function.Supplier;
 final class TestWaits {
     static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(30);
 
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(25);
 
     private final Duration timeout;
     private final Supplier<String> status;
@@ -47,7 +48,8 @@ final class TestWaits {
 
     <T> T awaitPresent(String description, Supplier<Optional<T>> attempt) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        while (true) {
+        // The pauses grow, so that a long wait leaves the processors to the nodes.
+        for (long pauseNanos = PAUSE_NANOS_MIN; ; pauseNanos += pauseNanos / 10) {
             Optional<T> result = attempt.get();
             if (result.isPresent()) {
                 return result.get();
@@ -58,7 +60,8 @@ final class TestWaits {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw failure("not within " + timeout.toMillis() + " ms: " + description);
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            pauseNanos = Math.min(pauseNanos, PAUSE_NANOS_MAX);
+            LockSupport.parkNanos(pauseNanos);
         }
     }
 
