@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.kv.KvClient.Outcome;
+import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.admin.HttpAnswer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,11 +27,14 @@ class FullDiskIT {
     private static final int VALUE_BYTES = 512 << 10;
     private static final int VALUES_MAX = 100;
 
+    /** The node whose disk fills up. Only this node needs a process of its own. */
+    private static final int LEADER = 2;
+
     @TempDir
     Path home;
 
     private final List<LoopDisk> disks = new ArrayList<>();
-    private final int[] adminPorts = KvCluster.freePorts(KvCluster.NODES);
+    private final int adminPort = Ports.free();
 
     @Test
     void theLeaderHandsOverBeforeItsDiskIsFullAndComesBackWhenThereIsSpace() {
@@ -39,9 +43,8 @@ class FullDiskIT {
                 disks.add(LoopDisk.mountOrSkip("FullDiskIT", home.resolve(id(node)), DISK_BYTES));
             }
             try (KvCluster cluster = new KvCluster(home)) {
-                for (int node = 0; node < KvCluster.NODES; node++) {
-                    cluster.start(node, List.of("--admin-port=" + adminPorts[node]));
-                }
+                cluster.start(LEADER, List.of("--admin-port=" + adminPort));
+                IntStream.range(0, LEADER).forEach(node -> cluster.embed(node, List.of()));
                 IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
                 try (CountingClients clients = CountingClients.start(cluster, "FullDiskIT")) {
                     clients.awaitProgress();
@@ -58,46 +61,46 @@ class FullDiskIT {
     }
 
     private void fillTheLeadersDisk(KvCluster cluster, CountingClients clients) {
-        int leader = cluster.awaitLeader();
-        disks.get(leader).fillButFor(LEFT_BYTES);
-        writeUntilAnotherLeads(cluster, leader);
-        String votes = cluster.info(leader, "highest_vote_slot");
+        cluster.makeLeader(LEADER);
+        disks.get(LEADER).fillButFor(LEFT_BYTES);
+        writeUntilAnotherLeads(cluster);
+        String votes = cluster.info(LEADER, "highest_vote_slot");
         clients.awaitProgress();
         clients.awaitProgress();
 
-        assertTrue(cluster.isAlive(leader), () -> cluster.logText(leader));
-        assertEquals(votes, cluster.info(leader, "highest_vote_slot"));
-        assertEquals("no", cluster.info(leader, "ready"));
-        assertTrue(HttpAnswer.get(adminPorts[leader], "/ready").is(503, "disk full"));
-        assertEquals(200, HttpAnswer.get(adminPorts[leader], "/live").code());
-        String error = ".* ERROR " + id(leader) + ": disk full: journal directory "
-                + home.resolve(id(leader)) + ": cannot reserve space or files for the log: "
+        assertTrue(cluster.isAlive(LEADER), () -> cluster.logText(LEADER));
+        assertEquals(votes, cluster.info(LEADER, "highest_vote_slot"));
+        assertEquals("no", cluster.info(LEADER, "ready"));
+        assertTrue(HttpAnswer.get(adminPort, "/ready").is(503, "disk full"));
+        assertEquals(200, HttpAnswer.get(adminPort, "/live").code());
+        String error = ".* ERROR " + id(LEADER) + ": disk full: journal directory "
+                + home.resolve(id(LEADER)) + ": cannot reserve space or files for the log: "
                 + "No space left on device\\. This node does not vote until the disk has free space";
-        List<String> said = cluster.logText(leader)
+        List<String> said = cluster.logText(LEADER)
                 .lines()
                 .filter(line -> line.contains("disk full"))
                 .toList();
         assertTrue(said.stream().anyMatch(line -> line.matches(error)), said::toString);
-        String handedOver = id(leader) + ": transfers leadership and takes no commands";
-        assertTrue(cluster.logText(leader).contains(handedOver), () -> cluster.logText(leader));
+        String handedOver = id(LEADER) + ": transfers leadership and takes no commands";
+        assertTrue(cluster.logText(LEADER).contains(handedOver), () -> cluster.logText(LEADER));
 
-        cluster.kill(leader);
+        cluster.kill(LEADER);
         clients.awaitProgress();
-        disks.get(leader).free();
-        cluster.start(leader);
-        cluster.awaitReady(leader);
-        KvCluster.await("healthy node", () -> cluster.info(leader, "reasons").isEmpty());
+        disks.get(LEADER).free();
+        cluster.start(LEADER);
+        cluster.awaitReady(LEADER);
+        KvCluster.await("healthy node", () -> cluster.info(LEADER, "reasons").isEmpty());
         clients.awaitProgress();
         clients.stopAndCheck();
     }
 
-    private static void writeUntilAnotherLeads(KvCluster cluster, int leader) {
+    private static void writeUntilAnotherLeads(KvCluster cluster) {
         String value = "x".repeat(VALUE_BYTES);
         int written = 0;
         try (KvClient client = new KvClient()) {
-            while (written < VALUES_MAX && !cluster.logText(leader).contains("disk full")) {
+            while (written < VALUES_MAX && !cluster.logText(LEADER).contains("disk full")) {
                 KvClient.Answer answer =
-                        client.set(cluster.port((leader + 1) % KvCluster.NODES), "big-" + written % 4, value);
+                        client.set(cluster.port((LEADER + 1) % KvCluster.NODES), "big-" + written % 4, value);
                 assertTrue(answer.outcome() != Outcome.UNKNOWN, answer::toString);
                 written++;
             }
@@ -105,7 +108,7 @@ class FullDiskIT {
         System.out.println("FullDiskIT: after " + written + " values of " + VALUE_BYTES + " bytes the disk is full");
         KvCluster.await("another leader", () -> {
             int now = cluster.awaitLeader();
-            return now != leader && cluster.info(now, "ready").equals("yes");
+            return now != LEADER && cluster.info(now, "ready").equals("yes");
         });
     }
 }
