@@ -24,10 +24,9 @@ public final class CurrentServer {
     public static final List<String> SHORT_RUN = List.of(
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
-            "-XX:C1MaxInlineSize=10",
-            "-XX:C1MaxInlineLevel=3",
             "-XX:-UsePerfData",
             "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:ArchiveRelocationMode=0",
             "-XX:-BytecodeVerificationRemote");
 
     private static final String JAR = System.getProperty("kv.jar", "");
