@@ -81,39 +81,48 @@
     <palantir.version>2.81.0</palantir.version>
 
     <!-- These checks concern libraries and annotations that the project does not use. They only cost time. -->
-    <errorprone.irrelevant>-Xep:ASTHelpersSuggestions:OFF -Xep:AssertEqualsArgumentOrderChecker:OFF
-      -Xep:AsyncCallableReturnsNull:OFF -Xep:AsyncFunctionReturnsNull:OFF
-      -Xep:AutoValueConstructorOrderChecker:OFF -Xep:BundleDeserializationCast:OFF
-      -Xep:ChainedAssertionLosesContext:OFF -Xep:CheckNotNullMultipleTimes:OFF
-      -Xep:CompileTimeConstant:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF
-      -Xep:DoNotMockAutoValue:OFF -Xep:ExpensiveLenientFormatString:OFF
-      -Xep:FloatingPointAssertionWithinEpsilon:OFF -Xep:FloggerArgumentToString:OFF
-      -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF
-      -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerSplitLogStatement:OFF
-      -Xep:FloggerStringConcatenation:OFF -Xep:ForOverride:OFF -Xep:FormatStringAnnotation:OFF
-      -Xep:FutureTransformAsync:OFF -Xep:FuturesGetCheckedIllegalExceptionType:OFF
-      -Xep:IgnoredPureGetter:OFF -Xep:Immutable:OFF -Xep:IncompatibleArgumentType:OFF
-      -Xep:InlineMeInliner:OFF -Xep:InlineMeSuggester:OFF -Xep:InlineMeValidator:OFF
-      -Xep:IsLoggableTagLength:OFF -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF
-      -Xep:JUnitAssertSameCheck:OFF -Xep:JUnitIncompatibleType:OFF -Xep:JodaConstructors:OFF
-      -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaInstantWithMillis:OFF
-      -Xep:JodaNewPeriod:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF
-      -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF -Xep:LenientFormatStringValidation:OFF
-      -Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF -Xep:LiteProtoToString:OFF
-      -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF
-      -Xep:MislabeledAndroidString:OFF -Xep:MixedDescriptors:OFF -Xep:MockIllegalThrows:OFF
-      -Xep:MockNotUsedInProduction:OFF -Xep:MockitoUsage:OFF -Xep:MultimapKeys:OFF
-      -Xep:PreconditionsCheckNotNullRepeated:OFF -Xep:PreconditionsInvalidPlaceholder:OFF
+    <errorprone.irrelevant>-Xep:ASTHelpersSuggestions:OFF -Xep:AndroidInjectionBeforeSuper:OFF
+      -Xep:AssertEqualsArgumentOrderChecker:OFF -Xep:AsyncCallableReturnsNull:OFF
+      -Xep:AsyncFunctionReturnsNull:OFF -Xep:AutoValueBoxedValues:OFF
+      -Xep:AutoValueBuilderDefaultsInConstructor:OFF -Xep:AutoValueConstructorOrderChecker:OFF
+      -Xep:AutoValueSubclassLeaked:OFF -Xep:BundleDeserializationCast:OFF -Xep:CacheLoaderNull:OFF
+      -Xep:ChainedAssertionLosesContext:OFF -Xep:CheckNotNullMultipleTimes:OFF -Xep:CompileTimeConstant:OFF
+      -Xep:DaggerProvidesNull:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:DoNotMockAutoValue:OFF
+      -Xep:EmptySetMultibindingContributions:OFF -Xep:ExpensiveLenientFormatString:OFF
+      -Xep:FloatingPointAssertionWithinEpsilon:OFF -Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF
+      -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF -Xep:FloggerPerWithoutRateLimit:OFF
+      -Xep:FloggerSplitLogStatement:OFF -Xep:FloggerStringConcatenation:OFF -Xep:ForOverride:OFF
+      -Xep:FormatStringAnnotation:OFF -Xep:FutureTransformAsync:OFF
+      -Xep:FuturesGetCheckedIllegalExceptionType:OFF -Xep:FuzzyEqualsShouldNotBeUsedInEqualsMethod:OFF
+      -Xep:GuiceInjectOnFinalField:OFF -Xep:GuiceNestedCombine:OFF -Xep:IgnoredPureGetter:OFF -Xep:Immutable:OFF
+      -Xep:IncompatibleArgumentType:OFF -Xep:InjectedConstructorAnnotations:OFF -Xep:InlineMeInliner:OFF
+      -Xep:InlineMeSuggester:OFF -Xep:InlineMeValidator:OFF -Xep:IsLoggableTagLength:OFF
+      -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit3TestNotRun:OFF
+      -Xep:JUnit4ClassAnnotationNonStatic:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF -Xep:JUnit4SetUpNotRun:OFF
+      -Xep:JUnit4TearDownNotRun:OFF -Xep:JUnit4TestNotRun:OFF -Xep:JUnit4TestsNotRunWithinEnclosed:OFF
+      -Xep:JUnitAssertSameCheck:OFF -Xep:JUnitIncompatibleType:OFF -Xep:JUnitParameterMethodNotFound:OFF
+      -Xep:JavaxInjectOnAbstractMethod:OFF -Xep:JodaConstructors:OFF -Xep:JodaDateTimeConstants:OFF
+      -Xep:JodaDurationWithMillis:OFF -Xep:JodaInstantWithMillis:OFF -Xep:JodaNewPeriod:OFF
+      -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF -Xep:JodaToSelf:OFF
+      -Xep:JodaWithDurationAddedLong:OFF -Xep:LenientFormatStringValidation:OFF -Xep:LiteByteStringUtf8:OFF
+      -Xep:LiteEnumValueOf:OFF -Xep:LiteProtoToString:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF
+      -Xep:MisformattedTestData:OFF -Xep:MislabeledAndroidString:OFF -Xep:MisplacedScopeAnnotations:OFF
+      -Xep:MissingRefasterAnnotation:OFF -Xep:MissingTestCall:OFF -Xep:MixedDescriptors:OFF
+      -Xep:MockIllegalThrows:OFF -Xep:MockNotUsedInProduction:OFF -Xep:MockitoUsage:OFF -Xep:MultimapKeys:OFF
+      -Xep:NonFinalCompileTimeConstant:OFF -Xep:OverridesGuiceInjectableMethod:OFF
+      -Xep:OverridesJavaxInjectableMethod:OFF -Xep:PreconditionsCheckNotNullRepeated:OFF
+      -Xep:PreconditionsInvalidPlaceholder:OFF -Xep:PreferInstanceofOverGetKind:OFF
       -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProtoBuilderReturnValueIgnored:OFF
       -Xep:ProtoDurationGetSecondsGetNano:OFF -Xep:ProtoStringFieldReferenceEquality:OFF
       -Xep:ProtoTimestampGetSecondsGetNano:OFF -Xep:ProtoTruthMixedDescriptors:OFF
-      -Xep:ProtocolBufferOrdinal:OFF -Xep:RectIntersectReturnValueIgnored:OFF
-      -Xep:RedundantSetterCall:OFF -Xep:RestrictedApi:OFF -Xep:RobolectricShadowDirectlyOn:OFF
-      -Xep:RxReturnValueIgnored:OFF -Xep:SelfAssertion:OFF -Xep:SetUnrecognized:OFF
-      -Xep:ShouldHaveEvenArgs:OFF -Xep:StaticMockMember:OFF -Xep:ThrowIfUncheckedKnownChecked:OFF
-      -Xep:ThrowIfUncheckedKnownUnchecked:OFF -Xep:TreeToString:OFF -Xep:TruthAssertExpected:OFF
-      -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF
-      -Xep:TypeEquals:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF
+      -Xep:ProtocolBufferOrdinal:OFF -Xep:QualifierOrScopeOnInjectMethod:OFF
+      -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RedundantSetterCall:OFF -Xep:RestrictedApi:OFF
+      -Xep:RobolectricShadowDirectlyOn:OFF -Xep:RuleNotRun:OFF -Xep:RxReturnValueIgnored:OFF
+      -Xep:SelfAssertion:OFF -Xep:SetUnrecognized:OFF -Xep:ShouldHaveEvenArgs:OFF -Xep:StaticMockMember:OFF
+      -Xep:ThrowIfUncheckedKnownChecked:OFF -Xep:ThrowIfUncheckedKnownUnchecked:OFF -Xep:TreeToString:OFF
+      -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF
+      -Xep:TruthIncompatibleType:OFF -Xep:TypeEquals:OFF -Xep:UnnecessaryCopy:OFF
+      -Xep:UnnecessaryMethodInvocationMatcher:OFF -Xep:UnnecessaryQualifier:OFF
       -Xep:WakelockReleasedDangerously:OFF</errorprone.irrelevant>
     <compiler.checks>true</compiler.checks>
 
@@ -146,7 +155,10 @@
     <!-- Planted bugs need much metaspace. Huge pages save page faults, but only Linux has that option. -->
     <test.jvm.memory>-XX:+UseSerialGC -XX:MetaspaceSize=256m
       -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.memory>
-    <test.jvm>${test.jvm.heap} ${test.jvm.memory} -Dtest.thorough=${test.thorough} ${test.jvm.arguments}</test.jvm>
+    <!-- The compiler has written all classes, so verifying them at each start finds nothing. -->
+    <jvm.unverified>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</jvm.unverified>
+    <test.jvm>${test.jvm.heap} ${test.jvm.memory} ${jvm.unverified}
+      -Dtest.thorough=${test.thorough} ${test.jvm.arguments}</test.jvm>
     <test.jvm.heap>-Xmx1g</test.jvm.heap>
     <test.jvm.arguments/>
     <test.timeout>5 m</test.timeout>

@@ -18,9 +18,7 @@ import java.util.stream.Stream;
  */
 public final class CurrentServer {
 
-    /**
-     * Options for a short-lived JVM. It does not verify classes, because the test JVMs verify the same ones.
-     */
+    /** Options for a short-lived JVM: little work for the JIT, the garbage collector and the class loader. */
     public static final List<String> SHORT_RUN = List.of(
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
