@@ -549,8 +549,10 @@ public final class NodeBuilder {
      * </table>
      *
      * <p>With 0, the agreed release stays 1, and the log stays readable for version 0.4.0. After a first confirmation,
-     * 0 acts like 1. While a member runs 0.4.0, the agreed release cannot rise, and the last row holds for the releases
-     * up to this number.
+     * 0 acts like 1. A new command can precede the rise, so <b>0 is only for a state machine that ignores the agreed
+     * release</b>. Above release 1, any other one fails: at the start, or when {@code apply} first asks its entry.
+     *
+     * <p>While a member runs 0.4.0, the agreed release cannot rise. So upgrade the library before you set this.
      *
      * <p>Give all members the same value, because the highest one counts. It must cover the releases whose commands are
      * already in use. On a host, set it with {@link HostBuilder#eachReplica}. All groups of a host follow the group

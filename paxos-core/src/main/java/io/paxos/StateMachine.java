@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.ReleaseProbe;
 import io.paxos.model.Entry;
 import java.io.DataInput;
 import java.io.IOException;
@@ -181,12 +182,13 @@ public interface StateMachine {
      * default calls the other one. A state machine that wraps another one must pass this call on.
      *
      * <p>Write the new format only from the release that introduced it. No older member reads the snapshot then.
-     * {@link #restore} must read both formats.
+     * {@link #restore} must read both formats. Above release 1, a node that lacks
+     * {@link NodeBuilder#automaticReleaseMax} refuses to start with an override of this method.
      *
      * @param agreedRelease the {@linkplain Entry#agreedRelease agreed release} of the captured state
      */
     default Snapshot snapshot(int agreedRelease) {
-        return snapshot();
+        return ReleaseProbe.isActive() ? ReleaseProbe.SNAPSHOT : snapshot();
     }
 
     /**

@@ -3,7 +3,6 @@ package io.paxos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -101,6 +100,13 @@ class AgreedReleaseTest {
                 .start();
     }
 
+    private static TestCluster<Machine> loneNode() {
+        return TestCluster.builder(() -> new Machine(2))
+                .voters(1)
+                .configure(node -> node.automaticReleaseMax(1))
+                .start();
+    }
+
     private static int releaseSeenBy(ReplicatedLog log, byte[] command) {
         return log.submitAndWait(command, WAIT)[0];
     }
@@ -136,15 +142,6 @@ class AgreedReleaseTest {
     }
 
     @Test
-    void withoutTheOptionTheReportsDecideAndTheReleaseStays() throws Exception {
-        try (TestCluster<Machine> cluster = nodes(2, 0)) {
-            assertEquals(1, releaseSeenBy(cluster.node(1), NEW));
-            assertFalse(cluster.node(1).awaitRelease(2, Duration.ofMillis(50)));
-            assertEquals(1, releaseSeenBy(cluster.restart(cluster.node(2), () -> new Machine(1)), OLD));
-        }
-    }
-
-    @Test
     void aHeldReleaseAllowsARollbackUntilItIsConfirmed() throws Exception {
         try (TestCluster<Machine> cluster = nodes(2, 1)) {
             var refused = (Outcome.Refused) cluster.node(1).executeAndWait(NEW, WAIT);
@@ -167,7 +164,7 @@ class AgreedReleaseTest {
 
     @Test
     void anOlderMemberStopsAtTheRiseInItsLogOrInItsSnapshot() throws Exception {
-        try (TestCluster<Machine> cluster = TestCluster.of(1, () -> new Machine(2))) {
+        try (TestCluster<Machine> cluster = loneNode()) {
             cluster.node(1).confirmRelease(2, WAIT).join();
             releaseSeenBy(cluster.node(1), NEW);
             cluster.stop(cluster.node(1));
@@ -193,14 +190,14 @@ class AgreedReleaseTest {
 
     @Test
     void aRestoredClusterKeepsTheRelease(@TempDir Path home) throws Exception {
-        try (TestCluster<Machine> cluster = TestCluster.of(1, () -> new Machine(2))) {
+        try (TestCluster<Machine> cluster = loneNode()) {
             cluster.node(1).confirmRelease(2, WAIT).join();
             cluster.stop(cluster.node(1));
             Backup.copy(cluster.directory(1), home.resolve("backup"));
         }
         try (TestCluster<Machine> cluster = TestCluster.builder(() -> new Machine(2))
                 .voters(1)
-                .configure(node -> node.cluster("restored"))
+                .configure(node -> node.cluster("restored").automaticReleaseMax(1))
                 .build()) {
             Backup.restore(home.resolve("backup"), cluster.directory(1), new ClusterId("restored"), new NodeId(1));
 

@@ -41,6 +41,6 @@ public interface TransactionalTypedStateMachine<C> extends TransactionalStateMac
         if (this instanceof TypedStateMachine<?, ?, ?, ?> typed) {
             typed.releaseOfTrials = agreedRelease;
         }
-        return check(commands);
+        return TransactionalStateMachine.super.check(commands, agreedRelease);
     }
 }

@@ -84,8 +84,11 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
         }
     }
 
+    /** @param oldFormats returns the encoder for an agreed release, or null if the codec of the state applies */
     private record Releases<S, C>(
-            int own, ToIntFunction<? super C> ofCommand, IntFunction<Function<? super S, byte[]>> encoders) {}
+            int own,
+            ToIntFunction<? super C> ofCommand,
+            IntFunction<@Nullable Function<? super S, byte[]>> oldFormats) {}
 
     final Definition<S, C, R, Q, A> definition;
     final BiFunction<? super S, ? super Q, ? extends A> queries;
@@ -138,7 +141,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
                     throw new UnsupportedOperationException("this machine answers no queries; call withQueries");
                 },
                 command -> {},
-                new Releases<>(1, command -> 0, agreedRelease -> states::encode));
+                new Releases<>(1, command -> 0, agreedRelease -> null));
     }
 
     /** Returns a machine that answers queries with this function. An exception fails only that read. */
@@ -166,22 +169,23 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
                 definition,
                 queries,
                 commandCheck,
-                new Releases<>(number, Objects.requireNonNull(ofCommand, "ofCommand"), releases.encoders));
+                new Releases<>(number, Objects.requireNonNull(ofCommand, "ofCommand"), releases.oldFormats));
     }
 
     /**
      * Returns a machine whose snapshots keep an old format until the {@linkplain Entry#agreedRelease agreed release}
      * has reached this number. The codec of the state writes the new format, and must read both. {@link #perKey}
-     * ignores this, because it encodes its values with each command.
+     * ignores this, because it encodes its values with each command. The nodes need
+     * {@link io.paxos.NodeBuilder#automaticReleaseMax}.
      *
      * @param oldFormat encodes a state as the releases below this one read it
      */
     public ValueMachine<S, C, R, Q, A> withSnapshotsBefore(int release, Function<? super S, byte[]> oldFormat) {
         Objects.requireNonNull(oldFormat, "oldFormat");
-        IntFunction<Function<? super S, byte[]>> encoders =
-                agreed -> agreed < release ? oldFormat : releases.encoders.apply(agreed);
+        IntFunction<@Nullable Function<? super S, byte[]>> oldFormats =
+                agreed -> agreed < release ? oldFormat : releases.oldFormats.apply(agreed);
         return new ValueMachine<>(
-                definition, queries, commandCheck, new Releases<>(releases.own, releases.ofCommand, encoders));
+                definition, queries, commandCheck, new Releases<>(releases.own, releases.ofCommand, oldFormats));
     }
 
     /**
@@ -314,12 +318,16 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     /** The snapshot fails if the codec cannot decode its own output. The node then keeps its log, and loses nothing. */
     @Override
     public Snapshot snapshot() {
-        return snapshot(1);
+        return capture(definition.states::encode);
     }
 
     @Override
     public Snapshot snapshot(int agreedRelease) {
-        Function<? super S, byte[]> encoder = releases.encoders.apply(agreedRelease);
+        Function<? super S, byte[]> oldFormat = releases.oldFormats.apply(agreedRelease);
+        return oldFormat == null ? super.snapshot(agreedRelease) : capture(oldFormat);
+    }
+
+    private Snapshot capture(Function<? super S, byte[]> encoder) {
         S captured = state;
         return out -> {
             byte[] bytes = Utf8Text.Fallback.KEEP.ifRefused(() -> encoder.apply(captured));

@@ -52,6 +52,14 @@ class AgreedReleaseInMachinesTest {
         assertEquals(List.of("one", "two", "new"), List.of(textAt(machine, 1), textAt(machine, 2), textAt(machine, 3)));
     }
 
+    @Test
+    void aWrapperThatDropsTheReleaseGetsTheFormatThatLosesNothing() throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        machine.snapshot().writeTo(new DataOutputStream(bytes));
+
+        assertEquals("new", bytes.toString(StandardCharsets.UTF_8).substring(1 + Integer.BYTES));
+    }
+
     private static String textAt(StateMachine machine, int release) throws IOException {
         var bytes = new ByteArrayOutputStream();
         machine.snapshot(release).writeTo(new DataOutputStream(bytes));

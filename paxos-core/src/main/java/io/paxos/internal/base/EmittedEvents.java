@@ -111,6 +111,7 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
     private boolean isSealed;
     private boolean isRefused;
     private boolean hasSqlError;
+    private boolean hasShownFirstRelease;
 
     /** Returns an empty list for a command that is applied at this agreed release. */
     public static EmittedEvents at(int agreedRelease) {
@@ -119,7 +120,17 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
 
     /** Returns the agreed release that {@link #at} has stored, and 1 for any other list. */
     public static int agreedReleaseOf(List<byte[]> eventsOfEntry) {
-        return eventsOfEntry instanceof AtRelease known ? known.release : 1;
+        if (eventsOfEntry instanceof AtRelease known) {
+            return known.release;
+        } else if (eventsOfEntry instanceof EmittedEvents first) {
+            first.hasShownFirstRelease = true;
+        }
+        return 1;
+    }
+
+    /** Returns whether the state machine has asked for the agreed release, and has got 1. */
+    public boolean hasShownFirstRelease() {
+        return hasShownFirstRelease;
     }
 
     /** Returns the size that counts against {@link #BYTES_MAX}. */

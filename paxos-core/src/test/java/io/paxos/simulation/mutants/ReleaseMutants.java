@@ -10,6 +10,7 @@ final class ReleaseMutants {
     private static final String AGREEMENT = "ReleaseAgreement";
     private static final String TABLES_TEST = "ReleaseInTablesTest#";
     private static final String AGREEMENT_TEST = "ReleaseAgreementTest#";
+    private static final String SETTING_TEST = "MissingReleaseSettingTest#";
 
     private ReleaseMutants() {}
 
@@ -19,7 +20,7 @@ final class ReleaseMutants {
                                         "reports-admit-a-release",
                                         "C9",
                                         "a command enters the log before the rise that it needs")
-                                .in("AgreedRelease", "(isCurrent && number == 1 && isUnused)", "isCurrent"),
+                                .in("AgreedRelease", "(isCurrent && number == 1 && automaticMax == 0)", "isCurrent"),
                         Mutant.of("old-replica-passes-the-rise", "C9", "a replica that was rolled back keeps applying")
                                 .in(
                                         TABLES,
@@ -61,7 +62,7 @@ final class ReleaseMutants {
                         Mutant.of("rise-with-old-library", "C9", "the rise stops a member of version 0.4.0")
                                 .in(AGREEMENT, "< FrameCodec.RELEASE_VERSION", "< FrameCodec.HOST_VERSION")
                                 .caughtBy(
-                                        AGREEMENT_TEST + "aMemberWithAnOlderLibraryPreventsTheRiseAndTheReportsDecide",
+                                        AGREEMENT_TEST + "aMemberWithAnOlderLibraryPreventsTheRiseAndTheNewCommands",
                                         "runs with upgrades have one version of the library"),
                         Mutant.of(
                                         "hold-forgotten-at-start",
@@ -78,7 +79,26 @@ final class ReleaseMutants {
                                 .in("AgreedRelease", "return number > 1 && required <= number;", "return false;")
                                 .caughtBy(
                                         AGREEMENT_TEST + "aRestartedNodeAcceptsTheAgreedReleaseWhileAMemberIsDown",
-                                        "a refusal is always safe"))
+                                        "a refusal is always safe"),
+                        Mutant.of(
+                                        "old-format-without-setting",
+                                        "C9",
+                                        "a snapshot in the old format loses a new command")
+                                .in(
+                                        "ReleaseProbe",
+                                        "overridesAt(machine, ownRelease) || overridesAt(machine, 1)",
+                                        "false")
+                                .caughtBy(
+                                        SETTING_TEST + "noSnapshotInTheOldFormatLosesAnAcknowledgedWrite",
+                                        "runs with upgrades always set a limit"),
+                        Mutant.of(
+                                        "old-branch-without-setting",
+                                        "C9",
+                                        "a new command takes the branch of the old release")
+                                .in("EmittedEvents", "first.hasShownFirstRelease = true;", "")
+                                .caughtBy(
+                                        SETTING_TEST + "aNodeStopsBeforeItAcknowledgesACommandThatHasAskedItsEntry",
+                                        "runs with upgrades always set a limit"))
                 .map(Mutant::inRunsWithUpgrades)
                 .toList();
     }

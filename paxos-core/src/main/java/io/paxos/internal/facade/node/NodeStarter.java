@@ -5,7 +5,7 @@ import io.paxos.DiskStateMachine;
 import io.paxos.NodeStartException;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
-import io.paxos.internal.base.admission.OldReleaseException;
+import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.base.jvm.UsedMachines;
 import io.paxos.internal.group.GroupRules;
 import io.paxos.internal.group.exchange.ExchangeLimits;
@@ -185,6 +185,7 @@ public final class NodeStarter {
         try {
             var machine = StateMachineAdapter.of(configuration.stateMachine(), configuration.directory());
             machine.use(initial);
+            machine.useAutomaticReleaseMax(configuration.settings().options().automaticReleaseMax());
             var rules = new GroupRules(machine, configuration.cluster(), ExchangeLimits.STANDARD);
             var runtime = new NodeRuntime(new NodeComponents(
                     configuration.settings(),
@@ -202,9 +203,9 @@ public final class NodeStarter {
             rules.exchange().setClock(RelayThread::nowMillis);
             runtime.runAtEnd(rules.ranges()::releaseFork);
             return new StartedLog(runtime, rules);
-        } catch (OldReleaseException old) {
-            String reason = String.valueOf(old.getMessage());
-            throw new NodeStartException(reason, new UnusableStateException(new IOException(reason, old)));
+        } catch (AgreedReleaseException unfit) {
+            String reason = String.valueOf(unfit.getMessage());
+            throw new NodeStartException(reason, new UnusableStateException(new IOException(reason, unfit)));
         } catch (DivergenceMarker.MarkedStoreException refused) {
             throw new NodeStartException("directory " + refused.getMessage());
         } catch (IOException failed) {

@@ -2,7 +2,7 @@
 package io.paxos.internal.node.apply;
 
 import io.paxos.internal.base.GroupRange;
-import io.paxos.internal.base.admission.OldReleaseException;
+import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoreBase;
 import io.paxos.internal.node.apply.store.StoredHashes;
@@ -419,7 +419,7 @@ public final class LogApplier {
     private ReplicatedTables decodeTables(byte[] encoded, boolean withMembers) throws IOException {
         ReplicatedTables decoded = ReplicatedTables.decode(encoded, rules, withMembers);
         if (!isWitness) {
-            OldReleaseException.requireRelease(release, decoded.agreedRelease);
+            AgreedReleaseException.requireRelease(release, decoded.agreedRelease);
         }
         return decoded;
     }

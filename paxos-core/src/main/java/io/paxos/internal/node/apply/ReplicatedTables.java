@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
-import io.paxos.internal.base.admission.OldReleaseException;
+import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.base.admission.ReleaseCodec;
 import io.paxos.internal.node.failure.MissedSkipException;
 import io.paxos.internal.node.failure.SkipCodec;
@@ -144,7 +144,7 @@ public final class ReplicatedTables {
     /** Applies a command that raises the agreed release. Several members may send one, in any order. */
     void raiseRelease(Command command, int ownRelease) {
         int release = ReleaseCodec.releaseOf(command.payload());
-        OldReleaseException.requireRelease(ownRelease, release);
+        AgreedReleaseException.requireRelease(ownRelease, release);
         agreedRelease = Math.max(agreedRelease, release);
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
-import io.paxos.internal.base.admission.OldReleaseException;
+import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.store.StoreFailedException;
@@ -86,7 +86,7 @@ public final class StopSignal {
         Stop failure;
         try {
             boolean isUnsafe = cause instanceof InvariantViolation
-                    || cause instanceof OldReleaseException
+                    || cause instanceof AgreedReleaseException
                     || cause instanceof MissedSkipException
                     || (cause instanceof StoreFailedException store && store.isDivergence());
             Kind kind = isUnsafe ? Kind.UNSAFE : Kind.FAILED;

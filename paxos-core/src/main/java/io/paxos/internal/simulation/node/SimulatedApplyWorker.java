@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
-import io.paxos.internal.base.admission.OldReleaseException;
+import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.node.apply.AppliedReport;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.ApplyTask;
@@ -101,7 +101,7 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
         } catch (StoreFailedException failed) {
             process.fail(failed.toString(), node.disk().hasFailed());
             return;
-        } catch (OldReleaseException old) {
+        } catch (AgreedReleaseException old) {
             process.fail(old.toString(), true);
             cluster.upgrades().onTooOld(node);
             return;
@@ -166,7 +166,7 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
             node.disk().losePowerAtCall(1 + node.crashRandom().nextInt(INSTALL_DISK_CALLS_MAX));
             try {
                 applier.run(List.of(install), () -> false);
-            } catch (IOException | StoreFailedException | OldReleaseException interrupted) {
+            } catch (IOException | StoreFailedException | AgreedReleaseException interrupted) {
                 return; // the next start finds what the installation has left
             }
         }

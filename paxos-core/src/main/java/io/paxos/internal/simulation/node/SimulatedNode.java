@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
-import io.paxos.internal.base.admission.OldReleaseException;
+import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
@@ -493,7 +493,7 @@ public final class SimulatedNode {
             SimulatedProcess started = new SimulatedProcess(this, cluster, journal, parts);
             process = started;
             started.begin();
-        } catch (OldReleaseException old) {
+        } catch (AgreedReleaseException old) {
             disk.kill();
             cluster.recorder().record(new TraceEvent.Stopped(cluster.nowMicros(), id, old.toString(), true));
             cluster.upgrades().onTooOld(this);
@@ -532,7 +532,7 @@ public final class SimulatedNode {
                 disk.losePowerAtCall(1 + crashRandom.nextInt(STORE_START_CALLS_MAX));
                 SimulatedProcess.openStoreOnly(this, cluster, journal);
             }
-        } catch (IOException | OldReleaseException interrupted) {
+        } catch (IOException | AgreedReleaseException interrupted) {
             // The power cut scheduled above interrupted the recovery, as intended, or a rollback did.
         }
         disk.powerLoss();

@@ -4,7 +4,7 @@ package io.paxos.internal.node.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.paxos.internal.base.admission.OldReleaseException;
+import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
@@ -68,7 +68,7 @@ class ReleaseInTablesTest {
 
     @Test
     void anOlderReplicaStopsAtTheRise() {
-        assertThrows(OldReleaseException.class, () -> apply(replicaOf(2), "", "00000003", ""));
+        assertThrows(AgreedReleaseException.class, () -> apply(replicaOf(2), "", "00000003", ""));
 
         assertEquals(List.of(1), seen);
     }
@@ -82,7 +82,7 @@ class ReleaseInTablesTest {
 
         assertEquals(SECTION, HexFormat.of().formatHex(tables, 0, 8));
         assertEquals(3, restored.agreedRelease());
-        assertThrows(OldReleaseException.class, () -> replicaOf(2).beginOldCluster(tables, 0));
+        assertThrows(AgreedReleaseException.class, () -> replicaOf(2).beginOldCluster(tables, 0));
     }
 
     @Test

@@ -68,14 +68,17 @@ class ReleaseAgreementTest {
     }
 
     @Test
-    void aMemberWithAnOlderLibraryPreventsTheRiseAndTheReportsDecide() {
+    void aMemberWithAnOlderLibraryPreventsTheRiseAndTheNewCommands() {
         upgrade(3);
         cluster.nodes.forEach(node -> node.frameVersions =
                 peer -> peer.number() == 3 || node.self.node().number() == 3 ? 5 : 6);
 
         assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
         assertEquals(NEEDS + "first upgrade the library on [n3]", confirm(3).reason());
-        assertInstanceOf(CommandOutcome.Applied.class, outcomeOfCommandOf(3));
+        assertEquals(
+                NEEDS + "first upgrade the library on [n3]",
+                assertInstanceOf(CommandOutcome.Refused.class, outcomeOfCommandOf(3))
+                        .detail());
     }
 
     @Test

@@ -29,8 +29,7 @@ public record AgreedRelease(
 
     /** Returns whether a command may enter the log as soon as all members have reported its release. */
     boolean leavesToReports(int required) {
-        boolean isUnused = automaticMax == 0 || (required <= automaticMax && !outdated.isEmpty());
-        return required <= 1 || (isCurrent && number == 1 && isUnused);
+        return required <= 1 || (isCurrent && number == 1 && automaticMax == 0);
     }
 
     /** Returns why a command cannot enter the log, although all members have reported its release. */

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade;
+
+import io.paxos.DiskStateMachine;
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.TransactionalStateMachine;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds out whether the snapshots or the checks of a state machine depend on the agreed release.
+ *
+ * <p>During a probe, the default methods return a marker, and call no code of the application. Any other result comes
+ * from an override. Reflection would also count a proxy or a wrapper that only passes the call on.
+ */
+public final class ReleaseProbe {
+    public static final Snapshot SNAPSHOT = out -> {};
+    public static final Optional<String> VERDICT = Optional.of("the default check");
+
+    private static final ThreadLocal<Boolean> ACTIVE = new ThreadLocal<>();
+
+    private ReleaseProbe() {}
+
+    public static boolean isActive() {
+        return ACTIVE.get() != null;
+    }
+
+    /** Probes a machine that has applied nothing. An override may pass one of both releases on to the default. */
+    public static boolean findsUseIn(StateMachine machine, int ownRelease) {
+        ACTIVE.set(true);
+        try {
+            return overridesAt(machine, ownRelease) || overridesAt(machine, 1);
+        } catch (RuntimeException ofOverride) {
+            return true;
+        } finally {
+            ACTIVE.remove();
+        }
+    }
+
+    private static boolean overridesAt(StateMachine machine, int release) {
+        return (!(machine instanceof DiskStateMachine) && !SNAPSHOT.equals(machine.snapshot(release)))
+                || (machine instanceof TransactionalStateMachine checks
+                        && !VERDICT.equals(checks.check(List.of(), release)));
+    }
+}
