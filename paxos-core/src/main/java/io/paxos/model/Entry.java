@@ -65,8 +65,8 @@ public record Entry(
      * release, or by itself if the builder's {@code automaticReleaseMax} allows that. Keep the old branch while a log
      * or a backup has entries from before the rise. Each new cluster or group begins with such entries.
      *
-     * <p>Above release 1, <b>the nodes need {@code automaticReleaseMax}</b>. A node without it stops at the first command
-     * that gets 1 here, before that command takes effect. It continues after a restart with the setting.
+     * <p>Above release 1, <b>the nodes need {@code automaticReleaseMax}</b>. A node without it stops at the first
+     * command that gets 1 here, before it reports a result. It continues after a restart with the setting.
      *
      * <p>The release can rise between the check of a transaction and its commit, so do not refuse a part because of it.
      *
