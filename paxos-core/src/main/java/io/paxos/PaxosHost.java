@@ -72,7 +72,8 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @param stateMachines creates an empty state machine for the group with this number. It is called for each start
      *     of a replica, on several threads at once. If it returns an instance again, that replica fails. It is also
      *     called when {@link #log} submits to a group without a replica here. That instance only reports
-     *     {@linkplain StateMachine#requiredRelease releases}, and is never opened or closed
+     *     {@linkplain StateMachine#requiredRelease releases}, and is never opened or closed. If a replica skips a
+     *     {@link FailedCommand} before its first snapshot, another instance supplies the empty state
      */
     public static <M extends StateMachine> HostBuilder<M> builder(IntFunction<M> stateMachines) {
         return new HostBuilder<>(stateMachines);

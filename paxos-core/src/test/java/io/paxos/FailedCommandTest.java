@@ -9,10 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.FailedCommand.Policy;
+import io.paxos.internal.node.failure.FailureFile;
+import io.paxos.message.Skip;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
+import io.paxos.storage.FileStorage;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.transaction.TransactionOutcome;
@@ -170,6 +173,17 @@ class FailedCommandTest {
             awaitCount(cluster, 2);
             assertTrue(FailedCommand.readFrom(cluster.directory(1)).isEmpty());
         }
+    }
+
+    @Test
+    void aNewLogIgnoresTheSkipsThatAnEarlierOneHasLeftInItsDirectory() throws Exception {
+        var skip = new Skip(new Position(5, 0), 0, "Odd");
+        var directory = new FileStorage(temporary);
+        new FailureFile(null, List.of(skip)).writeTo(directory);
+
+        PaxosNode.format(temporary, new ClusterId("new"), new NodeId(1));
+
+        assertEquals(FailureFile.EMPTY, FailureFile.readFrom(directory));
     }
 
     @Test

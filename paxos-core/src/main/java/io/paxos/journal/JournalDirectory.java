@@ -36,6 +36,9 @@ final class JournalDirectory implements Closeable {
     private static final String TEMPORARY_SUFFIX = ".new";
     private static final String SNAPSHOT_PREFIX = "snapshot-";
 
+    /** The file in which a node keeps the commands that its cluster has skipped. */
+    private static final String FAILED_COMMANDS = "failed-commands";
+
     private final Storage storage;
     private final Closeable lock;
     private Identity identity;
@@ -89,6 +92,9 @@ final class JournalDirectory implements Closeable {
                             JournalException.Kind.ALREADY_FORMATTED,
                             "journal directory " + storage + ": cannot be formatted, it already holds " + file);
                 }
+            }
+            if (files.contains(FAILED_COMMANDS)) { // Its skips would remove commands of the new log.
+                storage.delete(FAILED_COMMANDS);
             }
             JournalDirectory directory = new JournalDirectory(storage, lock, fresh);
             directory.removeLeftovers();

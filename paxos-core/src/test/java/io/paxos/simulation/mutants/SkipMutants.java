@@ -21,6 +21,17 @@ final class SkipMutants {
                         .caughtBy(
                                 "StoreReplayTest#replayRepeatsASkipThatOnlyTheStoreKnows",
                                 "the copy must fall between the command and its skip"),
+                Mutant.of("replay-hides-divergence", "C1", "a store has applied a command, but its replay skips it")
+                        .in("SkipTable", "isReplayed ? recorded : known", "known")
+                        .caughtBy("StoreReplayTest#aReplayDoesNotSkipACommandThatTheStoreHasApplied", SCRIPTED),
+                Mutant.of("witness-forgets-skip", "C1", "a witness serves a skipped command without its skip")
+                        .in("FailureRecovery", "skips.storeDecided(chosen);", "")
+                        .caughtBy("BrokenStateMachinesTest#aWitnessPassesOnASkipBeforeItsCommand", SCRIPTED),
+                Mutant.of("check-proves-too-much", "C1", "a message that an earlier process has applied counts as new")
+                        .in("ApplyFailure", "skip().check() > 0 &&", "skip().check() < 0 &&")
+                        .caughtBy(
+                                RULES + "aFailedCheckProvesNothingAboutTheMessagesThatItsCarrierHasDelivered",
+                                SCRIPTED),
                 Mutant.of(
                                 "flush-survives-rebuild",
                                 "C1",

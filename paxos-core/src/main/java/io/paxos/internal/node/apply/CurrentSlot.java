@@ -127,7 +127,7 @@ public final class CurrentSlot {
 
     /** Precedes each call of {@code apply} and {@code check}, also in a replay. Returns the skip that replaces it. */
     public @Nullable Skip takeSkip(Position position, int check) {
-        Skip skip = skips.reach(position, check);
+        Skip skip = skips.reach(position, check, isReplayed());
         if (skip != null) {
             unconfirmedSkips.add(skip);
             chain.addVerdict(SessionTable.Verdict.GAP);

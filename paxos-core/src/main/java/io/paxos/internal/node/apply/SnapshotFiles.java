@@ -167,7 +167,7 @@ public final class SnapshotFiles {
         }
     }
 
-    /** Reads the log in the snapshot of a restored cluster in advance, because a skip follows its command. */
+    /** Collects the skips in the old log of a restored cluster. Its replay needs each before the decision. */
     public void findSkipsInOldLog(SnapshotId id, LogApplier logApplier) throws IOException {
         try (SnapshotReader reader = open(id, null)) {
             var unusedBytes = reader.readToEnd();

@@ -33,6 +33,17 @@ public record ApplyFailure(FailedCall call, int checksum, Command origin, boolea
         return String.format(Locale.ROOT, "%08x", checksum);
     }
 
+    /**
+     * Returns whether this failure proves that no process of this member has made the call before. A check has the
+     * position of its carrier, so entries at later positions of its slot can precede it.
+     */
+    public boolean provesNew(Skip call) {
+        if (skip().check() > 0 && call.position().slot() == slot()) {
+            return isNew && call.check() >= skip().check();
+        }
+        return isNew && call.position().compareTo(position()) >= 0;
+    }
+
     /** Returns whether the sender of the failed command has received its result, as this later command shows. */
     public boolean isAcknowledgedBy(Command later) {
         return !origin.session().isNone()

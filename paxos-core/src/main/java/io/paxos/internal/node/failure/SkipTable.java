@@ -19,16 +19,29 @@ public final class SkipTable {
 
     private final List<Skip> known = new ArrayList<>(0);
 
+    /** The skips that the results in a store record. */
+    private final List<Skip> recorded = new ArrayList<>(0);
+
+    /** No skip has a later slot, so ordinary commands need no search. */
+    private long lastSlot;
+
     /** Null unless a rebuild is in progress. */
     private @Nullable Skip endOfRebuild;
 
     /** Returns whether the skip is new. */
     public boolean add(Skip skip) {
-        return !contains(skip) && known.add(skip);
+        return addOnce(skip, known);
     }
 
-    public boolean contains(Skip skip) {
-        return known.stream().anyMatch(skip::isSameCall);
+    /** Adds a skip of the slot that a store replays next. */
+    public void addRecorded(Skip skip) {
+        addOnce(skip, known);
+        addOnce(skip, recorded);
+    }
+
+    private boolean addOnce(Skip skip, List<Skip> skips) {
+        lastSlot = Math.max(lastSlot, skip.position().slot());
+        return skips.stream().noneMatch(skip::isSameCall) && skips.add(skip);
     }
 
     public List<Skip> all() {
@@ -38,12 +51,20 @@ public final class SkipTable {
     /** Forgets the skips in slots that the journal has trimmed. */
     public void trim(long floor) {
         known.removeIf(skip -> skip.position().slot() <= floor);
+        recorded.removeIf(skip -> skip.position().slot() <= floor);
     }
 
-    /** Returns the skip that replaces the call that is due now, or null. */
-    public @Nullable Skip reach(Position position, int check) {
-        for (int i = 0; i < known.size(); i++) {
-            Skip skip = known.get(i);
+    /**
+     * Returns the skip that replaces the call that is due now, or null.
+     *
+     * @param isReplayed whether a store includes the slot. Only its own skips count then. If it has applied the call,
+     *     the tables must show that, so that the decision reveals the divergence
+     */
+    public @Nullable Skip reach(Position position, int check, boolean isReplayed) {
+        if (position.slot() > lastSlot) {
+            return null;
+        }
+        for (Skip skip : isReplayed ? recorded : known) {
             if (skip.check() == check && skip.position().equals(position)) {
                 if (endOfRebuild != null && skip.isSameCall(endOfRebuild)) {
                     endOfRebuild = null;

@@ -54,10 +54,10 @@ final class FailureKeeper {
     /** The failure that has made the state invalid. */
     private @Nullable ApplyFailedException thrown;
 
-    private @Nullable Position failedBeforeStart;
+    private @Nullable ApplyFailure beforeStart;
 
-    /** No earlier process has applied an entry from this position on. Null if that is unknown. */
-    private @Nullable Position firstNew;
+    /** Whether this process has failed at a call that no earlier one has passed. All later calls are new too. */
+    private boolean isAhead;
 
     FailureKeeper(LogApplier log, StateKeeper keeper, boolean isOnDisk, ReportInbox inbox) {
         this.isOnDisk = isOnDisk;
@@ -72,8 +72,7 @@ final class FailureKeeper {
         file.skips().forEach(log.skips()::add);
         stored = file.failure();
         beforeSlot(log.stateSlot());
-        failedBeforeStart = stored == null ? null : stored.position();
-        firstNew = stored != null && stored.isNew() ? failedBeforeStart : null;
+        beforeStart = stored;
     }
 
     /** Call it before the first slot. */
@@ -92,7 +91,7 @@ final class FailureKeeper {
 
     // ---- slots ----------------------------------------------------------------------------------------------
 
-    /** Precedes the slots up to this one, or follows a snapshot of it. */
+    /** Deletes the stored failure if the state is about to include its slot, or does already. */
     void beforeSlot(long slot) throws IOException {
         if (stored != null && slot >= stored.slot()) {
             store(null);
@@ -118,9 +117,10 @@ final class FailureKeeper {
         if (call == null || log.skips().isRebuilding()) { // In a rebuild, this process has passed the call before.
             throw exception;
         }
-        Position position = call.skip().position();
-        boolean isNew = log.hasPassedOwnStart() || (firstNew != null && position.compareTo(firstNew) >= 0);
-        boolean waits = policy != FailurePolicy.STOP && !mayBeTemporary(exception, position);
+        keeper.onApplyFailed(); // Precedes the slow write below. A flush of the failed store would stop the node.
+        Skip skip = call.skip();
+        boolean isNew = log.hasPassedOwnStart() || isAhead || (beforeStart != null && beforeStart.provesNew(skip));
+        boolean waits = policy != FailurePolicy.STOP && !mayBeTemporary(exception, skip.position());
         Command command = log.failedCommandIn(slot);
         var origin = new Command(command.kind(), command.session(), command.boot(), command.sequence(), 0, new byte[0]);
         var failure = new ApplyFailure(call, slot.value().checksum(), origin, isNew, waits);
@@ -133,8 +133,7 @@ final class FailureKeeper {
         if (!waits) {
             throw exception.withAdvice(adviceAfterStop(failure));
         }
-        firstNew = isNew ? position : firstNew;
-        keeper.onApplyFailed();
+        isAhead = isNew;
         stage = Stage.FAILED;
         thrown = exception;
         long commitMicros = log.previousCommitMicros();
@@ -142,9 +141,9 @@ final class FailureKeeper {
     }
 
     private boolean mayBeTemporary(ApplyFailedException exception, Position position) {
+        boolean isRepeated = beforeStart != null && beforeStart.position().equals(position);
         return policy == FailurePolicy.WAIT_UNLESS_TEMPORARY
-                && (exception.getCause() instanceof OutOfMemoryError
-                        || (isOnDisk && !position.equals(failedBeforeStart)));
+                && (exception.getCause() instanceof OutOfMemoryError || (isOnDisk && !isRepeated));
     }
 
     private String adviceAfterStop(ApplyFailure failure) {
@@ -168,7 +167,7 @@ final class FailureKeeper {
 
     // ---- other tasks ----------------------------------------------------------------------------------------
 
-    /** Returns false if the caller must run the task. */
+    /** Runs a step of the recovery. While the state is invalid, refuses or defers other tasks. Else returns false. */
     boolean take(ApplyTask task, TaskApplier.Owner calls) throws IOException {
         if (task instanceof ApplyTask.Recovery step) {
             run(step, calls);

@@ -78,6 +78,27 @@ class BrokenStateMachinesTest {
     }
 
     @Test
+    void aWitnessPassesOnASkipBeforeItsCommand() {
+        var skipping = new TurnedCluster(3, cluster.options.with(FailurePolicy.SKIP));
+        skipping.nodes.forEach(node -> node.machine = BrokenStateMachinesTest::unlessPoison);
+        skipping.makeWitness(3);
+        skipping.runUntil("n1 is ready", () -> skipping.node(1).driver.isReady());
+        skipping.node(1).submit(POISON, 5_000);
+        skipping.node(1).submit("after", 5_000);
+        skipping.runUntil("n1 has skipped", () -> skipping.node(1).applied().contains("after"));
+        skipping.run(500);
+
+        skipping.lost = sent -> sent.to().number() == 2
+                && sent.frame().sender().node().number() == 1
+                && (sent.frame().message() instanceof Message.StoredSkips
+                        || sent.frame().message() instanceof Message.CatchUpPage);
+        TurnedNode corrected = skipping.join(2);
+
+        skipping.runUntil("it has caught up", () -> !corrected.applied().isEmpty());
+        assertEquals(List.of("after"), corrected.applied());
+    }
+
+    @Test
     void divergedReplicaStopsAtTheNextComparisonAndTheOthersContinue() {
         TurnedNode leader = cluster.settle();
         TurnedNode odd = cluster.followers().get(0);

@@ -12,6 +12,7 @@ import io.paxos.internal.node.apply.StateDigest;
 import io.paxos.internal.node.apply.store.StoreBase;
 import io.paxos.internal.node.apply.store.StoreFailedException;
 import io.paxos.internal.node.apply.store.StoreFlush;
+import io.paxos.internal.node.failure.MissedSkipException;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.message.Skip;
 import io.paxos.model.Ballot;
@@ -58,6 +59,19 @@ class StoreReplayTest {
         Batch decision = new Batch(0, 6, 0, List.of(SkipCodec.commandFor(6, skip)));
         var chosen = new Proposal(6, StoreRig.slot(6).ballot(), decision.encode());
         assertEquals(6, rig.applier.apply(List.of(chosen)).slot());
+    }
+
+    @Test
+    void aReplayDoesNotSkipACommandThatTheStoreHasApplied() throws IOException {
+        var skip = new Skip(new Position(4, 0), 0, "Odd");
+        StoreRig rig = StoreRig.withSlots(1, 3, 5);
+        rig.start(0, 5);
+        rig.applier.skips().add(skip);
+        rig.applyUpTo(5);
+
+        Batch decision = new Batch(0, 6, 0, List.of(SkipCodec.commandFor(6, skip)));
+        var chosen = new Proposal(6, StoreRig.slot(6).ballot(), decision.encode());
+        assertThrows(MissedSkipException.class, () -> rig.applier.apply(List.of(chosen)));
     }
 
     @Test

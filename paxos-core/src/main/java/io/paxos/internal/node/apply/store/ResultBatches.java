@@ -135,7 +135,7 @@ public final class ResultBatches {
                 } else if (stored.holdsTapeOf(slot)) {
                     lastTape = stored.results().bytes();
                 } else if (stored.holdsSkipOf(slot)) {
-                    SkipCodec.decode(stored.results().buffer()).forEach(skips::add);
+                    SkipCodec.decode(stored.results().buffer()).forEach(skips::addRecorded);
                 } else if (stored.slot() > slot) {
                     throw new IOException("the result batches continue with slot " + stored.slot());
                 }

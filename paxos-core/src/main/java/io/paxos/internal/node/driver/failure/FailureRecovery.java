@@ -164,6 +164,8 @@ public final class FailureRecovery {
         if (incident != null) {
             chosen.forEach(incident::read);
             lastChosenMillis = parts.clock.iterationMillis();
+        } else if (parts.self.isWitness()) {
+            skips.storeDecided(chosen);
         }
     }
 
@@ -335,7 +337,7 @@ public final class FailureRecovery {
         if (proposer.isRateLimited(nowMillis)) {
             reasons.add("automatic skips pause after " + SkipProposer.AUTOMATIC_PER_MINUTE_MAX + " in a minute");
         }
-        return (reasons.isEmpty() ? "All voters have failed there" : "But " + String.join("; ", reasons))
+        return (reasons.isEmpty() ? "All voters have failed there" : "However, " + String.join("; ", reasons))
                 + ". Keep all directories. Start a corrected build, or run `command skip "
                 + open.failure().position() + " " + open.failure().checksumText() + "`. See docs/failed-commands.md";
     }

@@ -3,6 +3,7 @@ package io.paxos.internal.node.driver.failure;
 
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.message.Message.StoredSkips;
 import io.paxos.message.Skip;
 import io.paxos.model.NodeId;
@@ -50,6 +51,16 @@ public final class SkipExchange {
 
     void store(List<Skip> skips) {
         parts.workers.recover(new ApplyTask.StoreSkips(skips, floor.getAsLong()));
+    }
+
+    /** A witness never fails at a command, but members fetch its log too. */
+    void storeDecided(List<Proposal> chosen) {
+        for (Proposal slot : chosen) {
+            Skip decided = SkipCodec.decidedIn(slot);
+            if (decided != null) {
+                store(List.of(decided));
+            }
+        }
     }
 
     void onStored(List<Skip> all) {

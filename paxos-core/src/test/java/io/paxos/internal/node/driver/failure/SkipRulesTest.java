@@ -206,6 +206,20 @@ class SkipRulesTest {
     }
 
     @Test
+    void aFailedCheckProvesNothingAboutTheMessagesThatItsCarrierHasDelivered() {
+        var secondCheck = new Skip(new Position(40, 0), 2, "");
+        var call = new FailedCall(secondCheck, FailedCall.Kind.CHECK, List.of(), "x.Odd");
+        var atCheck = new ApplyFailure(call, 1, sent(5, 0), true, true);
+
+        assertFalse(atCheck.provesNew(new Skip(new Position(40, 0), 1, "")), "the check of the first message");
+        assertFalse(atCheck.provesNew(new Skip(new Position(40, 1), 0, "")), "the first message");
+        assertTrue(atCheck.provesNew(secondCheck));
+        assertTrue(atCheck.provesNew(new Skip(new Position(41, 0), 0, "")));
+        assertFalse(new ApplyFailure(call, 1, sent(5, 0), false, true).provesNew(secondCheck));
+        assertFalse(failure.provesNew(new Skip(new Position(39, 3), 0, "")));
+    }
+
+    @Test
     void automaticSkipsPauseAfterTenInAMinute() {
         failBoth();
         for (int second = 0; second < 10; second++) {
