@@ -246,7 +246,9 @@ final class FaultyBuilds implements Upgrades {
 
     private void repair(SimulatedNode node, SimulatedProcess process, FailureView view) {
         Position position = view.failure().position();
-        boolean mustForce = hasEnded() && forced.contains(position) && !applied.contains(position);
+        boolean throwsAgain = forced.contains(position)
+                || (log.history().current().isVoter(node.member()) && isUnprotected(node, position));
+        boolean mustForce = hasEnded() && throwsAgain && !applied.contains(position);
         if (hasEnded() && skipped.containsKey(position)) {
             return; // The node must get past the command by itself.
         }
