@@ -138,6 +138,12 @@ class AgreedReleaseTest {
             assertEquals(2, releaseSeenBy(restarted, NEW));
             assertEquals(2, cluster.machine(restarted).restoredFormat);
             cluster.await("the status shows it", () -> restarted.status().agreedRelease() == 2);
+            assertEquals(
+                    List.of(2.0),
+                    restarted.metrics().all().stream()
+                            .filter(metric -> metric.name().equals("paxos.release.agreed"))
+                            .map(metric -> metric.value())
+                            .toList());
         }
     }
 
@@ -185,6 +191,24 @@ class AgreedReleaseTest {
             var refusal = assertThrows(NodeStartException.class, () -> cluster.start(1, second, node -> {}));
             assertTrue(refusal.getMessage().startsWith(why), refusal.getMessage());
             assertEquals(0, second.restoredFormat);
+        }
+    }
+
+    @Test
+    void theAdditionOfAnOlderNodeNamesTheRelease() throws Exception {
+        try (TestCluster<Machine> cluster = loneNode()) {
+            PaxosNode node = cluster.node(1);
+            node.confirmRelease(2, WAIT).join();
+            PaxosNode old = cluster.start(2, new Machine(1), builder -> {});
+            MembershipChange change =
+                    MembershipChange.from(node.status().membership()).add(new NodeId(2));
+
+            String outcome =
+                    node.changeMembership(change, Duration.ofSeconds(1)).join().toString();
+
+            assertTrue(outcome.contains("has agreed on release 2") || outcome.contains("release is below 2"), outcome);
+            assertTrue(old.awaitEnd().reason().contains("has agreed on release 2"));
+            cluster.kill(old);
         }
     }
 

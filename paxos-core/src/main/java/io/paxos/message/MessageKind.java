@@ -419,7 +419,13 @@ enum MessageKind {
             FrameCodec.RELEASE_VERSION,
             Message.StoredSkips.class,
             (m, out) -> out.putSkips(m.skips()).putBoolean(m.wantsReply()),
-            in -> new Message.StoredSkips(in.getSkips(), in.getBoolean()));
+            in -> new Message.StoredSkips(in.getSkips(), in.getBoolean())),
+    LIMITED_STATE(
+            161,
+            FrameCodec.RELEASE_VERSION,
+            Message.LimitedState.class,
+            (m, out) -> MEMBER_STATE.write(m.state(), out.putInt(m.automaticReleaseMax())),
+            in -> new Message.LimitedState(in.getInt(), (Message.MemberState) MEMBER_STATE.read(in)));
 
     private static final MessageKind[] ALL = values();
 

@@ -236,6 +236,10 @@ class FrameRoundTripTest {
                                         .ofMaxSize(3),
                                 Arbitraries.of(true, false))
                         .as(Message.StoredSkips::new);
+            case LIMITED_STATE ->
+                Combinators.combine(Arbitraries.integers().greaterOrEqual(1), prefixes(), Arbitraries.of(true, false))
+                        .as((limit, applied, flag) -> new Message.LimitedState(
+                                limit, new Message.MemberState(limit / 2, applied, flag, !flag)));
             case RECEIVING -> Arbitraries.just(new Message.Receiving());
             case ADDRESSES ->
                 Combinators.combine(addresses().list().ofMaxSize(5), Arbitraries.of(true, false))

@@ -149,7 +149,8 @@ final class SampleFrames {
                 new Message.ReaderReport(new Ballot(71, N3), new Message.Tenure(72, 73), 74, true, 75),
                 new Message.ReaderGrant(new Ballot(76, N3), new Message.Tenure(77, 78), 79, 80, 81),
                 new Message.WitnessState(82, Message.WitnessLevel.FULL, new NodeId(83)),
-                new Message.StoredSkips(List.of(new Skip(new Position(84, 85), 86, "Overflow: ü")), true));
+                new Message.StoredSkips(List.of(new Skip(new Position(84, 85), 86, "Overflow: ü")), true),
+                new Message.LimitedState(87, new Message.MemberState(88, 89, true, false)));
     }
 
     static Frame frame(Message message) {

@@ -27,6 +27,9 @@ public final class ReleaseConfirmation {
     private final long deadlineNanos;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
 
+    /** Once the rise may have left this node, an obstacle is no definite refusal. Set on the driver's thread. */
+    private volatile boolean wasAccepted;
+
     private ReleaseConfirmation(NodeRuntime runtime, int release, boolean isTrial, Duration timeout) {
         this.runtime = runtime;
         this.release = (int) AllowedRange.require("release", release, 1, Integer.MAX_VALUE);
@@ -55,13 +58,18 @@ public final class ReleaseConfirmation {
             String text = "the members have not agreed on release " + release + " in time, but may still do so";
             done.completeExceptionally(api().unknownOutcome(text, SessionId.NONE, 0, OutcomeMapper.SEQUENCE_UNKNOWN));
         } else if (!done.isDone()) {
-            runtime.confirmRelease(release, isTrial, objection -> RetryTimer.POOL.execute(() -> onAnswer(objection)));
+            runtime.confirmRelease(release, isTrial, objection -> {
+                if (objection == null) {
+                    wasAccepted = true;
+                }
+                RetryTimer.POOL.execute(() -> onAnswer(objection));
+            });
             var unused = RetryTimer.schedule(POLL_MILLIS, RetryTimer.POOL, this::poll);
         }
     }
 
     private void onAnswer(@Nullable Objection objection) {
-        if (objection != null && !objection.isUndecided()) {
+        if (objection != null && !objection.isUndecided() && !wasAccepted) {
             done.completeExceptionally(api().invalid(objection.reason()));
         } else if (objection == null && isTrial) {
             done.complete(null);

@@ -98,7 +98,20 @@ final class ReleaseMutants {
                                 .in("EmittedEvents", "first.hasShownFirstRelease = true;", "")
                                 .caughtBy(
                                         SETTING_TEST + "aNodeStopsBeforeItAcknowledgesACommandThatHasAskedItsEntry",
-                                        "runs with upgrades always set a limit"))
+                                        "runs with upgrades always set a limit"),
+                        Mutant.of("hold-of-another-member-ignored", "C9", "a member with another setting ends the hold")
+                                .in(AGREEMENT, "if (otherLimits.isEmpty()) {", "if (own > 1) {")
+                                .caughtBy(
+                                        AGREEMENT_TEST + "oneMemberThatHoldsTheReleaseBackHoldsItForAll",
+                                        "the nodes of a run have one setting"),
+                        Mutant.of(
+                                        "rise-outlasts-rollback",
+                                        "C9",
+                                        "a cut-off node stops the members that were rolled back")
+                                .in(AGREEMENT, "parts.session.withdrawRises();", "")
+                                .caughtBy(
+                                        AGREEMENT_TEST + "aCutOffNodeDeliversNoRiseAfterTheOthersWereRolledBack",
+                                        "runs allow a stop at the rise"))
                 .map(Mutant::inRunsWithUpgrades)
                 .toList();
     }

@@ -80,6 +80,7 @@ final class OtherGroupMetrics {
                     Double::sum,
                     each -> each.node.runtime().hasReaderLease() ? 1 : 0),
             new Rule("paxos.apply.stalled", Math::max, each -> each.status.applyStalledMillis() / 1e3),
+            new Rule("paxos.release.agreed", Math::min, each -> each.status.agreedRelease()),
             new Rule("paxos.slots.lag", Math::max, each -> each.status.lagSlots()),
             new Rule("paxos.snapshot.bytes", Math::max, each -> each.status.snapshotBytes()),
             new Rule("paxos.unknown.slots", Double::sum, each -> NodeMetricSet.unknownSlotCount(each.status)),

@@ -207,6 +207,7 @@ public final class NodeMetricSet {
         return List.of(
                 gauge("paxos.slots.chosen", "The commit index", () -> status().knownChosen()),
                 gauge("paxos.slots.applied", "The last applied slot", () -> status().applied()),
+                gauge("paxos.release.agreed", "The agreed release", () -> status().agreedRelease()),
                 gauge("paxos.slots.lag", "Chosen slots that are missing on this node", () -> status().lagSlots()),
                 gauge(
                         "paxos.unknown.slots",

@@ -82,6 +82,45 @@ class ReleaseAgreementTest {
     }
 
     @Test
+    void oneMemberThatHoldsTheReleaseBackHoldsItForAll() {
+        for (int ofOthers : List.of(0, Integer.MAX_VALUE)) {
+            upgrade(1);
+            cluster.options = cluster.options.withAutomaticReleaseMax(ofOthers);
+            restart(1, 3);
+            restart(2, 3);
+            assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
+
+            assertEquals(
+                    NEEDS + "the agreed release is 1, so first confirm the new one",
+                    assertInstanceOf(CommandOutcome.Refused.class, outcomeOfCommandOf(3))
+                            .detail());
+
+            restart(3, 3);
+            assertEquals(ofOthers == 0 ? 1 : 3, agreedAfterAWhile().get(0));
+            assertInstanceOf(CommandOutcome.Applied.class, outcomeOfCommandOf(3));
+        }
+    }
+
+    @Test
+    void aCutOffNodeDeliversNoRiseAfterTheOthersWereRolledBack() {
+        upgrade(1);
+        agreedAfterAWhile();
+        cluster.lost =
+                sent -> sent.to().number() == 1 || sent.frame().sender().node().number() == 1;
+        assertNull(confirm(3));
+        cluster.run(5_000);
+        cluster.release = 1;
+        restart(2, 3);
+        restart(3, 3);
+        cluster.run(5_000);
+
+        cluster.lost = sent -> false;
+
+        assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
+        assertInstanceOf(CommandOutcome.Applied.class, outcomeOfCommandOf(1));
+    }
+
+    @Test
     void aMemberThatHasStoppedSinceItsReportPreventsTheRise() {
         upgrade(1);
         assertEquals(List.of(1, 1, 1), agreedAfterAWhile());

@@ -29,7 +29,10 @@ public final class TurnedCluster {
     public final List<TurnedNode> nodes = new ArrayList<>();
     public final TreeSet<Integer> down = new TreeSet<>();
     private final FoundingPlan plan;
-    final DriverOptions options;
+
+    /** The options of the nodes that start next. */
+    DriverOptions options;
+
     private final Set<Long> seeds = new TreeSet<>();
     public long nowMillis = 1_000_000;
 

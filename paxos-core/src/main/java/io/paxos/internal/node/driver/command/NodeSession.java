@@ -107,6 +107,11 @@ public final class NodeSession {
         commands.submitOnce(Command.Kind.AGREED_RELEASE, ReleaseCodec.payloadOf(release));
     }
 
+    /** Sends ticks in place of the pending rises. The log applies one of both for each sequence number. */
+    public void withdrawRises() {
+        commands.replaceWithTicks(Command.Kind.AGREED_RELEASE);
+    }
+
     public boolean isRaisingTo(int release) {
         return commands.isPending(Command.Kind.AGREED_RELEASE, ReleaseCodec.payloadOf(release));
     }

@@ -83,6 +83,18 @@ final class OwnCommands {
         return duties.stream().anyMatch(isSameCommand) || sent.stream().anyMatch(isSameCommand);
     }
 
+    /** Drops the commands of this kind, which has no caller. A sent one leaves its sequence number to a tick. */
+    void replaceWithTicks(Command.Kind kind) {
+        duties.removeIf(duty -> duty.kind == kind);
+        for (Pending pending : sent) {
+            if (pending.kind == kind) {
+                pending.kind = Command.Kind.TICK;
+                pending.payload = new byte[0];
+                pending.command = null;
+            }
+        }
+    }
+
     /** Returns whether a command of this kind, which has no caller, is not applied yet. */
     boolean hasPending(Command.Kind kind) {
         return duties.stream().anyMatch(each -> each.kind == kind)
@@ -391,8 +403,8 @@ final class OwnCommands {
     }
 
     private static final class Pending {
-        private final Command.Kind kind;
-        private final byte[] payload;
+        private Command.Kind kind;
+        private byte[] payload;
         private long deadlineMillis;
         /** Null once the caller has an outcome, and for commands without a caller. */
         private SubmittedCommand.@Nullable Completion completion;

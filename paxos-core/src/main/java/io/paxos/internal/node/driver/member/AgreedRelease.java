@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The agreed release of the state machine, as one node knows it.
  *
  * @param number the release that every member must have; 1 until the log raises it
- * @param automaticMax up to which release it rises by itself. With 0, the reports decide until it has risen once
+ * @param automaticMax up to which release all members let it rise. With 0, the reports decide until it has risen
  * @param isCurrent whether the node has applied the log from before its start. Until then, the number may be too low
  * @param absent the unreachable members, while an automatic rise is due
  * @param outdated the members whose library does not know the agreed release, while an automatic rise is due

@@ -103,8 +103,9 @@ final class ChangeMessages {
         return node + " has lost its vote, because it runs on a new directory";
     }
 
-    static Open unreachable(NodeId node, MemberTable table, List<NodeId> wipedVoters) {
-        if (wipedVoters.contains(node)) {
+    static Open unreachable(NodeId node, MemberTable table, KnownMembers members) {
+        int agreedRelease = members.releases().agreed().number();
+        if (members.wipedVoters().contains(node)) {
             return new Open(Reason.UNREACHABLE, hasLostVote(node) + ", and does not answer: start it with --rejoin");
         }
         String option = table.history().current().isLearner(node) ? "--join" : "--rejoin";
@@ -112,7 +113,15 @@ final class ChangeMessages {
         return new Open(
                 Reason.UNREACHABLE,
                 node + " is not reachable: was it started with " + option + " and this cluster's name"
-                        + (address.isEmpty() ? "?" : ", and is " + address + " its address?"));
+                        + (address.isEmpty() ? "?" : ", and is " + address + " its address?")
+                        + (agreedRelease > 1 ? " It also stops if its release is below " + agreedRelease : ""));
+    }
+
+    static Open olderRelease(NodeId node, int release, int agreed) {
+        return new Open(
+                Reason.UPGRADE_REQUIRED,
+                node + " has release " + release + " of the state machine, but the cluster has agreed on release "
+                        + agreed + ": upgrade it, or remove it");
     }
 
     static Open notReplaced(NodeId node) {
@@ -138,7 +147,7 @@ final class ChangeMessages {
         return switch (answer.reason()) {
             case NO_LEADER -> NO_LEADER;
             case OTHER_VERSION, CHANGE_IN_PROGRESS -> notChosen(next);
-            case UNREACHABLE -> unreachable(answer.node(), table, members.wipedVoters());
+            case UNREACHABLE -> unreachable(answer.node(), table, members);
             case NOT_CAUGHT_UP -> new Open(Reason.NOT_CAUGHT_UP, reports.describeLag(answer.node(), answer.lag()));
             case NO_QUORUM -> noQuorum(next, answer.node(), reports, members.wipedVoters());
             case UPGRADE_REQUIRED -> upgradeRequired(answer.node());

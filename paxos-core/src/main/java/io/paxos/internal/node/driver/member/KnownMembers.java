@@ -306,6 +306,10 @@ public final class KnownMembers {
         return reports;
     }
 
+    MemberReleases releases() {
+        return states.releases();
+    }
+
     @Nullable
     MembersView view(List<MemberProgress> progress, MemberReleases releases, List<NodeId> stateSenders) {
         return history == null || table == null

@@ -95,7 +95,7 @@ public final class MemberDuties {
                 release,
                 this::ownState,
                 parts.ports,
-                parts.outbox::send,
+                this::sendState,
                 parts.session::setReleases,
                 timing);
         this.members = new KnownMembers(
@@ -134,8 +134,9 @@ public final class MemberDuties {
         if (message instanceof Message.Addresses addresses) {
             members.onAddresses(from.node(), addresses);
         } else if (message instanceof Message.MemberState state) {
-            var report = new MemberStates.Report(from, parts.filter.bootOf(from), state, clock.iterationMillis());
-            memberStates.onReport(report, members.others());
+            onState(from, state, 0);
+        } else if (message instanceof Message.LimitedState limited) {
+            onState(from, limited.state(), limited.automaticReleaseMax());
         } else if (message instanceof Message.WitnessState state) {
             snapshots.witnessLog().onState(from, state);
         } else if (message instanceof Message.DurableProgress progress) {
@@ -152,6 +153,12 @@ public final class MemberDuties {
         }
         reportsEndMillis = clock.iterationMillis() + reportMillisMax;
         return true;
+    }
+
+    private void onState(MemberId from, Message.MemberState state, int automaticReleaseMax) {
+        var report = new MemberStates.Report(from, parts.filter.bootOf(from), state, clock.iterationMillis());
+        memberStates.onReport(report, members.others());
+        agreement.onLimitOf(from.node(), automaticReleaseMax);
     }
 
     public void onPeerStarted(NodeId peer) {
@@ -281,6 +288,10 @@ public final class MemberDuties {
                     Objects.requireNonNull(memberStates.reportOf(node)).state().applied());
         }
         return applied;
+    }
+
+    private void sendState(NodeId to, Message.MemberState state) {
+        parts.outbox.send(to, agreement.withLimit(to, state));
     }
 
     private Message.MemberState ownState(boolean wantsReply) {

@@ -5,7 +5,6 @@ import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
 import io.paxos.message.Message.MemberState;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -44,7 +43,7 @@ final class MemberStates {
     static final int RECENT_POLLS = 3;
 
     private final DriverPorts ports;
-    private final BiConsumer<NodeId, Message> outbox;
+    private final BiConsumer<NodeId, MemberState> outbox;
     private final OwnState own;
     private final long intervalMillis;
     private final Map<NodeId, Report> reports = new TreeMap<>();
@@ -68,7 +67,7 @@ final class MemberStates {
             int ownRelease,
             OwnState own,
             DriverPorts ports,
-            BiConsumer<NodeId, Message> outbox,
+            BiConsumer<NodeId, MemberState> outbox,
             Consumer<MemberReleases> listener,
             Timing timing) {
         this.self = self;

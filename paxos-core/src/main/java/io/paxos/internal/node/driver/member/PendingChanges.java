@@ -240,10 +240,15 @@ public final class PendingChanges {
             if (members.isOutdated(node)) {
                 return ChangeMessages.upgradeRequired(node);
             }
+            int agreed = members.releases().agreed().number();
+            int reported = members.releases().byNode().getOrDefault(node, agreed);
+            if (agreed > 1 && reported < agreed) {
+                return ChangeMessages.olderRelease(node, reported, agreed);
+            }
             // Ignore answers from before this request, because the operator may have wiped the node's directory since.
             MemberId voter = reports.memberAnsweringSince(node, change.startMillis);
             if (voter == null || !change.request.allowsAsVoter(voter)) {
-                return ChangeMessages.unreachable(node, table, members.wipedVoters());
+                return ChangeMessages.unreachable(node, table, members);
             }
             if (table.history().current().isVoter(voter)) {
                 return ChangeMessages.notReplaced(node);

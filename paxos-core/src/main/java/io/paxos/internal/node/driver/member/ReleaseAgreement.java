@@ -4,8 +4,11 @@ package io.paxos.internal.node.driver.member;
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.message.FrameCodec;
+import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The reports of the members only protect the availability. Suppose C reports release 2, and is rolled back while A
  * submits the rise. C then stops, and no state differs. A crash loses at most a rise that was not chosen, and no
  * command depends on such a rise. Any member may submit it, because a second one has no effect.
+ *
+ * <p>A node withdraws its pending rise once a member is absent or has restarted. Otherwise a cut-off node could deliver
+ * it long after the others were rolled back. A copy that has already reached a log can still be chosen.
  */
 public final class ReleaseAgreement {
     private final DriverParts parts;
@@ -35,6 +41,12 @@ public final class ReleaseAgreement {
 
     private IntSupplier applied = () -> 1;
     private IntUnaryOperator ofHost = IntUnaryOperator.identity();
+
+    /** The settings above 0 of the other members. An entry lasts while its member restarts. */
+    private final Map<NodeId, Integer> otherLimits = new TreeMap<>();
+
+    /** The highest release that this node has submitted and not withdrawn, or 0. */
+    private int submitted;
 
     /** The release for which the messages of a lone log wait, or 0. */
     private int awaitedByMessages;
@@ -61,6 +73,26 @@ public final class ReleaseAgreement {
         ofHost = highestOfHost;
     }
 
+    /** Adds this node's setting to its report, if it has one and the receiver can read it. */
+    Message withLimit(NodeId receiver, Message.MemberState state) {
+        boolean adds = own > 1 && automaticMax > 0 && parts.ports.frameVersion(receiver) >= FrameCodec.RELEASE_VERSION;
+        return adds ? new Message.LimitedState(automaticMax, state) : state;
+    }
+
+    void onLimitOf(NodeId member, int limit) {
+        otherLimits.compute(member, (node, before) -> limit > 0 ? limit : null);
+    }
+
+    /** Returns the lowest setting above 0 among all members, or 0. So one member can keep a rollback possible. */
+    private int lowestLimit() {
+        if (otherLimits.isEmpty()) {
+            return automaticMax;
+        }
+        otherLimits.keySet().retainAll(members.others());
+        return otherLimits.values().stream()
+                .reduce(automaticMax, (lowest, other) -> lowest == 0 ? other : Math.min(lowest, other));
+    }
+
     /** Publishes the agreed release, and raises it if that is allowed and every member is prepared. */
     void endIteration(boolean isReady) {
         if (own <= 1) {
@@ -70,13 +102,17 @@ public final class ReleaseAgreement {
         int agreed = Math.max(applied.getAsInt(), states.releases().agreed().number());
         // Once one group has risen, this host cannot be rolled back. So the others follow, and so does a new group.
         int highest = ofHost.applyAsInt(agreed);
-        int limit = highest > 1 ? Math.max(automaticMax, highest) : automaticMax;
+        int limit = Math.max(lowestLimit(), highest > 1 ? highest : 0);
         int target = Math.min(limit, states.releases().common());
         boolean isDue = target > agreed;
         states.setAgreed(new AgreedRelease(
                 agreed, limit, parts.session.isOpen(), isDue ? absent() : List.of(), isDue ? outdated() : List.of()));
+        if (submitted > agreed && obstacleTo(submitted) != null) {
+            parts.session.withdrawRises();
+            submitted = 0;
+        }
         if (isDue && isReady && obstacleTo(target) == null) {
-            parts.session.submitRelease(target);
+            submit(target);
         }
         if (awaitedByMessages > 0 && states.releases().admits(awaitedByMessages)) {
             awaitedByMessages = 0;
@@ -102,9 +138,14 @@ public final class ReleaseAgreement {
         }
         Objection obstacle = parts.session.isOpen() ? obstacleTo(release) : AgreedRelease.PENDING;
         if (obstacle == null && !isTrial) {
-            parts.session.submitRelease(release);
+            submit(release);
         }
         return obstacle;
+    }
+
+    private void submit(int release) {
+        submitted = Math.max(submitted, release);
+        parts.session.submitRelease(release);
     }
 
     /** Returns whether a lone log may deliver messages of this release to itself. */

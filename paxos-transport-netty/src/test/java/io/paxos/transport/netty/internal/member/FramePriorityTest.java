@@ -47,6 +47,7 @@ class FramePriorityTest {
                         Message.ReaderGrant.class,
                         Message.WitnessState.class,
                         Message.StoredSkips.class,
+                        Message.LimitedState.class,
                         Message.FoundingOffer.class,
                         Message.FoundingAdopted.class,
                         Message.FoundingActivation.class,
