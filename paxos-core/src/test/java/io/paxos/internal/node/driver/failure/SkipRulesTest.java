@@ -184,6 +184,44 @@ class SkipRulesTest {
     }
 
     @Test
+    void aLaterProcessOfTheSenderAcknowledgesOnlyItsOwnCommands() {
+        failBoth();
+        choose(new Command(Command.Kind.COMMAND, SENDER, 2, 7, 6, new byte[0]));
+
+        assertTrue(automatic.isDue(incident, MEMBERS, 0));
+    }
+
+    @Test
+    void aVoterThatAChangeIsRemovingStillCounts() {
+        var withoutB = new Membership(2, List.of(A), List.of(), new QuorumSystem.Majority(), 8);
+        choose(notice(FAILED, A, 1));
+        incident.observe(Map.of(B.node(), 40L));
+
+        assertEquals(List.of(B.node()), incident.passedVoters(new MembershipHistory(1, 39, withoutB, 47, MEMBERSHIP)));
+    }
+
+    @Test
+    void aRequestIsNotRefusedWhileTheMemberThatHasPassedMayHaveSkipped() {
+        failBoth();
+        incident.observe(Map.of(B.node(), 42L));
+        request(false);
+
+        assertFalse(manual.isDue(incident, MEMBERS, SETTLE_MILLIS));
+        assertEquals(List.of(), outcomes);
+    }
+
+    @Test
+    void aSecondRequestDoesNotReplaceTheFirst() {
+        request(false);
+        request(true);
+        manual.onSkipped(0);
+
+        assertEquals(
+                List.of(Result.UNKNOWN, Result.SKIPPED),
+                outcomes.stream().map(Outcome::result).toList());
+    }
+
+    @Test
     void aSkipIsVoidAfterAnySlotOrCommandThatItsSenderHasNotSeen() {
         failBoth();
         Command skip = SkipCodec.commandFor(42, CALL);

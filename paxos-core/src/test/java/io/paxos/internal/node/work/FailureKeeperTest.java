@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.work;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.internal.node.apply.Application;
+import io.paxos.internal.node.apply.AppliedReport;
+import io.paxos.internal.node.apply.ApplyFailedException;
+import io.paxos.internal.node.apply.ApplyTask;
+import io.paxos.internal.node.apply.StateDigest;
+import io.paxos.internal.node.driver.state.SnapshotOptions;
+import io.paxos.internal.node.failure.FailurePolicy;
+import io.paxos.journal.MemoryStorage;
+import io.paxos.message.Skip;
+import io.paxos.model.Ballot;
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.model.Proposal;
+import io.paxos.model.SessionId;
+import io.paxos.model.SnapshotId;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The applying thread of a replica that fails in slot 3. Slot 1 opens its session, and has a digest. */
+class FailureKeeperTest implements Application, TaskApplier.Owner {
+
+    private static final Skip SKIP = new Skip(new Position(3, 1), 0, "Odd");
+    private static final ApplyTask FAILING_SLOT = new ApplyTask.Slots(List.of(new Proposal(
+            3, new Ballot(1, SoleVoter.SELF), new Batch(0, 0, 0, List.of(command(3), command(4))).encode())));
+
+    private final TaskApplier applier =
+            new SoleVoter(this, new MemoryStorage(), SnapshotOptions.DEFAULT).workers.applier();
+    private final List<Long> digestSlots = new ArrayList<>();
+    private Position failing = SKIP.position();
+    private Error error = new AssertionError("odd");
+
+    private static final class CountingReceiver implements SessionReceiver {
+        int attachments;
+
+        @Override
+        public void attached(long nextSequence, List<SessionResult> cached) {
+            attachments++;
+        }
+
+        @Override
+        public void results(List<SessionResult> results) {}
+
+        @Override
+        public void gap(long nextSequence) {}
+
+        @Override
+        public void refused(long firstSequence, Refusal reason) {}
+
+        @Override
+        public void ended(String reason) {}
+    }
+
+    @Override
+    public byte[] apply(Entry entry) {
+        if (entry.position().equals(failing)) {
+            throw error;
+        }
+        return entry.command();
+    }
+
+    @Override
+    public boolean restoreInitial() {
+        return true;
+    }
+
+    @Override
+    public boolean isStopped() {
+        return false;
+    }
+
+    @Override
+    public void afterSlots(AppliedReport report) {
+        report.digests().stream().map(StateDigest::slot).forEach(digestSlots::add);
+    }
+
+    private static Command command(long sequence) {
+        return new Command(Command.Kind.COMMAND, SoleVoter.SESSION, SoleVoter.BOOT, sequence, 0, new byte[0]);
+    }
+
+    private void run(ApplyTask... tasks) throws IOException {
+        applier.run(List.of(tasks), this);
+    }
+
+    private void fail() throws IOException {
+        applier.failures().use(FailurePolicy.WAIT_UNLESS_TEMPORARY);
+        run(SoleVoter.slot(1), SoleVoter.slot(2));
+        run(FAILING_SLOT);
+    }
+
+    private void skip() throws IOException {
+        List<Proposal> earlier = new ArrayList<>();
+        for (long slot = 1; slot <= 2; slot++) {
+            earlier.addAll(((ApplyTask.Slots) SoleVoter.slot(slot)).chosen());
+        }
+        run(new ApplyTask.StoreSkips(List.of(SKIP), 0), new ApplyTask.Rewind(), new ApplyTask.Repeat(earlier, 2));
+        run(FAILING_SLOT);
+    }
+
+    @Test
+    void aRebuildReportsNoDigestAgain() throws IOException {
+        fail();
+        skip();
+
+        assertEquals(3, applier.state().applied());
+        assertEquals(List.of(1L), digestSlots);
+    }
+
+    @Test
+    void anExceptionBeforeTheEndOfARebuildStopsTheNode() throws IOException {
+        fail();
+        failing = new Position(3, 0);
+
+        assertEquals(3, assertThrows(ApplyFailedException.class, this::skip).slot());
+    }
+
+    @Test
+    void aHostsReplicaStopsAfterALackOfMemory() {
+        error = new OutOfMemoryError();
+
+        assertEquals(error, assertThrows(ApplyFailedException.class, this::fail).getCause());
+    }
+
+    @Test
+    void onlyASnapshotThatIncludesTheFailedSlotIsInstalled() throws IOException {
+        fail();
+
+        assertTrue(applier.failures().take(new ApplyTask.Install(new SnapshotId(2, 100, 1), null), this));
+        assertFalse(applier.failures().take(new ApplyTask.Install(new SnapshotId(3, 100, 1), null), this));
+    }
+
+    @Test
+    void aClientIsAttachedAfterTheRebuildUnlessItHasLeft() throws IOException {
+        var stays = new CountingReceiver();
+        var leaves = new CountingReceiver();
+        fail();
+        run(
+                new ApplyTask.Attach(new SessionId(0, 1), 1, stays),
+                new ApplyTask.Attach(new SessionId(0, 2), 1, leaves),
+                new ApplyTask.Detach(new SessionId(0, 2), leaves));
+        assertEquals(0, stays.attachments);
+
+        skip();
+
+        assertEquals(List.of(1, 0), List.of(stays.attachments, leaves.attachments));
+    }
+
+    @Test
+    void aSkipIsKeptUntilItsSlotIsTrimmed() throws IOException {
+        run(new ApplyTask.StoreSkips(List.of(SKIP), 0), new ApplyTask.StoreSkips(List.of(), 2));
+        assertEquals(List.of(SKIP), applier.failures().file().skips());
+
+        run(new ApplyTask.StoreSkips(List.of(), 3));
+        assertEquals(List.of(), applier.failures().file().skips());
+    }
+}
