@@ -410,7 +410,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * the command. Repeating the call is harmless.
      *
      * <p>Every voter must have failed at the command. The skip is refused if one has applied it, has not answered, or
-     * may have applied it before a restart. It is also refused for a part of a committed transaction.
+     * may have applied it before a restart. It is also refused for a refund, or a part of a committed transaction.
      *
      * @return completes when the skip is decided, within {@link NodeBuilder#submitTimeout}. The future fails with an
      *     {@link IllegalStateException} that names the reason for a refusal, or with an {@link UnknownOutcomeException}

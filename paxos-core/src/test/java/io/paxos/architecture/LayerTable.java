@@ -86,7 +86,7 @@ final class LayerTable {
         row("node.callback");
         rowForAllAbove("node.runtime");
 
-        row("group.exchange", "base model message node.apply");
+        row("group.exchange", "base model message node.apply node.failure");
         row("group.sender", "base model session transaction node.client node.time group.exchange");
         row("group", "base model message storage node.apply node.failure node.time node.work group.exchange");
 

@@ -186,7 +186,7 @@ final class ExchangeApplier implements ExchangeMachine {
     }
 
     @Override
-    public Execution apply(int entry, byte[] command, int resultBytesMax) {
+    public Execution apply(int entry, byte[] command, FailedCall.Kind kind, int resultBytesMax) {
         skipUpTo(entry);
         nextEntry++;
         Position position = openSlot().nextPosition();
@@ -196,7 +196,7 @@ final class ExchangeApplier implements ExchangeMachine {
         }
         openSlot().onExecuted();
         Execution execution = tape.answer(
-                () -> call(position, command, resultBytesMax),
+                () -> call(position, command, kind, resultBytesMax),
                 (out, done) -> out.putOptional(done.result(), out::putBytes)
                         .putOptional(done.overflow(), out::putConstant)
                         .putBoolean(done.isRefused()),
@@ -208,9 +208,8 @@ final class ExchangeApplier implements ExchangeMachine {
         return execution;
     }
 
-    private Execution call(Position position, byte[] command, int resultBytesMax) {
+    private Execution call(Position position, byte[] command, FailedCall.Kind kind, int resultBytesMax) {
         try {
-            FailedCall.Kind kind = resultBytesMax == NO_RESULT ? FailedCall.Kind.MESSAGE : FailedCall.Kind.PART;
             byte[] result = openSlot().apply(position, session, command, kind);
             return new Execution(
                     result.length <= resultBytesMax ? result : null,

@@ -3,14 +3,13 @@ package io.paxos.internal.group.exchange;
 
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.node.failure.FailedCall;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine and the current slot, as one {@link ExchangeCommand} sees them. */
 public interface ExchangeMachine {
 
-    /** The limit for the result of a message, which no caller awaits. */
-    int NO_RESULT = -1;
     /**
      * The end of one command.
      *
@@ -44,6 +43,7 @@ public interface ExchangeMachine {
      * Applies a command, and adds its messages to the outbox.
      *
      * @param entry its index in {@link ExchangeCommand#entries}; it must rise from call to call
+     * @param kind decides what a skip needs, if the state machine throws
      */
-    Execution apply(int entry, byte[] command, int resultBytesMax);
+    Execution apply(int entry, byte[] command, FailedCall.Kind kind, int resultBytesMax);
 }

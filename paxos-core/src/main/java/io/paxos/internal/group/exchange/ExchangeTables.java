@@ -21,6 +21,7 @@ import io.paxos.internal.group.exchange.ExchangeCommand.Unlock;
 import io.paxos.internal.group.exchange.ExchangeCommand.Upgrade;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
 import io.paxos.internal.node.apply.Admission;
+import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Decline;
 import io.paxos.model.Position;
@@ -386,10 +387,11 @@ public final class ExchangeTables {
                     || locks.passOrReserve(hashSlots, machine.agreedTimeMillis()) != null) {
                 return false;
             }
+            FailedCall.Kind kind =
+                    message.type() == Envelope.Type.REFUND ? FailedCall.Kind.REFUND : FailedCall.Kind.MESSAGE;
             isRefused = !isServed
                     || (message.type() == Envelope.Type.COMMAND && machine.check(command) != null)
-                    || machine.apply(entry, message.command(), ExchangeMachine.NO_RESULT)
-                            .isUndone();
+                    || machine.apply(entry, message.command(), kind, -1).isUndone();
         }
         if (isRefused) {
             int sender = delivery.route().isSender() ? 0 : delivery.sender().group();

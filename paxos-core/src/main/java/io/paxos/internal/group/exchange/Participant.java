@@ -7,6 +7,7 @@ import io.paxos.internal.group.exchange.ExchangeCommand.Request;
 import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
 import io.paxos.internal.group.exchange.ExchangeCommand.Seniority;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
+import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import java.util.ArrayList;
@@ -170,7 +171,8 @@ final class Participant {
                     && !machine.hashSlotsOf(List.of(commands.get(i))).stream().allMatch(only::contains)) {
                 continue;
             }
-            ExchangeMachine.Execution execution = machine.apply(firstEntry + i, commands.get(i), bytesLeft);
+            ExchangeMachine.Execution execution =
+                    machine.apply(firstEntry + i, commands.get(i), FailedCall.Kind.PART, bytesLeft);
             if (execution.overflow() != null) {
                 failure = "a command has no result: " + execution.overflow().describe();
             } else if (execution.isRefused()) {

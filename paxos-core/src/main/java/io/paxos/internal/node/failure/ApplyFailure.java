@@ -9,7 +9,7 @@ import java.util.Locale;
 /**
  * The failure of a replica, as it stores it.
  *
- * @param checksum the checksum of the slot's value, by which an operator confirms the command
+ * @param checksum derived from the slot's value. An operator confirms the command with it
  * @param origin the command of the log that is the failed entry or carries it, without its payload
  * @param isNew whether it is certain that no earlier process of this member has applied the entry
  * @param isReported whether the log may hold this member's promise not to try the call again

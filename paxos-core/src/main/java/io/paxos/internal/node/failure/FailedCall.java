@@ -21,7 +21,9 @@ public record FailedCall(Skip skip, Kind kind, List<byte[]> commands, String exc
         /** Apply a command of a transaction that is committed. */
         PART,
         /** Check a message, or a part of a transaction. */
-        CHECK
+        CHECK,
+        /** Apply the refund of a refused message. */
+        REFUND
     }
 
     public FailedCall {

@@ -123,7 +123,8 @@ final class FailureKeeper {
         boolean waits = policy != FailurePolicy.STOP && !mayBeTemporary(exception, skip.position());
         Command command = log.failedCommandIn(slot);
         var origin = new Command(command.kind(), command.session(), command.boot(), command.sequence(), 0, new byte[0]);
-        var failure = new ApplyFailure(call, slot.value().checksum(), origin, isNew, waits);
+        int checksum = slot.value().checksum() + call.skip().check(); // Several checks can share a position.
+        var failure = new ApplyFailure(call, checksum, origin, isNew, waits);
         try {
             store(failure);
         } catch (IOException unstored) { // The disk is the likely cause of both.

@@ -13,6 +13,7 @@ import io.paxos.internal.host.placement.HostUsage;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlannedHost;
 import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.model.Command;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
@@ -101,7 +102,7 @@ final class ScriptedCluster {
         boolean isAdmitted = group.tables.admit(ScriptedGroup.bytes(command), group) == null;
         if (isAdmitted) {
             group.slot++;
-            group.apply(0, ScriptedGroup.bytes(command), 0);
+            group.apply(0, ScriptedGroup.bytes(command), FailedCall.Kind.COMMAND, 0);
             publish(number);
         }
         return isAdmitted;

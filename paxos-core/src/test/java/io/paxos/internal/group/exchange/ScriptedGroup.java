@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.model.Command;
 import io.paxos.model.GroupMessage;
 import io.paxos.model.Position;
@@ -98,7 +99,7 @@ final class ScriptedGroup implements ExchangeMachine {
     }
 
     @Override
-    public Execution apply(int entry, byte[] command, int resultBytesMax) {
+    public Execution apply(int entry, byte[] command, FailedCall.Kind kind, int resultBytesMax) {
         entries.add(entry);
         if (new String(command, UTF_8).endsWith("undone")) {
             return new Execution(null, EventOverflow.UNDONE, false);

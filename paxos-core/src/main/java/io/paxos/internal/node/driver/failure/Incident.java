@@ -123,7 +123,7 @@ final class Incident {
         return reasons;
     }
 
-    /** Returns the reasons why a skip could remove a command that a member has applied, or break a transaction. */
+    /** Returns the reasons why a skip could remove a command that a member has applied, or undo half of an exchange. */
     List<String> risks(MembershipHistory members) {
         List<String> reasons = new ArrayList<>();
         add(
@@ -145,6 +145,8 @@ final class Incident {
         }
         if (failure.call().kind() == FailedCall.Kind.PART) {
             reasons.add("the command is part of a committed transaction, whose outcome becomes Broken");
+        } else if (failure.call().kind() == FailedCall.Kind.REFUND) {
+            reasons.add("the command is the refund of a refused message, which is then lost");
         }
         return reasons;
     }

@@ -155,6 +155,17 @@ class SkipRulesTest {
     }
 
     @Test
+    void aRefundIsNeverDroppedWithoutForce() {
+        var call = new FailedCall(CALL, FailedCall.Kind.REFUND, List.of(), "x.Odd");
+        var refund = new Incident(new ApplyFailure(call, 1, sent(5, 0), true, true));
+        Batch notices = new Batch(0, 0, 0, List.of(notice(FAILED, A, 1), notice(FAILED, B, 1)));
+        refund.read(new Proposal(41, new Ballot(1, A), notices.encode()));
+
+        assertEquals(
+                List.of("the command is the refund of a refused message, which is then lost"), refund.risks(MEMBERS));
+    }
+
+    @Test
     void aVoterThatHasNotReachedTheCommandIsAwaited() {
         choose(notice(FAILED, A, 1));
         incident.observe(Map.of(B.node(), 39L));
