@@ -66,7 +66,8 @@ public sealed interface PaxosServer extends AutoCloseable permits PaxosNode, Pax
      * {@link NodeBuilder#automaticReleaseMax} for a rise without this call.
      *
      * @return a future that completes when the log has that release. It fails with an {@link InvalidCommandException}
-     *     that names the members to start or upgrade. After any other failure, the release may still rise
+     *     that names the members to start or upgrade. After any other failure, the release may still rise,
+     *     so check it after a rollback
      * @throws IllegalArgumentException if the release is below 1
      */
     CompletableFuture<Void> confirmRelease(int release, Duration timeout);

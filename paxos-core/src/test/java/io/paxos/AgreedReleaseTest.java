@@ -195,6 +195,18 @@ class AgreedReleaseTest {
     }
 
     @Test
+    void aHostWithoutTheSettingNamesItInItsHealth() throws Exception {
+        try (TestHostCluster<Machine> cluster = TestHostCluster.builder(group -> new Machine(2))
+                .hosts(1)
+                .groups(1)
+                .build()) {
+            PaxosHost<Machine> host = cluster.start(1);
+
+            cluster.await("the advice", () -> host.health().toString().contains("automaticReleaseMax is not set"));
+        }
+    }
+
+    @Test
     void theAdditionOfAnOlderNodeNamesTheRelease() throws Exception {
         try (TestCluster<Machine> cluster = loneNode()) {
             PaxosNode node = cluster.node(1);

@@ -100,6 +100,39 @@ class MissingReleaseSettingTest {
     }
 
     @Test
+    void aMissingSettingSkipsNoCommand() throws Exception {
+        try (TestCluster<StateMachine> cluster = loneNode()) {
+            PaxosNode node = cluster.start(
+                    1, counter(2, Entry::agreedRelease), builder -> builder.onFailedCommand(FailedCommand.Policy.SKIP));
+
+            assertThrows(PaxosException.class, () -> submit(node, 2));
+            assertTrue(node.awaitEnd().reason().contains(ADVICE));
+            cluster.kill(node);
+        }
+    }
+
+    @Test
+    void theRebuildAfterASkipRepeatsEachCommandAtItsRelease() {
+        StateMachine machine = counter(
+                        2,
+                        entry -> Codec.LONG.decode(entry.command()) == 0
+                                ? List.<Long>of().iterator().next()
+                                : 10L * entry.agreedRelease())
+                .withSnapshotsBefore(2, Codec.LONG::encode);
+        try (TestCluster<StateMachine> cluster = loneNode()) {
+            PaxosNode node = cluster.start(
+                    1, machine, builder -> builder.automaticReleaseMax(1).onFailedCommand(FailedCommand.Policy.SKIP));
+            assertEquals(10, submit(node, 1));
+            node.confirmRelease(2, WAIT).join();
+            assertEquals(30, submit(node, 2));
+
+            assertThrows(PaxosException.class, () -> submit(node, 0));
+
+            assertEquals(50, submit(node, 2));
+        }
+    }
+
+    @Test
     void releaseOneNeedsNoSetting() {
         try (TestCluster<StateMachine> cluster = loneNode()) {
             StateMachine machine = counter(1, Entry::agreedRelease).withSnapshotsBefore(2, Codec.LONG::encode);

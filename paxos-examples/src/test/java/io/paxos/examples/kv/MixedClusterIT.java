@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,29 @@ class MixedClusterIT {
                 }
                 clients.stopAndCheck();
             }
+        }
+    }
+
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void theAgreedReleaseRisesOnlyAfterTheLastMemberHasLeftTheOlderLibrary() throws IOException {
+        List<String> options = List.of("--automatic-release-max=2");
+        try (KvCluster cluster = new KvCluster(home)) {
+            cluster.embed(0, options);
+            cluster.embed(1, options);
+            cluster.embed(2, Release.FOURTH, List.of());
+            KvCluster.await(
+                    "the report of n3", () -> cluster.info(0, "releases").contains("n3=2"));
+            try (CountingClients clients = CountingClients.start(cluster, "MixedClusterIT")) {
+                clients.awaitProgress();
+                clients.stopAndCheck();
+            }
+            assertEquals("1", cluster.info(0, "agreed_release"));
+
+            cluster.stop(2);
+            cluster.embed(2, options);
+
+            KvCluster.await("the rise", () -> cluster.info(0, "agreed_release").equals("2"));
         }
     }
 

@@ -88,58 +88,29 @@ public record DriverOptions(
 
     /** Returns a copy with other snapshot options. */
     public DriverOptions with(SnapshotOptions other) {
-        return new DriverOptions(
-                timing,
-                limits,
-                retryMillis,
-                retryMillisMax,
-                applyBacklogBytesMax,
-                journalBacklogBytesMax,
-                disk,
-                other,
-                leases,
-                preferredLeaders,
-                retention,
-                automaticReleaseMax,
-                failurePolicy);
+        return copy(other, leases, preferredLeaders, retention, automaticReleaseMax, failurePolicy);
     }
 
     public DriverOptions withAutomaticReleaseMax(int release) {
-        return new DriverOptions(
-                timing,
-                limits,
-                retryMillis,
-                retryMillisMax,
-                applyBacklogBytesMax,
-                journalBacklogBytesMax,
-                disk,
-                snapshots,
-                leases,
-                preferredLeaders,
-                retention,
-                release,
-                failurePolicy);
+        return copy(snapshots, leases, preferredLeaders, retention, release, failurePolicy);
     }
 
     /** Returns a copy with other lease durations, another retention and other preferred leaders. */
     public DriverOptions with(LeaseTerms otherLeases, LogRetention otherRetention, PreferredLeaders otherLeaders) {
-        return new DriverOptions(
-                timing,
-                limits,
-                retryMillis,
-                retryMillisMax,
-                applyBacklogBytesMax,
-                journalBacklogBytesMax,
-                disk,
-                snapshots,
-                otherLeases,
-                otherLeaders,
-                otherRetention,
-                automaticReleaseMax,
-                failurePolicy);
+        return copy(snapshots, otherLeases, otherLeaders, otherRetention, automaticReleaseMax, failurePolicy);
     }
 
     public DriverOptions with(FailurePolicy other) {
+        return copy(snapshots, leases, preferredLeaders, retention, automaticReleaseMax, other);
+    }
+
+    private DriverOptions copy(
+            SnapshotOptions newSnapshots,
+            LeaseTerms newLeases,
+            PreferredLeaders newLeaders,
+            LogRetention newRetention,
+            int newReleaseMax,
+            FailurePolicy newPolicy) {
         return new DriverOptions(
                 timing,
                 limits,
@@ -148,11 +119,11 @@ public record DriverOptions(
                 applyBacklogBytesMax,
                 journalBacklogBytesMax,
                 disk,
-                snapshots,
-                leases,
-                preferredLeaders,
-                retention,
-                automaticReleaseMax,
-                other);
+                newSnapshots,
+                newLeases,
+                newLeaders,
+                newRetention,
+                newReleaseMax,
+                newPolicy);
     }
 }

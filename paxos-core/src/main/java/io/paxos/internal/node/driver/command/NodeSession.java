@@ -112,10 +112,6 @@ public final class NodeSession {
         commands.replaceWithTicks(Command.Kind.AGREED_RELEASE);
     }
 
-    public boolean isRaisingTo(int release) {
-        return commands.isPending(Command.Kind.AGREED_RELEASE, ReleaseCodec.payloadOf(release));
-    }
-
     /** Submits an {@code EXCHANGE} command, unless one is pending. Returns whether it did. */
     public boolean submitExchange(byte[] payload) {
         boolean isFree = !commands.hasPending(Command.Kind.EXCHANGE);

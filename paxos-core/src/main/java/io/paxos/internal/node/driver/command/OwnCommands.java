@@ -73,14 +73,10 @@ final class OwnCommands {
 
     /** Submits a command without a caller and a deadline, unless an equal one is pending. */
     void submitOnce(Command.Kind kind, byte[] payload) {
-        if (!isPending(kind, payload)) {
+        Predicate<Pending> isSameCommand = other -> other.kind == kind && Arrays.equals(other.payload, payload);
+        if (duties.stream().noneMatch(isSameCommand) && sent.stream().noneMatch(isSameCommand)) {
             duties.addLast(new Pending(kind, payload, null, Long.MAX_VALUE));
         }
-    }
-
-    boolean isPending(Command.Kind kind, byte[] payload) {
-        Predicate<Pending> isSameCommand = other -> other.kind == kind && Arrays.equals(other.payload, payload);
-        return duties.stream().anyMatch(isSameCommand) || sent.stream().anyMatch(isSameCommand);
     }
 
     /** Drops the commands of this kind, which has no caller. A sent one leaves its sequence number to a tick. */

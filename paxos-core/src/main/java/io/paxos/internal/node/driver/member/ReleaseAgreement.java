@@ -133,7 +133,7 @@ public final class ReleaseAgreement {
      * @param isTrial whether to return only the objection
      */
     public @Nullable Objection confirm(int release, boolean isTrial) {
-        if (release <= applied.getAsInt() || parts.session.isRaisingTo(release)) {
+        if (release <= Math.max(applied.getAsInt(), submitted)) {
             return null;
         }
         Objection obstacle = parts.session.isOpen() ? obstacleTo(release) : AgreedRelease.PENDING;
