@@ -21,7 +21,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +44,7 @@ class AgreedReleaseTest {
         private final int release;
         private final AtomicInteger newCommands = new AtomicInteger();
         private volatile int restoredFormat;
+        private volatile CompletableFuture<Void> mayApply = CompletableFuture.completedFuture(null);
 
         Machine(int release) {
             this.release = release;
@@ -48,6 +52,7 @@ class AgreedReleaseTest {
 
         @Override
         public byte[] apply(Entry entry) {
+            mayApply.join();
             newCommands.addAndGet(entry.command()[0] == NEW[0] ? 1 : 0);
             if (entry.command().length == SEND.length) {
                 entry.send(GroupMessage.toGroup(1, NEW));
@@ -203,6 +208,41 @@ class AgreedReleaseTest {
             PaxosHost<Machine> host = cluster.start(1);
 
             cluster.await("the advice", () -> host.health().toString().contains("automaticReleaseMax is not set"));
+        }
+    }
+
+    @Test
+    void aHoldEndsWithTheRemovalOfItsMember() throws Exception {
+        try (TestCluster<Machine> cluster = TestCluster.builder(() -> new Machine(2))
+                .configure(node -> node.automaticReleaseMax(2))
+                .build()) {
+            PaxosNode holder = cluster.start(3, node -> node.automaticReleaseMax(1));
+            cluster.startAll();
+            assertThrows(InvalidCommandException.class, () -> releaseSeenBy(cluster.node(1), NEW));
+
+            cluster.remove(holder);
+
+            assertTrue(cluster.node(1).awaitRelease(2, WAIT));
+        }
+    }
+
+    @Test
+    void aConfirmationIsNotRefusedAfterItsRiseWasChosen() throws Exception {
+        CompletableFuture<Void> mayApply = new CompletableFuture<>();
+        try (TestCluster<Machine> cluster = nodes(2, 1)) {
+            CompletableFuture<Void> confirmed;
+            try {
+                cluster.machine(cluster.node(1)).mayApply = mayApply;
+                releaseSeenBy(cluster.node(2), OLD);
+                confirmed = cluster.node(1).confirmRelease(2, WAIT);
+                assertTrue(cluster.node(2).awaitRelease(2, WAIT));
+                cluster.kill(cluster.node(3));
+
+                assertThrows(TimeoutException.class, () -> confirmed.get(500, TimeUnit.MILLISECONDS));
+            } finally {
+                mayApply.complete(null);
+            }
+            confirmed.join();
         }
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade;
 
-import io.paxos.DiskStateMachine;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.TransactionalStateMachine;
@@ -39,7 +38,7 @@ public final class ReleaseProbe {
     }
 
     private static boolean overridesAt(StateMachine machine, int release) {
-        return (!(machine instanceof DiskStateMachine) && !SNAPSHOT.equals(machine.snapshot(release)))
+        return !SNAPSHOT.equals(machine.snapshot(release))
                 || (machine instanceof TransactionalStateMachine checks
                         && !VERDICT.equals(checks.check(List.of(), release)));
     }

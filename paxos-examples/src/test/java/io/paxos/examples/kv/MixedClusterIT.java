@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.Release;
+import io.paxos.transport.netty.admin.HttpAnswer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,23 +54,26 @@ class MixedClusterIT {
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void theAgreedReleaseRisesOnlyAfterTheLastMemberHasLeftTheOlderLibrary() throws IOException {
-        List<String> options = List.of("--automatic-release-max=2");
+        String automatic = "--automatic-release-max=2";
+        int adminPort = KvCluster.freePorts(1)[0];
         try (KvCluster cluster = new KvCluster(home)) {
-            cluster.embed(0, options);
-            cluster.embed(1, options);
+            cluster.embed(0, List.of(automatic, "--admin-port=" + adminPort));
+            cluster.embed(1, List.of(automatic));
             cluster.embed(2, Release.FOURTH, List.of());
+            IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
             KvCluster.await(
-                    "the report of n3", () -> cluster.info(0, "releases").contains("n3=2"));
+                    "the report of n3", () -> cluster.info(0, "member_n3").contains("release=2"));
             try (CountingClients clients = CountingClients.start(cluster, "MixedClusterIT")) {
                 clients.awaitProgress();
                 clients.stopAndCheck();
             }
-            assertEquals("1", cluster.info(0, "agreed_release"));
+            assertTrue(HttpAnswer.get(adminPort, "/info").body().contains("agreed_release:1"));
 
             cluster.stop(2);
-            cluster.embed(2, options);
+            cluster.embed(2, List.of(automatic));
 
-            KvCluster.await("the rise", () -> cluster.info(0, "agreed_release").equals("2"));
+            KvCluster.await(
+                    "the rise", () -> HttpAnswer.get(adminPort, "/info").body().contains("agreed_release:2"));
         }
     }
 

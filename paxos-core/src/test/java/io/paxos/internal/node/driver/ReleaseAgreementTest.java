@@ -121,6 +121,30 @@ class ReleaseAgreementTest {
     }
 
     @Test
+    void aTrialRaisesNothing() {
+        upgrade(1);
+        agreedAfterAWhile();
+
+        assertNull(cluster.node(1).driver.agreement().confirm(3, true));
+
+        assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
+    }
+
+    @Test
+    void anUnsentRiseIsWithdrawnAndCanBeConfirmedAgain() {
+        upgrade(1);
+        agreedAfterAWhile();
+        assertNull(confirm(3));
+        cluster.node(1).reachable = peer -> peer.number() != 3;
+        assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
+
+        cluster.node(1).reachable = peer -> true;
+        assertNull(confirm(3));
+
+        assertEquals(List.of(3, 3, 3), agreedAfterAWhile());
+    }
+
+    @Test
     void aMemberThatHasStoppedSinceItsReportPreventsTheRise() {
         upgrade(1);
         assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
