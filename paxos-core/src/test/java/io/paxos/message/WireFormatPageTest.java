@@ -45,6 +45,7 @@ class WireFormatPageTest {
             Map.entry("tenure", 16),
             Map.entry("claim", 41),
             Map.entry("skip", 24),
+            Map.entry("memberState", 14),
             Map.entry("value", 8)));
 
     @Test
