@@ -29,7 +29,7 @@ public final class FailedCommand {
         WAIT,
         /**
          * Like {@link #WAIT}, and the node skips the command itself unless that needs force. It does so at most ten
-         * times in a minute, because each skip rebuilds the state.
+         * times in a minute, because each skip rebuilds the state. One such member skips for all that wait.
          */
         SKIP
     }

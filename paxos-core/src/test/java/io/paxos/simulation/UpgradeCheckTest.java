@@ -44,6 +44,8 @@ final class UpgradeCheckTest {
     enum Change {
         NONE,
         EARLY_FORMAT,
+        EARLY_SUFFIX,
+        NO_RESET,
         ONLY_NEW_FORMAT,
         UNDECLARED,
         EARLY_MAXIMUM,
@@ -98,7 +100,7 @@ final class UpgradeCheckTest {
             return out -> {
                 out.writeByte(isNew ? 2 : 1);
                 out.writeLong(savedSum);
-                if (isNew) {
+                if (isNew || change == Change.EARLY_SUFFIX) {
                     out.writeInt(savedMaximum);
                 }
             };
@@ -111,7 +113,12 @@ final class UpgradeCheckTest {
                 throw new IOException("unknown format " + format);
             }
             sum = in.readLong();
-            maximum = format == 2 ? in.readInt() : 0;
+            if (format == 2) {
+                maximum = in.readInt();
+            } else if (change != Change.NO_RESET) {
+                maximum = 0;
+                in.skipBytes(change == Change.EARLY_SUFFIX ? Integer.BYTES : 0);
+            }
         }
     }
 
@@ -124,6 +131,8 @@ final class UpgradeCheckTest {
     @CsvSource({
         "NONE, good",
         "EARLY_FORMAT, the new code writes a new format too early",
+        "EARLY_SUFFIX, the new code writes a new format too early",
+        "NO_RESET, restore keeps new state when it reads the old format",
         "ONLY_NEW_FORMAT, the new code cannot read old data",
         "UNDECLARED, a new command or field is not declared",
         "EARLY_MAXIMUM, the new code cannot read old data",

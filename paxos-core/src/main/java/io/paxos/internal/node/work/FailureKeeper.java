@@ -132,7 +132,7 @@ final class FailureKeeper {
             throw exception;
         }
         if (!waits) {
-            throw exception.withAdvice(adviceAfterStop(failure));
+            throw exception.withAdvice(adviceAfterStop(failure, exception.getCause() instanceof OutOfMemoryError));
         }
         isAhead = isNew;
         stage = Stage.FAILED;
@@ -147,8 +147,8 @@ final class FailureKeeper {
                 && (exception.getCause() instanceof OutOfMemoryError || (isOnDisk && !isRepeated));
     }
 
-    private String adviceAfterStop(ApplyFailure failure) {
-        return policy == FailurePolicy.WAIT_UNLESS_TEMPORARY
+    private String adviceAfterStop(ApplyFailure failure, boolean lacksMemory) {
+        return policy == FailurePolicy.WAIT_UNLESS_TEMPORARY && !lacksMemory
                 ? "Keep the directory if other hosts fail there too"
                 : "If the other members stop there too, keep all directories. Start a corrected build, or restart all"
                         + " members with onFailedCommand(WAIT) or --on-failed-command wait, and then run `command skip "

@@ -277,8 +277,8 @@ public final class GuardedMachine {
     void load(byte[] saved, String circumstances) {
         if (machine instanceof AdaptedDiskMachine adapter) {
             MachineCallException.guard("open", () -> circumstances, () -> adapter.unpack(saved));
-        } else {
-            restore(saved, circumstances);
+        } else if (restore(saved, circumstances) > 0) { // A node refuses such a snapshot.
+            throw new MachineCallException("restore left bytes unread " + circumstances, null);
         }
     }
 

@@ -5,6 +5,7 @@ import static io.paxos.internal.simulation.machine.UpgradeMistake.EARLY_FORMAT;
 import static io.paxos.internal.simulation.machine.UpgradeMistake.FAILS_AFTER_RISE;
 import static io.paxos.internal.simulation.machine.UpgradeMistake.LOST_STATE;
 import static io.paxos.internal.simulation.machine.UpgradeMistake.NEW_EFFECT;
+import static io.paxos.internal.simulation.machine.UpgradeMistake.STALE_STATE;
 import static io.paxos.internal.simulation.machine.UpgradeMistake.UNDECLARED_COMMAND;
 import static io.paxos.internal.simulation.machine.UpgradeMistake.UNREADABLE_COMMAND;
 import static io.paxos.internal.simulation.machine.UpgradeMistake.UNREADABLE_STATE;
@@ -135,6 +136,22 @@ public final class UpgradeCheck {
                 resume(subject, replayed.get(i), i, LOST_STATE, "a restarted node");
             }
         }
+        if (!subject.isOnDisk()) {
+            rewind(machine);
+        }
+    }
+
+    /** After a skip, a machine that has passed the rise can restore a snapshot from before it. */
+    private void rewind(GuardedMachine used) {
+        int index = old.steps().size() - 1;
+        if (index >= 0 && replayed.get(index).hasSnapshot()) {
+            resume(
+                    subject,
+                    () -> load(used, replayed.get(index)),
+                    index,
+                    STALE_STATE,
+                    "a node that has rebuilt its state");
+        }
     }
 
     private RecordedStep replay(
@@ -168,7 +185,7 @@ public final class UpgradeCheck {
         RecordedStep recorded = old.steps().get(index);
         RecordedStep step = replayed.get(index);
         RecordedStep restored =
-                guard(UNREADABLE_STATE, "an upgraded node", () -> step.stateOf(load(subject, recorded)));
+                guard(UNREADABLE_STATE, "an upgraded node", () -> step.stateOf(load(subject.newMachine(), recorded)));
         // If the restore has lost nothing, a difference from the replayed state stems from the commands.
         boolean isWhole = subject.isOnDisk() || haveSameSnapshot(recorded, restored, true);
         requireSame(subject, step, restored, isWhole ? NEW_EFFECT : UNREADABLE_STATE, "an upgraded node");
@@ -181,10 +198,15 @@ public final class UpgradeCheck {
     }
 
     /** Gives a snapshot to a new instance. It must continue like the instance of its code that has never restarted. */
-    @SuppressWarnings("ReferenceEquality") // The argument is one of two fields.
     private void resume(CheckSubject<?> code, RecordedStep saved, int index, UpgradeMistake mistake, String node) {
+        resume(code, () -> load(code.newMachine(), saved), index, mistake, node);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // The argument is one of two fields.
+    private void resume(
+            CheckSubject<?> code, Supplier<GuardedMachine> loaded, int index, UpgradeMistake mistake, String node) {
         List<RecordedStep> steps = code == subject ? replayed : old.steps();
-        GuardedMachine machine = guard(mistake, node, () -> load(code, saved));
+        GuardedMachine machine = guard(mistake, node, loaded);
         for (int i = index; i < steps.size() && i <= index + CommandScript.COMMANDS / 2; i++) {
             RecordedStep step = steps.get(i);
             machine.agreeOn(i < old.steps().size() ? old.release() : validator.release());
@@ -195,8 +217,7 @@ public final class UpgradeCheck {
         }
     }
 
-    private GuardedMachine load(CheckSubject<?> code, RecordedStep saved) {
-        GuardedMachine machine = code.newMachine();
+    private GuardedMachine load(GuardedMachine machine, RecordedStep saved) {
         machine.agreeOn(old.release());
         machine.load(saved.get(Output.SNAPSHOT), "for the snapshot after " + saved.command());
         return machine;

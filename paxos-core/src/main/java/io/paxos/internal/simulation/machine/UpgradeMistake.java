@@ -19,11 +19,13 @@ enum UpgradeMistake {
     UNDECLARED_COMMAND(
             "a new command or field is not declared",
             "raise release(), and return it from requiredRelease or releaseFor for this command. Let the codec omit a"
-                    + " new field that has its default value"),
+                    + " new field that has its default value. Keep the names of old fields, because old nodes know"
+                    + " no alias"),
     UNREADABLE_STATE(
             "the new code cannot read old data",
             "read the old format and the old names too, and never change a script that has run. A new field must get"
-                    + " the value that it has after a replay of the old commands"),
+                    + " the value that it has after a replay of the old commands, so change it only"
+                    + " once Entry.agreedRelease() has reached the new release"),
     EARLY_FORMAT(
             "the new code writes a new format too early",
             "old nodes and a rollback need the old format. Write it until the agreed release has risen, in"
@@ -31,6 +33,7 @@ enum UpgradeMistake {
     LOST_STATE(
             "the new code cannot read its own snapshot",
             "restore must read both formats. Change new state only when the agreed release has risen, and save it"),
+    STALE_STATE("restore keeps new state when it reads the old format", "reset every field that the old format lacks"),
     FAILS_AFTER_RISE(
             "the new code fails when the agreed release has risen",
             "the migration and all commands must work with the state that old commands have left");

@@ -47,6 +47,8 @@ public final class FailureRecovery {
     /** A member that answers none of this number of polls counts as silent. */
     private static final int SETTLE_POLLS = 3;
 
+    private static final String REPORTING = "This node reports that to the other members, which needs a leader";
+
     private enum Stage {
         NONE,
         RESTARTED,
@@ -155,7 +157,7 @@ public final class FailureRecovery {
 
     /** The feed holds already. */
     public void onFailed(ApplyFailure failure) {
-        view = new FailureView(failure, "This node asks the other members");
+        view = new FailureView(failure, REPORTING);
         begin(Stage.FAILED, failure);
         parts.commandFeeder.setPaused(true);
     }
@@ -321,7 +323,8 @@ public final class FailureRecovery {
             proposer.onProposed(open.lastSlot() + 1);
             skipAtMillis = submit(SkipCodec.commandFor(open.lastSlot() + 1, failure.skip()));
         }
-        String advice = adviceFor(open, members, nowMillis);
+        String advice =
+                isPublished || !open.passedVoters(members).isEmpty() ? adviceFor(open, members, nowMillis) : REPORTING;
         view = new FailureView(failure, advice, !open.passedVoters(members).isEmpty());
         if (open.isOutvoted(members) && open.hasReadToPassed() && nowMillis - lastPassedMillis >= pollMillis) {
             send(new ApplyTask.GiveUp(advice));
@@ -331,7 +334,8 @@ public final class FailureRecovery {
     private String adviceFor(Incident open, MembershipHistory members, long nowMillis) {
         List<String> reasons = new ArrayList<>(open.obstacles(members));
         if (!open.passedVoters(members).isEmpty()) {
-            return reasons.get(0) + ". Restart this node. If it fails again, correct its build or replace its state";
+            return reasons.get(0)
+                    + ". Restart this node, with the same build as they have. If it fails again, replace its state";
         }
         reasons.addAll(open.risks(members));
         if (proposer.isRateLimited(nowMillis)) {
