@@ -554,9 +554,10 @@ public final class NodeBuilder {
      *
      * <p>While a member runs 0.4.0, the agreed release cannot rise. So upgrade the library before you set this.
      *
-     * <p>Give all members the same value. If they differ, the lowest one above 0 counts, except on members of 0.4.0.
-     * It must cover the releases whose commands are already in use. On a host, set it with
-     * {@link HostBuilder#eachReplica}. All groups of a host follow the group with the highest agreed release.
+     * <p>Give all members the same value. If they differ, the lowest one above 0 among the members of a log counts, and
+     * witnesses are ignored. It must cover the releases whose commands are already in use. On a host, set it with
+     * {@link HostBuilder#eachReplica}. All groups of a host follow the group with the highest agreed release, so only a
+     * value on every host holds the release back.
      */
     public NodeBuilder automaticReleaseMax(int release) {
         this.automaticReleaseMax = release;

@@ -66,7 +66,8 @@ public record Entry(
      * or a backup has entries from before the rise. Each new cluster or group begins with such entries.
      *
      * <p>Above release 1, <b>the nodes need {@code automaticReleaseMax}</b>. A node without it stops at the first
-     * command that gets 1 here, before it reports a result. It continues after a restart with the setting.
+     * command that gets 1 here, before it reports a result. It continues after a restart with the setting, and
+     * that command then still gets 1.
      *
      * <p>The release can rise between the check of a transaction and its commit, so do not refuse a part because of it.
      *

@@ -109,7 +109,7 @@ class BatchTest {
         assertCorrupt(b -> b.putInt(16, -1), "batch count: -1 commands");
         assertCorrupt(b -> b.putInt(16, Integer.MAX_VALUE), "batch count: 2147483647 commands");
         assertCorrupt(b -> b.put(20, (byte) 0), "command kind: 0 is unknown to this version");
-        assertCorrupt(b -> b.put(20, (byte) 13), "command kind: 13 is unknown to this version");
+        assertCorrupt(b -> b.put(20, (byte) 15), "command kind: 15 is unknown to this version");
         assertCorrupt(b -> b.putLong(37, -1), "command: boot -1");
         assertCorrupt(b -> b.putLong(45, 0), "command: sequence 0 does not fit session");
         assertCorrupt(b -> b.putLong(53, -1), "acknowledged-below -1");
@@ -120,7 +120,7 @@ class BatchTest {
     @Test
     void kindsOfCommandsKeepTheirCodes() {
         assertEquals(
-                List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12),
+                List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14),
                 Arrays.stream(Command.Kind.values())
                         .map(kind -> (int) kind.code())
                         .toList());

@@ -15,6 +15,7 @@ import io.paxos.model.SessionId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** One request to raise the agreed release of a log. Asks the driver until that has happened, or is refused. */
@@ -27,7 +28,10 @@ public final class ReleaseConfirmation {
     private final long deadlineNanos;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-    /** Once the rise may have left this node, an obstacle is no definite refusal. Set on the driver's thread. */
+    /** One request at a time, because a second one could raise the release after the first was refused. */
+    private final AtomicBoolean isAsking = new AtomicBoolean();
+
+    /** Once the rise may have left this node, an obstacle is no definite refusal. */
     private volatile boolean wasAccepted;
 
     private ReleaseConfirmation(NodeRuntime runtime, int release, boolean isTrial, Duration timeout) {
@@ -58,12 +62,9 @@ public final class ReleaseConfirmation {
             String text = "the members have not agreed on release " + release + " in time, but may still do so";
             done.completeExceptionally(api().unknownOutcome(text, SessionId.NONE, 0, OutcomeMapper.SEQUENCE_UNKNOWN));
         } else if (!done.isDone()) {
-            runtime.confirmRelease(release, isTrial, objection -> {
-                if (objection == null) {
-                    wasAccepted = true;
-                }
-                RetryTimer.POOL.execute(() -> onAnswer(objection));
-            });
+            if (isAsking.compareAndSet(false, true)) {
+                runtime.confirmRelease(release, isTrial, answer -> RetryTimer.POOL.execute(() -> onAnswer(answer)));
+            }
             var unused = RetryTimer.schedule(POLL_MILLIS, RetryTimer.POOL, this::poll);
         }
     }
@@ -73,6 +74,9 @@ public final class ReleaseConfirmation {
             done.completeExceptionally(api().invalid(objection.reason()));
         } else if (objection == null && isTrial) {
             done.complete(null);
+        } else {
+            wasAccepted = wasAccepted || objection == null;
+            isAsking.set(false);
         }
     }
 }

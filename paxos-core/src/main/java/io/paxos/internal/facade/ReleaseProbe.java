@@ -25,7 +25,7 @@ public final class ReleaseProbe {
         return ACTIVE.get() != null;
     }
 
-    /** Probes a machine that has applied nothing. An override may pass one of both releases on to the default. */
+    /** Probes a machine that has applied nothing. An override may call the default for either release. */
     public static boolean findsUseIn(StateMachine machine, int ownRelease) {
         ACTIVE.set(true);
         try {

@@ -167,7 +167,7 @@ public final class SnapshotFiles {
         }
     }
 
-    /** Collects the skips in the old log of a restored cluster. Its replay needs each before the decision. */
+    /** Collects the skips in the old log of a restored cluster. Its replay needs each at the command. */
     public void findSkipsInOldLog(SnapshotId id, LogApplier logApplier) throws IOException {
         try (SnapshotReader reader = open(id, null)) {
             var unusedBytes = reader.readToEnd();

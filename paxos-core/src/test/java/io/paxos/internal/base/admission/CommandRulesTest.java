@@ -44,6 +44,7 @@ class CommandRulesTest {
                 TRANSACTION: CLIENT, CARRIED_COMMANDS, REFUSED
                 EXCHANGE: HOST, CARRIED_COMMANDS, USES_RESERVE
                 AGREED_RELEASE: MEMBER, NOTHING, PASSES
+                SKIP: MEMBER, NOTHING, PASSES
                 """,
                 Stream.of(Command.Kind.values()).map(CommandRulesTest::rowOf).collect(Collectors.joining()));
     }

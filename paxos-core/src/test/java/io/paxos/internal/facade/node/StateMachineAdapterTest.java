@@ -67,7 +67,7 @@ class StateMachineAdapterTest {
                 throw new IllegalStateException("a bug in releaseCapture()");
             }
         }
-        new StateMachineAdapter(new OwnSnapshot()).capture().release();
+        new StateMachineAdapter(new OwnSnapshot()).capture(1).release();
         assertEquals(1, releases.get());
     }
 

@@ -107,7 +107,7 @@ public final class NodeSession {
         commands.submitOnce(Command.Kind.AGREED_RELEASE, ReleaseCodec.payloadOf(release));
     }
 
-    /** Sends ticks in place of the pending rises. The log applies one of both for each sequence number. */
+    /** Replaces the pending rises with ticks. The log applies either the rise or its tick. */
     public void withdrawRises() {
         commands.replaceWithTicks(Command.Kind.AGREED_RELEASE);
     }

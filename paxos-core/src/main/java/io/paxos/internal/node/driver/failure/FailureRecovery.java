@@ -47,7 +47,7 @@ public final class FailureRecovery {
     /** A member that answers none of this number of polls counts as silent. */
     private static final int SETTLE_POLLS = 3;
 
-    private static final String REPORTING = "This node reports that to the other members, which needs a leader";
+    private static final String REPORTING = "This node needs a leader to report the failure";
 
     private enum Stage {
         NONE,
@@ -207,11 +207,16 @@ public final class FailureRecovery {
 
     /** Handles an operator's request. A repetition of a request that has succeeded succeeds too. */
     public void skip(SkipRequest request) {
-        ApplyFailure failure = stage == Stage.FAILED && incident != null ? incident.failure() : null;
-        boolean isOpen = failure != null && failure.position().equals(request.position());
-        if (!isOpen && skips.stored().stream().anyMatch(skip -> skip.position().equals(request.position()))) {
+        ApplyFailure failure = incident == null ? null : incident.failure();
+        boolean waits = stage == Stage.FAILED;
+        // Several checks can share a position, so a stored skip there may be that of another one.
+        boolean mayBeOpen = failure != null
+                && failure.position().equals(request.position())
+                && (waits || !failure.checksumText().equalsIgnoreCase(request.checksum()));
+        if (!mayBeOpen
+                && skips.stored().stream().anyMatch(skip -> skip.position().equals(request.position()))) {
             request.complete(Result.SKIPPED, "");
-        } else if (failure != null) {
+        } else if (failure != null && waits) {
             proposer.add(request, failure, parts.clock.iterationMillis());
         } else {
             request.complete(Result.REFUSED, "this node does not wait at a failed command; see its health");
@@ -335,7 +340,7 @@ public final class FailureRecovery {
         List<String> reasons = new ArrayList<>(open.obstacles(members));
         if (!open.passedVoters(members).isEmpty()) {
             return reasons.get(0)
-                    + ". Restart this node, with the same build as they have. If it fails again, replace its state";
+                    + ". Restart this node with the build of those voters. If it fails again, replace its state";
         }
         reasons.addAll(open.risks(members));
         if (proposer.isRateLimited(nowMillis)) {
