@@ -29,7 +29,7 @@ public class RespBenchmark {
 
     @Setup
     public void open() {
-        parser = new EmbeddedChannel(new RespDecoder(RespLimits.DEFAULT));
+        parser = new EmbeddedChannel(new RespDecoder(() -> RespLimits.DEFAULT, () -> true));
         server = SetBurst.server();
     }
 
