@@ -32,7 +32,9 @@ public record MemberReleases(
         if (admits(required)) {
             return null;
         }
-        if (required > 1 && !agreed.isCurrent()) {
+        if (required > 1
+                && !agreed.isCurrent()
+                && byNode.values().stream().allMatch(reported -> reported >= required)) {
             return AgreedRelease.PENDING;
         }
         Objection reported = objectionOfReports(required);

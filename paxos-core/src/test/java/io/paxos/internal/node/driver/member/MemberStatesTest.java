@@ -83,6 +83,17 @@ class MemberStatesTest {
     }
 
     @Test
+    void anOlderMemberIsNamedEvenBeforeTheAgreedReleaseIsKnown() {
+        var starting = new AgreedRelease(1, 0, false, List.of(), List.of());
+        var releases = new MemberReleases(Map.of(SELF, 3, N2.node(), 2), List.of(), 2, false, starting);
+
+        assertEquals(
+                "the command needs release 3 of the state machine; first upgrade [n2]",
+                releases.objectionTo(3).reason());
+        assertEquals(AgreedRelease.PENDING, releases.objectionTo(2));
+    }
+
+    @Test
     void theFirstFrameOfANewProcessDiscardsTheReleaseOfTheOldOne() {
         TurnedCluster cluster = new TurnedCluster(3);
         TurnedNode leader = cluster.settle();
