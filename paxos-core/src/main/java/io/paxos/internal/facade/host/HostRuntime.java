@@ -199,10 +199,7 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
 
     /** Returns the running replicas that are no witnesses, and wait at no failed command. */
     public List<NodeHandle<M>> groups() {
-        return core.replicas().stream()
-                .filter(NodeHandle::isRunning)
-                .filter(NodeHandle::hasValidState)
-                .toList();
+        return replicas().stream().filter(NodeHandle::hasValidState).toList();
     }
 
     /** Implements {@link PaxosHost#waitingGroups}. */
