@@ -30,6 +30,10 @@ public final class ReleaseQuery {
 
     private ReleaseQuery() {}
 
+    public static byte[] query() {
+        return QUERY.clone();
+    }
+
     public static boolean matches(byte[] query) {
         return query.length == QUERY.length && Arrays.equals(query, QUERY);
     }
@@ -42,11 +46,11 @@ public final class ReleaseQuery {
     }
 
     public static CompletableFuture<Integer> ofLog(ReplicatedLog log) {
-        return log.query(ReadLevel.LINEARIZABLE, QUERY.clone()).thenApply(read -> releaseIn(read.value()));
+        return log.query(ReadLevel.LINEARIZABLE, query()).thenApply(read -> releaseIn(read.value()));
     }
 
     /** A node of version 0.4.0 passes the query to its state machine. Its cluster has not agreed on a release. */
-    private static int releaseIn(byte[] answer) {
+    public static int releaseIn(byte[] answer) {
         boolean isOfLibrary =
                 answer.length == QUERY.length + Integer.BYTES && matches(Arrays.copyOf(answer, QUERY.length));
         return isOfLibrary ? ByteBuffer.wrap(answer).getInt(QUERY.length) : 1;

@@ -2,12 +2,16 @@
 package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.InvalidCommandException;
 import io.paxos.build.Release;
 import io.paxos.transport.netty.admin.HttpAnswer;
+import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
@@ -151,5 +155,25 @@ class MixedClusterIT {
         KvCluster.await(
                 "new snapshot", () -> !cluster.info(node, "snapshot_slot").equals(previous));
         return cluster.info(node, "snapshot_slot");
+    }
+
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void aClientKeepsADeclaredCommandFromServersOfTheOlderLibrary() throws IOException {
+        try (KvCluster cluster = new KvCluster(home)) {
+            IntStream.range(0, KvCluster.NODES)
+                    .forEach(node -> cluster.embed(node, Release.FOURTH, cluster.remoteOption(node)));
+            IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
+            try (PaxosClient client = PaxosClient.builder()
+                    .address("127.0.0.1", cluster.remotePort(0))
+                    .requiredRelease(command -> 2)
+                    .connect()) {
+                var refusal = assertThrows(
+                        InvalidCommandException.class, () -> client.submitAndWait(new byte[1], Duration.ofSeconds(30)));
+
+                assertEquals(2, refusal.missingRelease());
+            }
+            IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
+        }
     }
 }

@@ -22,6 +22,9 @@ import io.paxos.sqlite.SqliteDataException;
 import io.paxos.sqlite.SqliteStateMachine;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
+import io.paxos.transport.netty.client.NettyClientEndpoint;
+import io.paxos.transport.netty.client.PaxosClient;
+import io.paxos.transport.netty.client.PaxosClientBuilder;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
 import io.paxos.typed.TypedStateMachine;
@@ -65,6 +68,10 @@ class ChangingPageTest {
 
         OldShop() {
             super(OLD_CODECS);
+        }
+
+        OldShop(Codec<OldOrder> orders) {
+            super(Codecs.of(orders, Codec.LONG));
         }
 
         @Override
@@ -231,6 +238,32 @@ class ChangingPageTest {
             assertTrue(offersRefunds);
             assertEquals(7, CODECS.on(node).submit(new Order(99, null)).join());
             assertEquals(1, CODECS.on(node).submit(new Refund()).join());
+        }
+    }
+
+    @Test
+    void aClientKeepsADiscountFromAnOldNodeWithALenientCodec() throws IOException {
+        JsonMapper lenient = JsonMapper.builder()
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .build();
+        Codec<OldOrder> orders =
+                Codec.of(lenient::writeValueAsBytes, bytes -> lenient.readValue(bytes, OldOrder.class));
+        PaxosClientBuilder builder = PaxosClient.builder();
+        builder.requiredRelease(new NewShop()::requiredRelease);
+        try (var cluster = TestCluster.of(1, () -> new OldShop(orders));
+                var endpoint = NettyClientEndpoint.on("127.0.0.1", 0)
+                        .gateway(cluster.leader().clients())
+                        .start();
+                PaxosClient client = builder.address(
+                                "127.0.0.1", endpoint.localAddress().getPort())
+                        .connect()) {
+            var discounted = CODECS.on(client).submit(new Order(200, 100L));
+
+            Throwable refusal =
+                    assertThrows(CompletionException.class, discounted::join).getCause();
+            assertEquals(
+                    2, assertInstanceOf(InvalidCommandException.class, refusal).missingRelease());
+            assertEquals(6, CODECS.on(client).submit(new Order(200, null)).join());
         }
     }
 

@@ -3,6 +3,7 @@ package io.paxos.internal.host.relay;
 
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.group.exchange.ExchangeCommand.Part;
+import io.paxos.internal.node.client.ClientRefusals;
 import io.paxos.internal.node.client.CommandOutcome.Reason;
 import io.paxos.internal.node.client.CommandOutcome.Refused;
 import java.util.List;
@@ -11,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks the {@link PartReleases} about one transaction on another thread, until it has a verdict or times out. */
 final class ReleaseCheck {
-    private static final Refused TIMED_OUT =
-            new Refused(Reason.NO_LEADER, "a group did not confirm in time that it has the release for its part");
-
     private final RelayedExchange exchange;
     private final RelayParts relay;
     private final List<Part> parts;
@@ -46,7 +44,7 @@ final class ReleaseCheck {
         }
         if (exchange.isClosed() || exchange.transactions().nowMillis() >= deadlineMillis) {
             hasEnded = true;
-            onFailed.accept(exchange.isClosed() ? RelayedExchange.CLOSED : TIMED_OUT);
+            onFailed.accept(exchange.isClosed() ? RelayedExchange.CLOSED : ClientRefusals.RELEASE_UNCONFIRMED);
             return;
         }
         if (!isChecking) {

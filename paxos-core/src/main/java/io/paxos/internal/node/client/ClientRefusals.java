@@ -28,6 +28,9 @@ public final class ClientRefusals {
     static final Refused QUEUED = new Refused(
             Reason.OVERLOADED, "the deadline passed while the command waited for the results of earlier commands");
 
+    public static final Refused RELEASE_UNCONFIRMED =
+            new Refused(Reason.NO_LEADER, "a group did not confirm in time that it has the release for its part");
+
     private ClientRefusals() {}
 
     /** Returns the refusal of a command whose payload exceeds the limit. */

@@ -30,8 +30,15 @@ final class OpenCommands {
         watchDeadline(command);
     }
 
+    /** Returns the next command, if it may be sent now. First removes the commands that their conditions refuse. */
     @Nullable
     PendingCommand peekQueued() {
+        while (!queue.isEmpty() && !queue.element().tryPass()) {
+            if (!queue.element().isCompleted()) {
+                return null;
+            }
+            queue.remove();
+        }
         return queue.peek();
     }
 

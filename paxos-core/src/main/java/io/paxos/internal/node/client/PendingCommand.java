@@ -9,6 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A command without a final outcome. Once submitted, it is used only by the thread of its {@link ClientSession}. */
 public class PendingCommand {
+    /** Keeps a command, and all later ones of its session, in the queue. */
+    public interface SendCondition {
+        /** Returns whether the command may be sent now. Before it returns false, it may refuse the command. */
+        boolean tryPass(PendingCommand command);
+    }
+
     private static final byte[] NO_PAYLOAD = {};
 
     private final Command.Kind kind;
@@ -20,6 +26,8 @@ public class PendingCommand {
 
     /** The command as it is sent. Null until it has a sequence number. */
     private @Nullable Command numberedCommand;
+
+    private @Nullable SendCondition condition;
 
     /**
      * Creates a command for the state machine.
@@ -54,7 +62,7 @@ public class PendingCommand {
         }
     }
 
-    boolean isCompleted() {
+    public boolean isCompleted() {
         return callback == null;
     }
 
@@ -64,7 +72,23 @@ public class PendingCommand {
 
     /** Returns the same command for another session, with another receiver of its outcome. */
     public PendingCommand copyFor(Consumer<CommandOutcome> receiver) {
-        return new PendingCommand(kind, payload, deadlineMillis, receiver);
+        var copy = new PendingCommand(kind, payload, deadlineMillis, receiver);
+        copy.condition = condition;
+        return copy;
+    }
+
+    /** Call it before the command is submitted. */
+    public void setCondition(@Nullable SendCondition condition) {
+        this.condition = condition;
+    }
+
+    public @Nullable SendCondition condition() {
+        return condition;
+    }
+
+    /** Returns true without a condition. See {@link SendCondition#tryPass}. */
+    public boolean tryPass() {
+        return condition == null || condition.tryPass(this);
     }
 
     public int bytes() {

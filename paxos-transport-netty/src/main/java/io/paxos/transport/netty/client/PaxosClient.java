@@ -29,6 +29,7 @@ import io.paxos.transport.netty.internal.client.CommandCompletion;
 import io.paxos.transport.netty.internal.client.InFlightLimiter;
 import io.paxos.transport.netty.internal.client.PendingRead;
 import io.paxos.transport.netty.internal.client.ReadyWaiter;
+import io.paxos.transport.netty.internal.client.ReleaseGate;
 import io.paxos.transport.netty.internal.client.RemoteLogReader;
 import io.paxos.transport.netty.internal.client.RemoteOutcomes;
 import io.paxos.transport.netty.internal.client.RemoteWatch;
@@ -273,12 +274,13 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
+        int release = settings.requiredRelease().applyAsInt(command);
         CallTarget log = targetOf(command, false);
         InFlightLimiter limiter = loop.limiter(log);
         if (!limiter.reserveCommand(command.length)) {
             return CompletableFuture.completedFuture(RemoteOutcomes.tooManyCommands());
         }
-        return enqueue(log, limiter, command, loop.nowMillis() + timeoutMillis);
+        return enqueue(log, limiter, command, release, loop.nowMillis() + timeoutMillis);
     }
 
     /**
@@ -294,22 +296,25 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
             return refusal;
         }
         prepareToWait();
+        int release = settings.requiredRelease().applyAsInt(command);
         CallTarget log = targetOf(command, false);
         InFlightLimiter limiter = loop.limiter(log);
         if (!limiter.reserveCommand(command.length, timeout.toNanos())) {
             return RemoteOutcomes.tooManyCommands();
         }
         try {
-            return enqueue(log, limiter, command, deadlineMillis).get();
+            return enqueue(log, limiter, command, release, deadlineMillis).get();
         } catch (ExecutionException impossible) {
             throw new IllegalStateException("the future of a command failed unexpectedly", impossible);
         }
     }
 
     private CompletableFuture<Outcome> enqueue(
-            CallTarget log, InFlightLimiter limiter, byte[] command, long deadlineMillis) {
+            CallTarget log, InFlightLimiter limiter, byte[] command, int release, long deadlineMillis) {
         CommandCompletion completion = loop.newCompletion(limiter, command.length);
-        loop.submit(log, limiter, new Call.Submission(command.clone(), deadlineMillis, completion));
+        var submission = new Call.Submission(command.clone(), deadlineMillis, completion);
+        submission.setCondition(release > 1 ? new ReleaseGate.Requirement(release) : null);
+        loop.submit(log, limiter, submission);
         return completion.future();
     }
 

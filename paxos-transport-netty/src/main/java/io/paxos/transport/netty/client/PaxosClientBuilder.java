@@ -22,9 +22,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,7 @@ public final class PaxosClientBuilder {
     private HostAddresses.Resolver resolver = InetAddress::getAllByName;
     private @Nullable Executor executor;
     private @Nullable KeyFunctions keys;
+    private ToIntFunction<byte[]> requiredRelease = command -> 0;
     private int inFlightCommandsMax = 4_096;
     private int inFlightBytesMax = 16 << 20;
     private int inFlightReadsMax = 4_096;
@@ -150,6 +153,25 @@ public final class PaxosClientBuilder {
     /** Like {@link #keys(Function)}, for queries that are encoded differently from commands. */
     public PaxosClientBuilder keys(Function<byte[], List<byte[]>> ofCommand, Function<byte[], List<byte[]>> ofQuery) {
         this.keys = new KeyFunctions(ofCommand, ofQuery);
+        return this;
+    }
+
+    /**
+     * Declares the release of the state machine that each command needs. By default, only the receiving node checks
+     * that, and an old node may accept a command that it misunderstands.
+     *
+     * <p>The client sends a command above release 1 only to a log whose {@linkplain PaxosClient#agreedRelease agreed
+     * release} suffices. The same holds for each part of a transaction. Otherwise it refuses the command, with a
+     * {@link io.paxos.InvalidCommandException#missingRelease}. So the servers need
+     * {@link io.paxos.NodeBuilder#automaticReleaseMax}. Until the client has seen the rise, such a command waits for a
+     * read, and so do the later commands to its log.
+     *
+     * @param ofCommand the same function as {@link io.paxos.StateMachine#requiredRelease}; must be thread-safe, and
+     *     must not block. It runs on the caller's thread, and its exceptions reach the caller. For a transaction, it
+     *     runs on the I/O thread, and an exception refuses the transaction as {@code INVALID}
+     */
+    public PaxosClientBuilder requiredRelease(ToIntFunction<byte[]> ofCommand) {
+        this.requiredRelease = Objects.requireNonNull(ofCommand, "requiredRelease");
         return this;
     }
 
@@ -322,6 +344,7 @@ public final class PaxosClientBuilder {
                 resolver,
                 executor,
                 keys,
+                requiredRelease,
                 inFlightCommandsMax,
                 inFlightBytesMax,
                 inFlightReadsMax,

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ public record ClientSettings(
         HostAddresses.Resolver resolver,
         @Nullable Executor executor,
         @Nullable KeyFunctions keys,
+        ToIntFunction<byte[]> requiredRelease,
         int commandsMax,
         int commandBytesMax,
         int readsMax,

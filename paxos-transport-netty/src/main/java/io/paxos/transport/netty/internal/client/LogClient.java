@@ -42,6 +42,7 @@ public final class LogClient implements RemoteReads.Port {
     private final SessionRouter router;
     private final ClientSession session;
     private final RemoteReads reads;
+    private final ReleaseGate releases;
     private final RemoteWatches watches;
     private final RemoteLog log;
     private final List<List<ReadRequest>> unsentReads = new ArrayList<>();
@@ -70,6 +71,7 @@ public final class LogClient implements RemoteReads.Port {
                 settings.newRetryBudget(2 * settings.readsMax()),
                 settings.answerMillis(),
                 settings.retryMillisMin());
+        this.releases = new ReleaseGate(reads);
         this.watches = new RemoteWatches(links, selector, completer, settings.answerMillis());
         this.log = new RemoteLog(
                 new LogLinks(links, settings.answerMillis(), () -> denial),
@@ -127,7 +129,7 @@ public final class LogClient implements RemoteReads.Port {
 
     public void offer(Call request) {
         if (request instanceof Call.Submission command) {
-            session.submit(command);
+            submit(command);
         } else if (request instanceof Call.Lookup lookup) {
             session.query(lookup.query());
         } else if (request instanceof PendingRead read) {
@@ -142,7 +144,14 @@ public final class LogClient implements RemoteReads.Port {
     }
 
     public void submit(PendingCommand command) {
+        if (command.condition() instanceof ReleaseGate.Requirement required) {
+            required.bindTo(this);
+        }
         session.submit(command);
+    }
+
+    ReleaseGate releases() {
+        return releases;
     }
 
     /** Refuses the commands that wait to be sent. */
@@ -223,6 +232,7 @@ public final class LogClient implements RemoteReads.Port {
     public void onLogReplaced(String change) {
         session.onClusterReplaced(change + " before the result arrived; the command may have taken effect");
         reported = ReportedRange.ALL;
+        releases.onLogReplaced();
         watches.onClusterReplaced();
     }
 
@@ -340,6 +350,9 @@ public final class LogClient implements RemoteReads.Port {
 
     @Override
     public void complete(PendingRead read, ReadAnswer answer) {
+        if (releases.take(read, answer)) {
+            return;
+        }
         limiter.releaseRead();
         Runnable completion =
                 read.withAnswer(answer.equals(PendingRead.UNANSWERED) ? timeoutAnswer(read.level()) : answer);

@@ -173,13 +173,17 @@ public final class PendingRead implements Call, Runnable {
         return new ReadAnswer(0, ReadStatus.FAILED, -1, -1, text.getBytes(StandardCharsets.US_ASCII));
     }
 
+    static boolean isDenial(ReadAnswer failed) {
+        return failed.slot() < 0 || GroupDenial.matches(new String(failed.bytes(), StandardCharsets.US_ASCII));
+    }
+
     static PaxosException failureOf(ReadAnswer answer) {
         String text = new String(answer.bytes(), StandardCharsets.US_ASCII);
         if (answer.status().isOfTime()) {
             return new ReadAtTimeException(
                     Objects.requireNonNull(answer.status().refusal()), text);
         }
-        return answer.slot() < 0 || GroupDenial.matches(text)
+        return isDenial(answer)
                 ? ClientFailures.readDenied(text)
                 : ClientFailures.readFailed(answer.status().refusal(), text);
     }

@@ -219,7 +219,8 @@ public final class CallRouter {
     }
 
     /** Returns the client of a group that is about to get a call, or null if the routes lack the group. */
-    private @Nullable LogClient use(int number) {
+    @Nullable
+    LogClient use(int number) {
         GroupClient group = groups.get(number);
         if (group == null) {
             RouteTable table = routes.table();

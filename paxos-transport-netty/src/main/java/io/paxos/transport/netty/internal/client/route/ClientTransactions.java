@@ -9,6 +9,7 @@ import io.paxos.transport.netty.internal.client.ClientSettings;
 import io.paxos.transport.netty.internal.client.FutureCompleter;
 import io.paxos.transport.netty.internal.client.InFlightLimiter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
@@ -69,7 +70,7 @@ public final class ClientTransactions implements TransactionBuilder.Runner {
 
     @Override
     public TransactionPort port() {
-        return new RemoteTransactionPort(settings, calls, this);
+        return new RemoteTransactionPort(settings, calls, this, new ArrayList<>());
     }
 
     @Override

@@ -3,10 +3,12 @@ package io.paxos.transport.netty.internal.client.route;
 
 import io.paxos.NoLeaderException;
 import io.paxos.ReadResult;
+import io.paxos.internal.group.exchange.ExchangeCommand.Part;
 import io.paxos.internal.group.exchange.TransactionReply;
 import io.paxos.internal.group.sender.TransactionPort;
 import io.paxos.internal.node.client.ClientRefusals;
-import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.client.CommandOutcome.Reason;
+import io.paxos.internal.node.client.CommandOutcome.Refused;
 import io.paxos.internal.node.client.OutcomeQuery;
 import io.paxos.internal.node.client.PendingCommand;
 import io.paxos.model.FoundingId;
@@ -15,16 +17,26 @@ import io.paxos.transport.netty.internal.client.Call;
 import io.paxos.transport.netty.internal.client.ClientSettings;
 import io.paxos.transport.netty.internal.client.InFlightLimiter;
 import io.paxos.transport.netty.internal.client.PendingRead;
+import io.paxos.transport.netty.internal.client.ReleaseGate.Requirement;
 import io.paxos.transport.netty.internal.client.RouteQuery;
 import io.paxos.transport.netty.internal.client.RoutedCall;
 import io.paxos.transport.netty.internal.wire.GroupRoute;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Gives one transaction the routes, sessions and reads of its client. {@link ClientTransactions} runs its calls. */
-record RemoteTransactionPort(ClientSettings settings, CallRouter calls, ClientTransactions steps)
+/**
+ * Gives one transaction the routes, sessions and reads of its client. {@link ClientTransactions} runs its calls.
+ *
+ * @param requirements the releases above 1 that the parts of the latest attempt need
+ */
+record RemoteTransactionPort(
+        ClientSettings settings, CallRouter calls, ClientTransactions steps, List<Requirement> requirements)
         implements TransactionPort {
+    private static final int RELEASE_POLL_MILLIS = 5;
+
     private record KnownRoutes(RouteTable table) implements Routes {
         @Override
         public int ownerOf(int hashSlot) {
@@ -54,10 +66,7 @@ record RemoteTransactionPort(ClientSettings settings, CallRouter calls, ClientTr
 
     @Override
     public void loadRoutes(
-            boolean mustBeCurrent,
-            long deadlineMillis,
-            Consumer<Routes> onLoaded,
-            Consumer<CommandOutcome.Refused> onFailed) {
+            boolean mustBeCurrent, long deadlineMillis, Consumer<Routes> onLoaded, Consumer<Refused> onFailed) {
         RouteTable known = calls.table();
         if (steps.hasEnded()) {
             onFailed.accept(ClientRefusals.CLOSED);
@@ -76,12 +85,12 @@ record RemoteTransactionPort(ClientSettings settings, CallRouter calls, ClientTr
         }
     }
 
-    private CommandOutcome.Refused refusalOf(Throwable failure) {
+    private Refused refusalOf(Throwable failure) {
         if (steps.hasEnded()) {
             return ClientRefusals.CLOSED;
         }
-        return new CommandOutcome.Refused(
-                failure instanceof NoLeaderException ? CommandOutcome.Reason.NO_LEADER : CommandOutcome.Reason.INVALID,
+        return new Refused(
+                failure instanceof NoLeaderException ? Reason.NO_LEADER : Reason.INVALID,
                 "a transaction needs the groups, but " + failure.getMessage());
     }
 
@@ -92,9 +101,41 @@ record RemoteTransactionPort(ClientSettings settings, CallRouter calls, ClientTr
         calls.offer(target instanceof CallTarget.OnlyLog ? read : new RoutedCall(target, limiter, read));
     }
 
+    /** Only collects the requirements, because they must still hold when the session sends the transaction. */
+    @Override
+    public void checkReleases(List<Part> parts, long deadlineMillis, Runnable onPassed, Consumer<Refused> onFailed) {
+        requirements.clear();
+        try {
+            parts.forEach(this::addRequirementsOf);
+        } catch (RuntimeException | AssertionError thrown) {
+            onFailed.accept(new Refused(Reason.INVALID, "the client's requiredRelease threw " + thrown));
+            return;
+        }
+        onPassed.run();
+    }
+
+    private void addRequirementsOf(Part part) {
+        for (byte[] command : part.commands()) {
+            int release = settings.requiredRelease().applyAsInt(command);
+            if (release > 1) {
+                requirements.add(new Requirement(release).bindTo(Objects.requireNonNull(calls.use(part.group()))));
+            }
+        }
+    }
+
+    /** Waits for the releases outside the session, so that a stalled group delays no command of the coordinator. */
     @Override
     public void submit(int group, PendingCommand command) {
-        calls.submitToGroup(group, command);
+        if (!requirements.isEmpty()) {
+            command.setCondition(queued -> requirements.stream().allMatch(required -> required.tryPass(queued)));
+        }
+        if (steps.hasEnded() || command.tryPass()) {
+            calls.submitToGroup(group, command);
+        } else if (nowMillis() >= command.deadlineMillis()) {
+            command.complete(ClientRefusals.RELEASE_UNCONFIRMED);
+        } else if (!command.isCompleted()) {
+            schedule(RELEASE_POLL_MILLIS, () -> submit(group, command));
+        }
     }
 
     @Override

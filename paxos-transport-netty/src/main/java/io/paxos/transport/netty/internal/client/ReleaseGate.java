@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.client;
+
+import io.paxos.PaxosException;
+import io.paxos.ReadLevel;
+import io.paxos.internal.base.admission.Objection;
+import io.paxos.internal.facade.ReleaseQuery;
+import io.paxos.internal.node.client.CommandOutcome.Reason;
+import io.paxos.internal.node.client.CommandOutcome.Refused;
+import io.paxos.internal.node.client.PendingCommand;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a command in the client until its log is known to have agreed on the command's release. An old node cannot
+ * check that, because it sees nothing new in the command. Runs on the event loop.
+ *
+ * <p>The agreed release of a log never falls, so one sufficient answer serves all later commands. A refusal needs a
+ * read that has begun after the command's submission, because the caller may have seen the rise.
+ */
+public final class ReleaseGate {
+    /** The release that a command, or a part of a transaction, needs. */
+    public static final class Requirement implements PendingCommand.SendCondition {
+        private final int release;
+        private @Nullable ReleaseGate gate;
+        private long earlierReads;
+
+        public Requirement(int release) {
+            this.release = release;
+        }
+
+        /** Selects the log. A split can lead the command to another one. */
+        public Requirement bindTo(LogClient log) {
+            gate = log.releases();
+            earlierReads = gate.begunReads;
+            return this;
+        }
+
+        @Override
+        public boolean tryPass(PendingCommand command) {
+            return Objects.requireNonNull(gate).tryPass(command, this);
+        }
+    }
+
+    private static final String REMEDY = "first upgrade all members, and let the agreed release rise";
+
+    private final RemoteReads reads;
+    private @Nullable PendingRead openRead;
+    private long begunReads;
+    private long lastAnsweredRead;
+    private int agreed = 1;
+
+    /** Why the client may not use the log, according to the last answer, or null. */
+    private @Nullable String denial;
+
+    ReleaseGate(RemoteReads reads) {
+        this.reads = reads;
+    }
+
+    private boolean tryPass(PendingCommand command, Requirement required) {
+        if (required.release <= agreed) {
+            return true;
+        }
+        if (lastAnsweredRead > required.earlierReads) {
+            String lack = Objection.lacksRelease(required.release, REMEDY).reason();
+            command.complete(new Refused(Reason.INVALID, denial != null ? denial : lack));
+        } else if (openRead == null) {
+            begunReads++;
+            openRead = new PendingRead(
+                    ReadLevel.LINEARIZABLE, ReleaseQuery.query(), command.deadlineMillis(), new CompletableFuture<>());
+            reads.offer(openRead);
+        }
+        return false;
+    }
+
+    /** Takes the final answer to a read. Returns false if the read is not this gate's. */
+    boolean take(PendingRead read, ReadAnswer answer) {
+        if (read != openRead) {
+            return false;
+        }
+        openRead = null;
+        PaxosException failure = answer.status() == ReadStatus.ANSWERED ? null : PendingRead.failureOf(answer);
+        if (failure == null) {
+            agreed = Math.max(agreed, ReleaseQuery.releaseIn(answer.bytes()));
+        }
+        // A node of version 0.4.0 passes the query to its state machine, which may throw.
+        if (failure == null || !failure.isTransient()) {
+            lastAnsweredRead = begunReads;
+            denial = failure != null && PendingRead.isDenial(answer) ? failure.getMessage() : null;
+        }
+        return true;
+    }
+
+    /** Forgets the release, because a restore can return to the time before its rise. */
+    void onLogReplaced() {
+        agreed = 1;
+        lastAnsweredRead = 0;
+    }
+}

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.Accounts;
+import io.paxos.InvalidCommandException;
+import io.paxos.internal.base.admission.Objection;
+import io.paxos.internal.host.placement.KeyRanges;
+import io.paxos.model.Entry;
+import io.paxos.testing.TestCluster;
+import io.paxos.testing.TestHostCluster;
+import io.paxos.transaction.Transaction;
+import io.paxos.transaction.TransactionOutcome;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A client that declares releases keeps its new commands from old nodes, which would ignore their new field. */
+@Timeout(120)
+class DeclaredReleaseTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** Adds an optional factor to {@code add}. {@link Accounts} reads leniently, and ignores that word. */
+    private static final class NewAccounts extends Accounts {
+        @Override
+        public int release() {
+            return 2;
+        }
+
+        @Override
+        public int requiredRelease(byte[] command) {
+            return new String(command, UTF_8).endsWith(" twice") ? 2 : 1;
+        }
+
+        @Override
+        public byte[] apply(Entry entry) {
+            byte[] once = super.apply(entry);
+            return requiredRelease(entry.command()) == 2 ? super.apply(entry) : once;
+        }
+    }
+
+    private static byte[] addTwice(String account) {
+        return ("add " + account + " 1 twice").getBytes(UTF_8);
+    }
+
+    private static TestCluster<Accounts> oneLog(Supplier<Accounts> machines) {
+        return TestCluster.builder(machines)
+                .voters(1)
+                .configure(node -> node.automaticReleaseMax(1))
+                .start();
+    }
+
+    private static NettyClientEndpoint serve(TestCluster<?> cluster, int port) throws IOException {
+        return NettyClientEndpoint.on("127.0.0.1", port)
+                .gateway(cluster.leader().clients())
+                .start();
+    }
+
+    private static PaxosClientBuilder clientOf(NettyClientEndpoint endpoint) {
+        return PaxosClient.builder()
+                .timeout(TIMEOUT)
+                .requiredRelease(new NewAccounts()::requiredRelease)
+                .address("127.0.0.1", endpoint.localAddress().getPort());
+    }
+
+    private static long balanceAfter(PaxosClient client, byte[] command) {
+        return Accounts.balanceIn(client.submitAndWait(command, TIMEOUT));
+    }
+
+    private static void assertLacksRelease(CompletableFuture<byte[]> result) {
+        Throwable cause = assertThrows(CompletionException.class, result::join).getCause();
+        var refusal = assertInstanceOf(InvalidCommandException.class, cause);
+        assertEquals(2, refusal.missingRelease());
+        assertTrue(refusal.isTransient());
+    }
+
+    @Test
+    void onlyTheDeclarationKeepsANewCommandFromAnOldNode() throws Exception {
+        try (var cluster = oneLog(Accounts::new);
+                var endpoint = serve(cluster, 0);
+                PaxosClient client = clientOf(endpoint).connect();
+                PaxosClient undeclared =
+                        clientOf(endpoint).requiredRelease(command -> 1).connect()) {
+            var results = client.submitAll(List.of(addTwice("ann"), Accounts.add("ann", 10), addTwice("ann")));
+            assertLacksRelease(results.get(0));
+            assertEquals(10, Accounts.balanceIn(results.get(1).join()));
+            assertLacksRelease(results.get(2));
+            assertLacksRelease(client.forKey("ann").submit(addTwice("ann")));
+            assertThrows(InvalidCommandException.class, () -> balanceAfter(client, addTwice("ann")));
+
+            assertEquals(11, balanceAfter(undeclared, addTwice("ann")), "the node drops the new field");
+        }
+    }
+
+    @Test
+    void commandsPassInTheirOrderRightAfterTheRise() throws Exception {
+        try (var cluster = oneLog(NewAccounts::new);
+                var endpoint = serve(cluster, 0);
+                PaxosClient client = clientOf(endpoint).connect()) {
+            assertLacksRelease(client.submit(addTwice("ann")));
+            cluster.leader().confirmRelease(2, TIMEOUT).join();
+
+            var results = client.submitAll(List.of(addTwice("ann"), Accounts.add("ann", 10), addTwice("ann")));
+
+            assertEquals(
+                    List.of(2L, 12L, 14L),
+                    results.stream()
+                            .map(result -> Accounts.balanceIn(result.join()))
+                            .toList());
+        }
+    }
+
+    @Test
+    void aQueuedCommandIsCheckedAgainIfAnOlderLogTakesOver() throws Exception {
+        try (var upgraded = oneLog(NewAccounts::new);
+                var older = oneLog(Accounts::new)) {
+            upgraded.leader().confirmRelease(2, TIMEOUT).join();
+            NettyClientEndpoint endpoint = serve(upgraded, 0);
+            int port = endpoint.localAddress().getPort();
+            try (PaxosClient client = clientOf(endpoint).connect()) {
+                assertEquals(2, balanceAfter(client, addTwice("ann")));
+                endpoint.close();
+                upgraded.await(
+                        "the client is disconnected", () -> client.leader().isEmpty());
+                CompletableFuture<byte[]> queued = client.submit(addTwice("ann"));
+
+                endpoint = serve(older, port);
+
+                assertLacksRelease(queued);
+            } finally {
+                endpoint.close();
+            }
+        }
+    }
+
+    @Test
+    void eachGroupAndEachPartOfATransactionNeedsItsOwnRelease() throws Exception {
+        String inNew = Accounts.nameIn("ann", KeyRanges.atFounding(1, 2));
+        String inOld = Accounts.nameIn("bob", KeyRanges.atFounding(2, 2));
+        try (var cluster = TestHostCluster.<Accounts>builder(group -> group == 1 ? new NewAccounts() : new Accounts())
+                        .hosts(1)
+                        .groups(2)
+                        .configure(host -> host.replicas(1).eachReplica(replica -> replica.automaticReleaseMax(2)))
+                        .start();
+                var endpoint = NettyClientEndpoint.on("127.0.0.1", 0)
+                        .gateways(cluster.host(1).clients())
+                        .start();
+                PaxosClient client =
+                        clientOf(endpoint).keys(new Accounts()::keys).connect();
+                PaxosClient throwing = clientOf(endpoint)
+                        .requiredRelease(command -> command[99])
+                        .connect()) {
+            assertTrue(client.group(1).awaitRelease(2, TIMEOUT));
+            Transaction allowed =
+                    client.transaction().add(Accounts.add(inOld, 10)).add(addTwice(inNew));
+            assertInstanceOf(
+                    TransactionOutcome.Committed.class, allowed.commit().join());
+
+            assertLacksRelease(client.submit(addTwice(inOld)));
+            assertLacksRelease(client.forKey(inOld).submit(addTwice(inOld)));
+            assertLacksRelease(client.group(2).submit(addTwice(inOld)));
+            for (List<String> accounts : List.of(List.of(inNew, inOld), List.of(inOld, inNew), List.of(inOld))) {
+                Transaction early = client.transaction();
+                accounts.forEach(account -> early.add(Accounts.add(account, 1)).add(addTwice(account)));
+                assertEquals(2, Objection.releaseIn(refusalOf(early)));
+            }
+            assertTrue(refusalOf(throwing.transaction().add(1, addTwice(inNew))).contains("requiredRelease threw"));
+
+            assertEquals(4, balanceAfter(client, addTwice(inNew)));
+            assertEquals(10, balanceAfter(client, Accounts.add(inOld, 0)));
+        }
+    }
+
+    private static String refusalOf(Transaction transaction) {
+        var refused = assertInstanceOf(
+                TransactionOutcome.Refused.class, transaction.commit().join());
+        assertEquals(TransactionOutcome.Reason.INVALID, refused.reason());
+        return refused.detail();
+    }
+}
