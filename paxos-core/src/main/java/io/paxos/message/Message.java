@@ -779,14 +779,14 @@ public sealed interface Message {
     }
 
     /**
-     * Replaces a {@link MemberState} if the sender limits the agreed release. Needs frame version 6.
+     * Replaces a {@link MemberState} if the sender has a release above 1. Needs frame version 6.
      *
-     * @param automaticReleaseMax up to which release the sender lets the agreed release rise by itself; 1 or more
+     * @param automaticReleaseMax how far the sender lets the agreed release rise by itself; 0 without that setting
      */
     record LimitedState(int automaticReleaseMax, MemberState state) implements Message {
         public LimitedState {
-            if (automaticReleaseMax < 1) {
-                throw new IllegalArgumentException("limited state: the limit " + automaticReleaseMax + " is below 1");
+            if (automaticReleaseMax < 0) {
+                throw new IllegalArgumentException("limited state: the limit " + automaticReleaseMax + " is below 0");
             }
         }
     }

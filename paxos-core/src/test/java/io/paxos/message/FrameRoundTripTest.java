@@ -237,7 +237,7 @@ class FrameRoundTripTest {
                                 Arbitraries.of(true, false))
                         .as(Message.StoredSkips::new);
             case LIMITED_STATE ->
-                Combinators.combine(Arbitraries.integers().greaterOrEqual(1), prefixes(), Arbitraries.of(true, false))
+                Combinators.combine(Arbitraries.integers().greaterOrEqual(0), prefixes(), Arbitraries.of(true, false))
                         .as((limit, applied, flag) -> new Message.LimitedState(
                                 limit, new Message.MemberState(limit / 2, applied, flag, !flag)));
             case RECEIVING -> Arbitraries.just(new Message.Receiving());

@@ -54,7 +54,8 @@ final class ReleaseMutants {
                         Mutant.of("child-without-release", "C9", "the child of a split begins at release 1")
                                 .in(
                                         TABLES,
-                                        "ReleaseCodec.writeSection(agreedRelease, out);\n            sessions.writeClientsTo(out);",
+                                        "ReleaseCodec.writeSection(agreedRelease, out);\n"
+                                                + "            sessions.writeClientsTo(out);",
                                         "sessions.writeClientsTo(out);")
                                 .caughtBy(
                                         TABLES_TEST + "theChildOfASplitInheritsTheRelease",
@@ -104,6 +105,14 @@ final class ReleaseMutants {
                                 .caughtBy(
                                         AGREEMENT_TEST + "oneMemberThatHoldsTheReleaseBackHoldsItForAll",
                                         "the nodes of a run have one setting"),
+                        Mutant.of("report-hides-hold", "C9", "a report for an older library ends the hold")
+                                .in(
+                                        "MemberStates",
+                                        "!isOfOtherProcess(report) && !lacksLimit(report)",
+                                        "!isOfOtherProcess(report)")
+                                .caughtBy(
+                                        AGREEMENT_TEST + "aReportThatWasWrittenForAnOlderLibraryDoesNotHideAHold",
+                                        "runs with upgrades have one version of the library"),
                         Mutant.of(
                                         "rise-outlasts-rollback",
                                         "C9",

@@ -25,8 +25,16 @@ final class SkipMutants {
                         .in("SkipTable", "isReplayed ? recorded : known", "known")
                         .caughtBy("StoreReplayTest#aReplayDoesNotSkipACommandThatTheStoreHasApplied", SCRIPTED),
                 Mutant.of("witness-forgets-skip", "C1", "a witness serves a skipped command without its skip")
-                        .in("FailureRecovery", "skips.storeDecided(chosen);", "")
+                        .in("ChosenValueDispatcher", "failures.skips().beforeApply(chosen);", "")
                         .caughtBy("BrokenStateMachinesTest#aWitnessPassesOnASkipBeforeItsCommand", SCRIPTED),
+                Mutant.of("witness-serves-before-storing", "C1", "a witness serves a command while it stores its skip")
+                        .in("FailureRecovery", "skips.awaitDecisionsIn(chosen);", "")
+                        .caughtBy("BrokenStateMachinesTest#aWitnessServesNoCommandWhileItStoresASkip", SCRIPTED),
+                Mutant.of("witness-serves-before-replay", "C1", "a restarted witness serves a command without its skip")
+                        .in("SkipExchange", "parts.self.isWitness() ? parts.feed.knownChosen() : 0", "0")
+                        .caughtBy(
+                                "BrokenStateMachinesTest#aWitnessThatCrashesBeforeItHasStoredASkipFindsItInItsLog",
+                                SCRIPTED),
                 Mutant.of("check-proves-too-much", "C1", "a message that an earlier process has applied counts as new")
                         .in("ApplyFailure", "skip().check() > 0 &&", "skip().check() < 0 &&")
                         .caughtBy(

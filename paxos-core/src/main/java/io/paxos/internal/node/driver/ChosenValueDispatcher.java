@@ -93,6 +93,7 @@ final class ChosenValueDispatcher {
     private void queue(List<Proposal> chosen) {
         if (!chosen.isEmpty()) {
             logReads.onFed(chosen);
+            failures.skips().beforeApply(chosen);
             ports.apply(chosen);
         }
     }

@@ -77,12 +77,13 @@ class BrokenStateMachinesTest {
         assertEquals(List.of("after"), corrected.applied());
     }
 
-    @Test
-    void aWitnessPassesOnASkipBeforeItsCommand() {
+    /** Skips a command. Afterwards, n2 can catch up only from the witness n3. */
+    private TurnedCluster skipWithWitness(boolean isWitnessSlow) {
         var skipping = new TurnedCluster(3, cluster.options.with(FailurePolicy.SKIP));
         skipping.nodes.forEach(node -> node.machine = BrokenStateMachinesTest::unlessPoison);
         skipping.makeWitness(3);
         skipping.runUntil("n1 is ready", () -> skipping.node(1).driver.isReady());
+        skipping.node(3).applyStuck = isWitnessSlow;
         skipping.node(1).submit(POISON, 5_000);
         skipping.node(1).submit("after", 5_000);
         skipping.runUntil("n1 has skipped", () -> skipping.node(1).applied().contains("after"));
@@ -92,10 +93,35 @@ class BrokenStateMachinesTest {
                 && sent.frame().sender().node().number() == 1
                 && (sent.frame().message() instanceof Message.StoredSkips
                         || sent.frame().message() instanceof Message.CatchUpPage);
-        TurnedNode corrected = skipping.join(2);
+        return skipping;
+    }
 
+    private static void assertNewMemberSkipsToo(TurnedCluster skipping) {
+        TurnedNode corrected = skipping.join(2);
+        skipping.run(5_000);
+        skipping.node(3).applyStuck = false;
         skipping.runUntil("it has caught up", () -> !corrected.applied().isEmpty());
+
         assertEquals(List.of("after"), corrected.applied());
+    }
+
+    @Test
+    void aWitnessPassesOnASkipBeforeItsCommand() {
+        assertNewMemberSkipsToo(skipWithWitness(false));
+    }
+
+    @Test
+    void aWitnessServesNoCommandWhileItStoresASkip() {
+        assertNewMemberSkipsToo(skipWithWitness(true));
+    }
+
+    @Test
+    void aWitnessThatCrashesBeforeItHasStoredASkipFindsItInItsLog() {
+        TurnedCluster skipping = skipWithWitness(true);
+
+        skipping.restartWitness(3, 2).applyStuck = true;
+
+        assertNewMemberSkipsToo(skipping);
     }
 
     @Test

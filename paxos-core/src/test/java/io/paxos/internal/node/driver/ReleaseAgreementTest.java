@@ -102,6 +102,25 @@ class ReleaseAgreementTest {
     }
 
     @Test
+    void aReportThatWasWrittenForAnOlderLibraryDoesNotHideAHold() {
+        for (int knownVersion : List.of(5, 6)) {
+            upgrade(1);
+            cluster.options = cluster.options.withAutomaticReleaseMax(3);
+            restart(1, 3);
+            restart(2, 3);
+            cluster.node(3).frameVersions = peer -> 5; // Its connections still show the earlier processes.
+            cluster.node(1).frameVersions = peer -> knownVersion;
+            assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
+
+            cluster.nodes.forEach(node -> node.frameVersions = peer -> 6);
+
+            assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
+            assertNull(confirm(3));
+            assertEquals(List.of(3, 3, 3), agreedAfterAWhile());
+        }
+    }
+
+    @Test
     void aCutOffNodeDeliversNoRiseAfterTheOthersWereRolledBack() {
         upgrade(1);
         agreedAfterAWhile();

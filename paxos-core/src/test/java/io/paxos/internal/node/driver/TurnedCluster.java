@@ -88,9 +88,17 @@ public final class TurnedCluster {
 
     /** Replaces a node by a witness. Call it before the first tick. */
     TurnedNode makeWitness(int number) {
+        return startWitness(number, 1, new RecordLog());
+    }
+
+    /** The witness loses everything but its log and starts again. */
+    TurnedNode restartWitness(int number, long boot) {
+        return startWitness(number, boot, node(number).log);
+    }
+
+    private TurnedNode startWitness(int number, long boot, RecordLog log) {
         var self = new MemberId(new NodeId(number), Incarnation.ofWitness(number));
-        RecordLog log = new RecordLog();
-        nodes.set(number - 1, node(log, log.recover(self, 1), RestorePoint.NOTHING));
+        nodes.set(number - 1, node(log, log.recover(self, boot), RestorePoint.NOTHING));
         return node(number);
     }
 

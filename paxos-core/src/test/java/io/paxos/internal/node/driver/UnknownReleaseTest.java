@@ -38,6 +38,11 @@ class UnknownReleaseTest {
         return outcomes.get(0);
     }
 
+    private static boolean isReport(TurnedNode.Sent sent) {
+        Message message = sent.frame().message();
+        return message instanceof Message.MemberState || message instanceof Message.LimitedState;
+    }
+
     private static CommandOutcome refusal(String remedy) {
         return new CommandOutcome.Refused(
                 CommandOutcome.Reason.INVALID, "the command needs release 2 of the state machine; first " + remedy);
@@ -46,7 +51,7 @@ class UnknownReleaseTest {
     @Test
     void aNewCommandRightAfterTheStartWaitsForTheReportsAndIsRefused() {
         cluster.settle();
-        cluster.lost = sent -> sent.frame().message() instanceof Message.MemberState;
+        cluster.lost = UnknownReleaseTest::isReport;
         TurnedNode upgraded = upgrade(1);
         List<CommandOutcome> refund = upgraded.submit("refund", TIMEOUT_MILLIS, 2);
         cluster.settle();
@@ -95,7 +100,7 @@ class UnknownReleaseTest {
         TurnedNode upgraded = upgrade(2);
         cluster.settle();
         cluster.run(1_000);
-        cluster.lost = sent -> sent.frame().message() instanceof Message.MemberState;
+        cluster.lost = UnknownReleaseTest::isReport;
 
         cluster.release = 1;
         cluster.restart(3, ++boot);
@@ -109,7 +114,7 @@ class UnknownReleaseTest {
     @Test
     void afterTheUpgradeTheRestartOfAnotherMemberRefusesNothing() {
         upgradeAll();
-        cluster.lost = sent -> sent.frame().message() instanceof Message.MemberState;
+        cluster.lost = UnknownReleaseTest::isReport;
 
         upgrade(3);
         cluster.settle();
@@ -132,7 +137,8 @@ class UnknownReleaseTest {
     @Test
     void aRollbackCountsWhileAnotherMemberIsSilent() {
         upgradeAll();
-        cluster.lost = sent -> sent.frame().message() instanceof Message.MemberState state && state.release() == 2;
+        cluster.lost = sent -> sent.frame().message() instanceof Message.LimitedState limited
+                && limited.state().release() == 2;
         upgrade(2);
         cluster.settle();
 

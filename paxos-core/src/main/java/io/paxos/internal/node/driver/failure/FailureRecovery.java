@@ -167,7 +167,7 @@ public final class FailureRecovery {
             chosen.forEach(incident::read);
             lastChosenMillis = parts.clock.iterationMillis();
         } else if (parts.self.isWitness()) {
-            skips.storeDecided(chosen);
+            skips.awaitDecisionsIn(chosen);
         }
     }
 

@@ -11,6 +11,7 @@ import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
@@ -36,9 +37,13 @@ public final class SkipExchange {
 
     private List<Skip> stored = List.of();
 
+    /** Until a witness has applied this slot, its log may decide a skip that it has not stored. */
+    private long awaitedSlot;
+
     SkipExchange(DriverParts parts, LongSupplier floor) {
         this.parts = parts;
         this.floor = floor;
+        this.awaitedSlot = parts.self.isWitness() ? parts.feed.knownChosen() : 0;
     }
 
     List<Skip> stored() {
@@ -53,13 +58,20 @@ public final class SkipExchange {
         parts.workers.recover(new ApplyTask.StoreSkips(skips, floor.getAsLong()));
     }
 
-    /** A witness never fails at a command, but members fetch its log too. */
-    void storeDecided(List<Proposal> chosen) {
+    /** On a witness, records the decisions among newly chosen slots. They may be fed much later. */
+    void awaitDecisionsIn(List<Proposal> chosen) {
         for (Proposal slot : chosen) {
-            Skip decided = SkipCodec.decidedIn(slot);
-            if (decided != null) {
-                store(List.of(decided));
-            }
+            awaitedSlot = SkipCodec.decidedIn(slot) == null ? awaitedSlot : slot.slot();
+        }
+    }
+
+    /**
+     * Lets a witness store each skip before it applies the decision, also in the replay after a crash. A witness never
+     * fails at a command, but members fetch its log too.
+     */
+    public void beforeApply(List<Proposal> chosen) {
+        if (parts.self.isWitness()) {
+            chosen.stream().map(SkipCodec::decidedIn).filter(Objects::nonNull).forEach(skip -> store(List.of(skip)));
         }
     }
 
@@ -85,6 +97,10 @@ public final class SkipExchange {
 
     /** Returns whether the member may get the page. If not, sends it the skips that it lacks, and it asks again. */
     public boolean mayReceive(NodeId node, List<Proposal> page) {
+        // A witness that has lost its snapshot cannot replay, but may have the only copy of the log.
+        if (parts.feed.applied() < awaitedSlot && parts.feed.applied() >= floor.getAsLong()) {
+            return page.isEmpty();
+        }
         if (stored.isEmpty() || page.isEmpty()) {
             return true;
         }

@@ -24,6 +24,7 @@ import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -134,9 +135,9 @@ public final class MemberDuties {
         if (message instanceof Message.Addresses addresses) {
             members.onAddresses(from.node(), addresses);
         } else if (message instanceof Message.MemberState state) {
-            onState(from, state, 0);
+            onState(from, state, OptionalInt.empty());
         } else if (message instanceof Message.LimitedState limited) {
-            onState(from, limited.state(), limited.automaticReleaseMax());
+            onState(from, limited.state(), OptionalInt.of(limited.automaticReleaseMax()));
         } else if (message instanceof Message.WitnessState state) {
             snapshots.witnessLog().onState(from, state);
         } else if (message instanceof Message.DurableProgress progress) {
@@ -155,10 +156,10 @@ public final class MemberDuties {
         return true;
     }
 
-    private void onState(MemberId from, Message.MemberState state, int automaticReleaseMax) {
-        var report = new MemberStates.Report(from, parts.filter.bootOf(from), state, clock.iterationMillis());
+    private void onState(MemberId from, Message.MemberState state, OptionalInt limit) {
+        var report = new MemberStates.Report(from, parts.filter.bootOf(from), state, limit, clock.iterationMillis());
         memberStates.onReport(report, members.others());
-        agreement.onLimitOf(from.node(), automaticReleaseMax);
+        agreement.onReportOf(from.node());
     }
 
     public void onPeerStarted(NodeId peer) {

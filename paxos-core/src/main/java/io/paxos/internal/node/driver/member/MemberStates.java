@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -31,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberStates {
 
-    /** The last message of a member. */
-    record Report(MemberId sender, long boot, MemberState state, long atMillis) {}
+    /** The last message of a member. Only a {@code LimitedState} has a limit. */
+    record Report(MemberId sender, long boot, MemberState state, OptionalInt limit, long atMillis) {}
 
     /** Describes this node. */
     interface OwnState {
@@ -97,7 +98,7 @@ final class MemberStates {
     /** @param others the other members. The reports of further nodes are answered, but not stored */
     void onReport(Report report, List<NodeId> others) {
         NodeId sender = report.sender.node();
-        if (others.contains(sender)) {
+        if (others.contains(sender) && !lacksLimit(report)) {
             reports.put(sender, report);
             publishReleases();
         }
@@ -131,7 +132,7 @@ final class MemberStates {
             publishReleases();
         }
         for (NodeId node : others) {
-            if (hasOtherProcess(node)) {
+            if (!hasCurrentReport(node)) {
                 forget(node);
             }
             if ((!reports.containsKey(node) || isFollowed.test(node)) && ports.isReachable(node)) {
@@ -150,17 +151,25 @@ final class MemberStates {
     }
 
     boolean hasCurrentReport(NodeId node) {
-        return reports.containsKey(node) && !hasOtherProcess(node);
+        Report report = reports.get(node);
+        return report != null && !isOfOtherProcess(report) && !lacksLimit(report);
+    }
+
+    /**
+     * Returns whether the report may hide a hold. Suppose B restarts with a newer library, while A's connection still
+     * shows the older one. A then omits its limit, so B must ask again.
+     */
+    private boolean lacksLimit(Report report) {
+        boolean isOmitted = report.limit.isEmpty() && report.state.release() > 1;
+        return isOmitted && ports.frameVersion(report.sender.node()) >= FrameCodec.RELEASE_VERSION;
     }
 
     /** A member that was rolled back to an older library sends no report, so only its connection shows the restart. */
-    private boolean hasOtherProcess(NodeId node) {
-        Report report = reports.get(node);
-        return report != null
-                && ports.peers()
-                        .connectionTo(node)
-                        .filter(peer -> !peer.member().equals(report.sender) || peer.boot() != report.boot)
-                        .isPresent();
+    private boolean isOfOtherProcess(Report report) {
+        return ports.peers()
+                .connectionTo(report.sender.node())
+                .filter(peer -> !peer.member().equals(report.sender) || peer.boot() != report.boot)
+                .isPresent();
     }
 
     private void publishReleases() {

@@ -73,14 +73,18 @@ public final class ReleaseAgreement {
         ofHost = highestOfHost;
     }
 
-    /** Adds this node's setting to its report, if it has one and the receiver can read it. */
+    /** Adds this node's setting, or 0, to its report, if the receiver can read it. */
     Message withLimit(NodeId receiver, Message.MemberState state) {
-        boolean adds = own > 1 && automaticMax > 0 && parts.ports.frameVersion(receiver) >= FrameCodec.RELEASE_VERSION;
+        boolean adds = own > 1 && parts.ports.frameVersion(receiver) >= FrameCodec.RELEASE_VERSION;
         return adds ? new Message.LimitedState(automaticMax, state) : state;
     }
 
-    void onLimitOf(NodeId member, int limit) {
-        otherLimits.compute(member, (node, before) -> limit > 0 ? limit : null);
+    void onReportOf(NodeId member) {
+        MemberStates.Report report = states.reportOf(member);
+        if (report != null) {
+            int limit = report.limit().orElse(0);
+            otherLimits.compute(member, (node, before) -> limit > 0 ? limit : null);
+        }
     }
 
     /** Returns the lowest setting above 0 among all members, or 0. So one member can keep a rollback possible. */

@@ -18,6 +18,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +42,8 @@ class LeaderPreferenceTest {
     }
 
     private Report report(MemberId sender, long boot, long applied, boolean canLead, long atMillis) {
-        return new Report(sender, boot, new Message.MemberState(1, applied, canLead, false), atMillis);
+        return new Report(
+                sender, boot, new Message.MemberState(1, applied, canLead, false), OptionalInt.empty(), atMillis);
     }
 
     private Report healthy() {

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 class MemberStatesTest {
@@ -68,7 +69,9 @@ class MemberStatesTest {
                 releases -> {},
                 Timing.DEFAULT);
         states.setFullMembers(OTHERS);
-        states.onReport(new MemberStates.Report(N2, 1, new Message.MemberState(2, 0, true, false), 0), OTHERS);
+        states.onReport(
+                new MemberStates.Report(N2, 1, new Message.MemberState(2, 0, true, false), OptionalInt.of(0), 0),
+                OTHERS);
         states.poll(OTHERS, node -> false, 0);
         assertEquals(
                 new MemberReleases(Map.of(SELF, 3, N2.node(), 2), List.of(), 2, false, AgreedRelease.UNUSED),
