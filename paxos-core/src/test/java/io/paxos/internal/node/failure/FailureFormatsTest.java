@@ -12,6 +12,7 @@ import io.paxos.build.GoldenFile;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.message.Skip;
 import io.paxos.model.Command;
+import io.paxos.model.Decline;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -114,5 +115,14 @@ class FailureFormatsTest {
 
         assertEquals(
                 "java.lang.Error:  [2J " + "x".repeat(177) + " ", call.skip().reason());
+    }
+
+    @Test
+    void theDeclineIsWrittenAsInItsSampleAndReadBack() throws IOException {
+        byte[] sample = golden("skip-decline");
+
+        assertArrayEquals(sample, Decline.SKIPPED.encode(SKIP.reason()));
+        assertEquals(Decline.SKIPPED, Decline.decode(sample));
+        assertEquals(Decline.SKIPPED.describe() + " " + SKIP.reason(), Decline.describe(sample));
     }
 }
