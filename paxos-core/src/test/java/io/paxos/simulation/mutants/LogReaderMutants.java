@@ -5,7 +5,6 @@ import java.util.List;
 
 /** Bugs that give readers of the log wrong entries, or trim the log that they need. */
 final class LogReaderMutants {
-    private static final String APPLIER = "LogApplier";
     private static final String SCENES = "LogScenesTest#";
     private static final String FULL_DISK = "FullDiskRetentionTest#";
 
@@ -40,8 +39,9 @@ final class LogReaderMutants {
                                 "the trim and the page must arrive in one iteration"),
                 Mutant.of("index-kept-across-snapshot", "C7", "the index claims the slots that a snapshot replaced")
                         .in(
-                                APPLIER,
-                                "logIndex = new LogIndexBuilder(LogIndex.startingAfter(slot, agreedTimeMillis));",
+                                "LogRecording",
+                                "builder = new LogIndexBuilder(LogIndex.startingAfter(log.applied(),"
+                                        + " log.agreedTimeMillis()));",
                                 "")
                         .inRunsWithLogReaders(),
                 Mutant.of("outdated-index-trusted", "C7", "a stored index is used although it ends before the snapshot")

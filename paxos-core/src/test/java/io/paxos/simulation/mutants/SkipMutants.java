@@ -69,7 +69,7 @@ final class SkipMutants {
                                 "a member forgets that an earlier process may have applied the command")
                         .in(
                                 "FailureKeeper",
-                                "boolean isNew = log.hasPassedOwnStart() ||",
+                                "boolean isNew = rebuild.hasPassedOwnStart() ||",
                                 "boolean isNew = log.applied() >= 0 ||")
                         .inRunsWithMistakes(),
                 Mutant.of(

@@ -57,7 +57,8 @@ class JsonUpgradeTest {
             SAME_RELEASE            | a release has the wrong number |
             ALL_DECLARED            | a release has the wrong number |
             DECLARED_TOO_HIGH       | a release has the wrong number |
-            DEFAULT_IN_RESULT       | the new code writes a new format too early | possibly the new code writes a new format too early
+            DEFAULT_IN_RESULT       | the new code writes a new format too early | \
+                                      possibly the new code writes a new format too early
             """)
     void theCheckNamesTheBrokenRule(Change change, String ifStrict, String ifLenient) {
         assertEquals(List.of(ifStrict, ifStrict), verdictsOn(new JsonShops(true, change)));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import io.paxos.internal.node.failure.SkipTable;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
@@ -23,6 +24,7 @@ final class AttachedSessions {
     private static final int UNDELIVERED_BYTES_MAX = 1 << 20;
 
     private final AttachedSession own;
+    private final SkipTable skips;
     private final Map<SessionId, AttachedSession> clients = new LinkedHashMap<>();
 
     /** Client sessions with undelivered updates, in order of their first update. */
@@ -39,8 +41,9 @@ final class AttachedSessions {
 
     private @Nullable AttachedSession cachedSession;
 
-    AttachedSessions(AttachedSession own) {
+    AttachedSessions(AttachedSession own, SkipTable skips) {
         this.own = own;
+        this.skips = skips;
         this.cachedId = own.id();
         this.cachedSession = own;
     }
@@ -54,9 +57,10 @@ final class AttachedSessions {
         return cachedSession;
     }
 
-    void put(AttachedSession session) {
+    void put(AttachedSession session, SessionTable sessions) {
         postponed.remove(clients.put(session.id(), session));
         resetCache();
+        session.reportState(sessions);
     }
 
     void remove(SessionId id, SessionReceiver receiver) {
@@ -145,8 +149,19 @@ final class AttachedSessions {
         undeliveredBytes = 0;
     }
 
-    /** Sends each receiver the state of its session. */
+    /** Ends a slot of which the driver gets no report. A rebuild keeps the results from before the failure. */
+    void endUnreportedSlot() {
+        if (!skips.isRebuilding()) {
+            own.takeResults();
+            own.takeGap();
+            notifyReceivers();
+        }
+    }
+
+    /** Sends each receiver the state of its session, unless a rebuild has returned to an earlier one. */
     void reportAll(SessionTable sessions) {
-        clients.values().forEach(session -> session.reportState(sessions));
+        if (!skips.isRebuilding()) {
+            clients.values().forEach(session -> session.reportState(sessions));
+        }
     }
 }

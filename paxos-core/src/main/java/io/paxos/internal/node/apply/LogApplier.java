@@ -7,13 +7,10 @@ import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoreBase;
 import io.paxos.internal.node.apply.store.StoredHashes;
 import io.paxos.internal.node.apply.store.StoredSlot;
-import io.paxos.internal.node.event.EventLog;
 import io.paxos.internal.node.failure.SkipTable;
 import io.paxos.internal.node.time.CommitClock;
-import io.paxos.message.Skip;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
-import io.paxos.model.Command;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -46,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * tables, with the results from {@link ResultBatches}.
  *
  * <p>Only one thread may use this object at a time. Any exception leaves the failed slot unapplied. Nothing may be
- * applied afterwards, until {@link #abandonState} has been called and the state is replaced.
+ * applied afterwards, until a {@link StateRebuild} has replaced the state.
  */
 public final class LogApplier {
 
@@ -58,13 +55,14 @@ public final class LogApplier {
     private final SessionId ownSession;
     private final long ownBoot;
     private final int release;
-    private final AttachedSession ownAttachment;
+    final AttachedSession ownAttachment;
     private final AttachedSessions attached;
     private final SkipTable skips = new SkipTable();
     private final EventRecording events = new EventRecording(skips);
-    private final CurrentSlot openSlot;
-    private final CommandApplier commands;
-    private final DigestRecorder digests;
+    private final LogRecording recording = new LogRecording(this, events);
+    private final CurrentSlot currentSlot;
+    final CommandApplier commands;
+    final DigestRecorder digests;
     private final InFlightGuard inFlight;
 
     /** A witness follows only the members. It has no sessions, no state and no hashes. */
@@ -86,8 +84,6 @@ public final class LogApplier {
     /** Set while an old cluster's log is applied. The clock learns only its last time, which may be a reset. */
     private boolean isInOldLog;
 
-    private LogIndexBuilder logIndex = new LogIndexBuilder(LogIndex.startingAfter(0, 0));
-
     /**
      * @param ownSession the session of this node
      * @param ownBoot this node's boot number, which counts its starts
@@ -102,9 +98,9 @@ public final class LogApplier {
         this.ownBoot = ownBoot;
         this.release = application.release();
         this.ownAttachment = new AttachedSession(ownSession, ownBoot, null);
-        this.attached = new AttachedSessions(ownAttachment);
-        this.openSlot = new CurrentSlot(application, rules, events, skips);
-        this.commands = new CommandApplier(rules, openSlot, ownAttachment, attached, release);
+        this.attached = new AttachedSessions(ownAttachment, skips);
+        this.currentSlot = new CurrentSlot(application, rules, events, skips);
+        this.commands = new CommandApplier(rules, currentSlot, ownAttachment, attached, release);
         this.digests = new DigestRecorder(application, events, release, digestSlots, isWitness);
     }
 
@@ -158,7 +154,7 @@ public final class LogApplier {
                 digests.take(),
                 tables.members,
                 hasOwnSession(),
-                logIndex.build());
+                recording.index());
         attached.notifyReceivers();
         return report;
     }
@@ -173,7 +169,7 @@ public final class LogApplier {
         return tables.sessions.bootOf(ownSession) > 0;
     }
 
-    private void applySlot(Proposal proposal) {
+    void applySlot(Proposal proposal) {
         long slot = proposal.slot();
         if (slot != applied + 1) {
             throw new IllegalStateException("slot " + slot + " was passed to apply after slot " + applied);
@@ -208,27 +204,16 @@ public final class LogApplier {
         if (!isInOldLog) {
             clock.observe(tables.commitMicros); // No result may leave this process before it has seen the time.
         }
-        commands.use(tables, digests.chain(), logIndex, stored);
-        openSlot.begin(slot, agreedTimeMillis, tables, tape);
+        commands.use(tables, digests.chain(), recording.builder, stored);
+        currentSlot.begin(slot, agreedTimeMillis, tables, tape);
         if (isWitness) {
             commands.applyToMembers(batch.commands());
         } else {
             commands.applyAll(batch.commands());
         }
-        if (!skips.isRebuilding()) {
-            indexSlot(proposal, batch);
-        }
+        recording.endSlot(proposal, batch, currentSlot.hasEntries());
         applied = slot;
         digests.endSlot(proposal, batch.commands(), tape != null, stored);
-    }
-
-    private void indexSlot(Proposal proposal, Batch batch) {
-        logIndex.addBytes(events.endSlot());
-        boolean hasEntries = openSlot.hasEntries();
-        if (hasEntries && batch.timestampMicros() < tables.commitMicros) {
-            logIndex.noteCommitTime(proposal.slot(), agreedTimeMillis, tables.commitMicros);
-        }
-        logIndex.endSlot(proposal, agreedTimeMillis, hasEntries && batch.agreedTimeMillis() < agreedTimeMillis);
     }
 
     /** Adds a new range to the results of the last applied slot, if there is a store. See {@link LogRules#endSlot}. */
@@ -251,31 +236,12 @@ public final class LogApplier {
         return skips;
     }
 
-    /** Returns the command at which {@link #apply} has thrown, from the slot at which it has. */
-    public Command failedCommandIn(Proposal failed) {
-        return Batch.decode(failed.value()).commands().get(commands.commandIndex());
-    }
-
     /** Returns the commit time before the slot at which {@link #apply} has thrown. */
     public long previousCommitMicros() {
         return previousCommitMicros;
     }
 
-    /** Returns whether all later slots were chosen after this process had started. */
-    public boolean hasPassedOwnStart() {
-        return ownBoot == 1 || tables.sessions.bootOf(ownSession) == ownBoot;
-    }
-
-    /**
-     * Gives up the state after a failure. The caller must replace it next.
-     *
-     * @param failed the call at which the rebuild ends; null if a snapshot of a later slot follows
-     */
-    public void abandonState(@Nullable Skip failed) {
-        skips.rebuildUpTo(failed);
-        if (failed == null) {
-            ownAttachment.takeResults(); // The snapshot's table has them.
-        }
+    void forgetAppliedSlots() {
         applied = 0;
         broken = false;
     }
@@ -287,19 +253,11 @@ public final class LogApplier {
         continueAfter(0, 0);
     }
 
-    /** Applies slots before the failed one again. The next report covers those after {@code reportedSlot}. */
-    public void repeat(List<Proposal> chosen, long reportedSlot) {
-        chosen.forEach(this::applySlot);
-        digests.dropUpTo(reportedSlot);
-    }
-
     // ---- sessions -------------------------------------------------------------------------------------------
 
     /** Sends the receiver the session's current state, and then all later outcomes. Replaces any earlier receiver. */
     public void attach(SessionId session, long boot, SessionReceiver receiver) {
-        AttachedSession attachedSession = new AttachedSession(session, boot, receiver);
-        attached.put(attachedSession);
-        attachedSession.reportState(tables.sessions);
+        attached.put(new AttachedSession(session, boot, receiver), tables.sessions);
     }
 
     /** Detaches the receiver. Does nothing if another receiver has replaced it. */
@@ -323,7 +281,7 @@ public final class LogApplier {
         byte[] encoded = encodeTables();
         CapturedState state = application.capture(tables.agreedRelease);
         long hash = isWitness ? SnapshotMeta.WITNESS_CHAIN : chainValue();
-        return new SnapshotContent(applied, agreedTimeMillis, hash, encoded, state, history(), sampleLogIndex());
+        return new SnapshotContent(applied, agreedTimeMillis, hash, encoded, state, history(), recording.sampleIndex());
     }
 
     /** Captures the tables after the last applied slot, for a store. */
@@ -348,39 +306,8 @@ public final class LogApplier {
         return tables.members == null ? null : tables.members.history();
     }
 
-    /** Marks the last applied slot as a possible floor, and returns the index. */
-    public LogIndex sampleLogIndex() {
-        events.seal();
-        logIndex.sample(applied, agreedTimeMillis);
-        return logIndex.build();
-    }
-
-    /** Returns the index of the applied slots. */
-    public LogIndex logIndex() {
-        return logIndex.build();
-    }
-
-    /** Continues with the stored index. Call it after the restore at startup, before the first slot. */
-    public void restoreLogIndex(LogIndex stored) {
-        logIndex = new LogIndexBuilder(stored.cutAt(applied, agreedTimeMillis));
-    }
-
-    /** Stores all later events in the log, which is open. Call it after {@link #restoreLogIndex}. */
-    public void recordEventsIn(EventLog log) {
-        events.startWith(log);
-        if (log.start() > logIndex().start()) {
-            logIndex.trim(log.start());
-        }
-    }
-
-    /** Returns the size of the events since the last call. */
-    public long takeEventBytes() {
-        return events.takeUnreportedBytes();
-    }
-
-    /** Removes the slots up to the journal's floor from the index. */
-    public void trimLogIndex(long floor) {
-        logIndex.trim(floor);
+    public LogRecording recording() {
+        return recording;
     }
 
     /**
@@ -453,11 +380,7 @@ public final class LogApplier {
     void replayUnreported(Value value, long slot, byte @Nullable [] tape) {
         applyBatch(new Proposal(slot, ANY_BALLOT, value), Batch.decode(value), tape);
         digests.take();
-        if (!skips.isRebuilding()) {
-            ownAttachment.takeResults();
-            ownAttachment.takeGap();
-            attached.notifyReceivers();
-        }
+        attached.endUnreportedSlot();
     }
 
     void continueAfter(long slot, long snapshotChain) {
@@ -465,10 +388,7 @@ public final class LogApplier {
         isInOldLog = false;
         digests.continueAfter(slot, snapshotChain);
         clock.observe(tables.commitMicros);
-        if (!skips.isRebuilding()) {
-            logIndex = new LogIndexBuilder(LogIndex.startingAfter(slot, agreedTimeMillis));
-            events.clear();
-        }
+        recording.onStateReplaced();
         attached.forgetPostponed();
         rules.onStateReplaced(this, stored == null ? null : stored.rangeAfter(slot));
         digests.continueHashesOf(stored, applied);
@@ -477,9 +397,7 @@ public final class LogApplier {
 
     /** Sends each receiver the state of its session, after the tables were replaced. */
     public void reportSessions() {
-        if (!skips.isRebuilding()) {
-            attached.reportAll(tables.sessions);
-        }
+        attached.reportAll(tables.sessions);
     }
 
     public InstallResult installResult(SnapshotId id, boolean skipped) {
@@ -567,7 +485,7 @@ public final class LogApplier {
 
     /** Returns the number of commands that the state machine has applied in this process. */
     public long appliedCommands() {
-        return openSlot.appliedCommands();
+        return currentSlot.appliedCommands();
     }
 
     /** Returns the census of the current session table. Any thread may call this. */

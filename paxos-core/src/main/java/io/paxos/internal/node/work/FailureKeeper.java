@@ -5,6 +5,7 @@ import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.apply.ReadBatchResult;
+import io.paxos.internal.node.apply.StateRebuild;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.failure.ApplyFailure;
 import io.paxos.internal.node.failure.FailedCall;
@@ -38,6 +39,7 @@ final class FailureKeeper {
     }
 
     private final LogApplier log;
+    private final StateRebuild rebuild;
     private final StateKeeper keeper;
     private final boolean isOnDisk;
     private final ReportInbox inbox;
@@ -62,6 +64,7 @@ final class FailureKeeper {
     FailureKeeper(LogApplier log, StateKeeper keeper, boolean isOnDisk, ReportInbox inbox) {
         this.isOnDisk = isOnDisk;
         this.log = log;
+        this.rebuild = new StateRebuild(log);
         this.keeper = keeper;
         this.inbox = inbox;
     }
@@ -119,9 +122,9 @@ final class FailureKeeper {
         }
         keeper.onApplyFailed(); // Precedes the slow write below. A flush of the failed store would stop the node.
         Skip skip = call.skip();
-        boolean isNew = log.hasPassedOwnStart() || isAhead || (beforeStart != null && beforeStart.provesNew(skip));
+        boolean isNew = rebuild.hasPassedOwnStart() || isAhead || (beforeStart != null && beforeStart.provesNew(skip));
         boolean waits = policy != FailurePolicy.STOP && !mayBeTemporary(exception, skip.position());
-        Command command = log.failedCommandIn(slot);
+        Command command = rebuild.failedCommandIn(slot);
         var origin = new Command(command.kind(), command.session(), command.boot(), command.sequence(), 0, new byte[0]);
         int checksum = slot.value().checksum() + call.skip().check(); // Several checks can share a position.
         var failure = new ApplyFailure(call, checksum, origin, isNew, waits);
@@ -206,7 +209,7 @@ final class FailureKeeper {
             return true;
         }
         if (thrown != null) {
-            log.abandonState(null);
+            rebuild.abandonState(null);
         }
         return false;
     }
@@ -228,11 +231,11 @@ final class FailureKeeper {
             throw failure.withAdvice(giveUp.advice());
         } else if (step instanceof ApplyTask.Repeat repeat) {
             calls.beforeRepeat(repeat.chosen());
-            log.repeat(repeat.chosen(), repeat.reportedSlot());
+            rebuild.repeatSlots(repeat.chosen(), repeat.reportedSlot());
         } else {
             calls.beforeInstall(keeper.installName());
             stage = Stage.REBUILDING;
-            log.abandonState(Objects.requireNonNull(failure.call()).skip());
+            rebuild.abandonState(Objects.requireNonNull(failure.call()).skip());
             keeper.rewind(failure.slot(), log);
             calls.afterRewind();
         }

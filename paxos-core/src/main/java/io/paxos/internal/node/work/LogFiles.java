@@ -67,14 +67,18 @@ public final class LogFiles {
             ByteBuffer content = read(INDEX_FILE);
             try {
                 StoredIndex stored = LogFileFormat.decodeIndex(content, founding.id());
-                applier.restoreLogIndex(stored.index());
+                applier.recording().restoreIndex(stored.index());
                 manifest = stored.events();
             } catch (IOException damaged) {
                 onUnusable.accept(INDEX_FILE, damaged);
             }
         }
-        events.open(manifest, Math.max(recovered.floor(), applier.logIndex().start()), applier.applied(), onUnusable);
-        applier.recordEventsIn(events);
+        events.open(
+                manifest,
+                Math.max(recovered.floor(), applier.recording().index().start()),
+                applier.applied(),
+                onUnusable);
+        applier.recording().recordEventsIn(events);
         if (storage.status(HOLDS_FILE) != null) {
             ByteBuffer content = read(HOLDS_FILE);
             try {

@@ -114,7 +114,7 @@ final class MemoryKeeper implements StateKeeper {
             throw new IllegalArgumentException("unknown task: " + task);
         }
         calls.beforeCall("snapshot()");
-        logApplier.trimLogIndex(take.floor());
+        logApplier.recording().trimIndex(take.floor());
         capture(take.founding(), logApplier);
         calls.afterCall();
     }

@@ -67,7 +67,7 @@ public final class NodeCore {
                 .restoreCoveredSlot(workers.snapshots().files().store().floor());
         driver.log()
                 .restore(
-                        workers.applier().state().logIndex(),
+                        workers.applier().state().recording().index(),
                         workers.snapshots().logFiles().holds());
     }
 

@@ -136,7 +136,7 @@ final class StoreKeeper implements StateKeeper {
     @Override
     public void runApplyStep(ApplyTask task, LogApplier logApplier, TaskApplier.Owner calls) {
         if (task instanceof ApplyTask.Flush flush) {
-            logApplier.trimLogIndex(flush.floor());
+            logApplier.recording().trimIndex(flush.floor());
             calls.beforeCall("the capture for a flush");
             capture(flush);
             calls.afterCall();

@@ -175,7 +175,7 @@ public final class TaskApplier {
             from += (int) (report.slot() - chunk.get(0).slot()) + 1;
             owner.afterSlots(report);
             keeper.onSlotsApplied();
-            long eventBytes = logApplier.takeEventBytes();
+            long eventBytes = logApplier.recording().takeEventBytes();
             if (eventBytes > 0) { // Only a snapshot lets the node delete events, so they bring it forward.
                 inbox.putWithoutWakeup(driver -> driver.snapshots().onResultsStored(eventBytes));
             }

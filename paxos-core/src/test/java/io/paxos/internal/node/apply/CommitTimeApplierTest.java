@@ -77,11 +77,11 @@ class CommitTimeApplierTest {
         assertEquals(List.of(0L, 500L, 501L, 502L, 503L, 900L), applied);
         assertEquals(
                 applied,
-                new LogSlice(log, applier.logIndex())
+                new LogSlice(log, applier.recording().index())
                         .entriesFrom(Position.FIRST, applier.rules()).stream()
                                 .map(entry -> CommitTimes.toMicros(entry.commitTime()))
                                 .toList());
-        assertEquals(3, applier.logIndex().notes().size());
+        assertEquals(3, applier.recording().index().notes().size());
     }
 
     @Test

@@ -70,10 +70,12 @@ class LogIndexTest {
     void anEarlierIndexDoesNotChange() {
         LogIndex earlier = applier.apply(List.of(slot(1, 0, 1, 2, 2))).logIndex();
         applier.apply(List.of(slot(2, 0, 2)));
-        applier.trimLogIndex(1);
+        applier.recording().trimIndex(1);
 
         assertEquals(List.of(new LogIndex.Note(1, 2, 1, 0)), earlier.notes());
-        assertEquals(List.of(new LogIndex.Note(2, 0, 1, 0)), applier.logIndex().notes());
+        assertEquals(
+                List.of(new LogIndex.Note(2, 0, 1, 0)),
+                applier.recording().index().notes());
     }
 
     @Test

@@ -255,7 +255,10 @@ class StoreReplayTest {
         StoreRig rig = StoreRig.withSlots(1, 2, 3);
         rig.sum.metadata.headMap(StoreRig.HASHES_KEY, true).clear(); // optional, and newer than this file
         SnapshotId copy = rig.pack(new StoreFlush(
-                rig.capture().request(), new StoreBase(2, 2, new byte[0], 3), null, rig.applier.logIndex()));
+                rig.capture().request(),
+                new StoreBase(2, 2, new byte[0], 3),
+                null,
+                rig.applier.recording().index()));
         byte[] golden = GoldenFile.read("store", "archive-v1.hex");
         assertEquals(
                 GoldenFile.print(golden), GoldenFile.print(rig.files.store().bytes(copy, 0, (int) copy.bytes())));

@@ -251,7 +251,11 @@ public final class DiskState {
 
     /** Captures the tables after the last applied slot. */
     public StoreFlush capture(ApplyTask.Flush request) {
-        return new StoreFlush(request, applier.captureBase(), applier.history(), applier.sampleLogIndex());
+        return new StoreFlush(
+                request,
+                applier.captureBase(),
+                applier.history(),
+                applier.recording().sampleIndex());
     }
 
     /** Commits a base. Returns false if an installation has provided a later one. */
