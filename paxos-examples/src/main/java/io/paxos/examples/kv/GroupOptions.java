@@ -86,7 +86,8 @@ public final class GroupOptions {
     @Option(
             names = "--cross-slot",
             description = "Serve every key, for clients without cluster support. Commands and transactions over several"
-                    + " hash slots are atomic. Includes --list-all-groups. One log needs no such option.")
+                    + " hash slots are atomic. Includes --list-all-groups and --commit-time. One log needs no such"
+                    + " option.")
     private boolean isCrossSlot;
 
     @Option(

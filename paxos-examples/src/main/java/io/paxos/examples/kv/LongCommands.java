@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * replies. The pieces run in one transaction, so the command stays atomic, and older members can apply it.
  */
 public final class LongCommands {
-    private static final byte[] TOO_LARGE =
+    public static final byte[] TOO_LARGE =
             RespReply.error("ERR reply is too large: above " + KvStore.REPLY_BYTES_MAX + " bytes, ask for fewer keys");
 
     /** What the merge must know of a command. It does not keep the arguments in memory. */

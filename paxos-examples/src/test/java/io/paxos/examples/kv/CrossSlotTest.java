@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -146,6 +147,30 @@ class CrossSlotTest {
     }
 
     @Test
+    void changeOfAWatchedKeyAbortsATransactionOfReads() {
+        assertEquals("+OK | :1 | +OK | *-1", ask("WATCH @2 @3", "INCR @3", "MULTI", "GET @1", "GET @2", "EXEC"));
+        assertEquals("+OK | :2 | +OK | *-1", ask("WATCH @2 @3", "INCR @3", "MULTI", "EXEC"));
+    }
+
+    @Test
+    void readsAndWatchesStartNoTransaction(@TempDir Path directory) throws Exception {
+        try (KvHosts fresh = new KvHosts(directory, 2, "--groups=2", "--replicas=1")) {
+            fresh.embed(1, "--cross-slot");
+            fresh.embed(2);
+            fresh.awaitReady();
+
+            // The keys b and c are in group 1, and a is in group 2.
+            assertEquals("*2 $-1 $-1", fresh.ask(1, "MGET a b"));
+            assertEquals(
+                    "+OK | +OK | *2 $1 1 $-1 | :1",
+                    fresh.ask(1, "READONLY", "SET b 1 EX 600", "MGET b c", "EXISTS a b c"));
+            assertEquals("+OK | +QUEUED | *1 :1", fresh.ask(1, "MULTI", "EXISTS a b", "EXEC"));
+            assertEquals("+OK | +OK | +QUEUED | *1 :1", fresh.ask(1, "WATCH a b c", "MULTI", "EXISTS a b", "EXEC"));
+            assertFalse(fresh.host(1).clients().hasTransactions());
+        }
+    }
+
+    @Test
     void watchedKeyThatCouldExpireUnderItsLockIsRefused() {
         String replies = ask("SET @2 1 EX 600", "WATCH @2", "MULTI", "INCR @1", "INCR @2", "EXEC", "MGET @1 @2");
         assertTrue(replies.matches(".*-EXECABORT .*a watched key has a time to live.* \\| \\*2 \\$-1 \\$1 1"), replies);
@@ -203,7 +228,9 @@ class CrossSlotTest {
             List<String> replies = client.pipeline(Collections.nCopies(15, expand("GET @2")[0]));
             assertEquals(Set.of("$400000 " + value), Set.copyOf(replies));
         }
-        assertTrue(ask("MGET @1 @2 @2 @2").startsWith("-ERR reply is too large"));
+        assertTrue(ask("MGET @1" + " @2".repeat(10)).startsWith("*11 $-1 $400000"));
+        assertTrue(ask("MGET @1" + " @2".repeat(11)).startsWith("-ERR reply is too large"));
+        assertTrue(ask("MGET" + " @2 @3".repeat(6)).startsWith("-ERR reply is too large"));
         assertTrue(ask("MULTI", "INCR @1", "MGET @2 @2 @2", "EXEC").startsWith("+OK | -APPLIED"));
         assertEquals("$1 1", ask("GET @1"));
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.cluster;
 
+import io.paxos.examples.kv.LongCommands;
+import io.paxos.examples.kv.redis.ErrorCode;
 import io.paxos.examples.kv.redis.InvalidArgumentException;
 import io.paxos.examples.kv.redis.Refusals.Limit;
 import io.paxos.examples.kv.resp.RespReply;
@@ -10,6 +12,7 @@ import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStore;
 import io.paxos.examples.kv.store.Preconditions;
+import io.paxos.model.HashSlots;
 import io.paxos.transaction.TransactionOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +20,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 
 /**
  * Divides a command with keys of several hash slots into the commands of one transaction, and merges their results.
@@ -24,6 +28,8 @@ import java.util.Map;
  * <p>A command with several hash slots has one <em>piece</em> for each key, and any other is its own piece. The pieces
  * of a hash slot form one {@code TRANSACTION}, in their order. That bounds the work for large replies. The
  * {@link Preconditions} stay outside of it, so that their failure refuses all groups.
+ *
+ * <p>For a read, the pieces of a whole group form one {@code READ_TRANSACTION}.
  */
 final class CrossSlotCommand {
 
@@ -34,14 +40,24 @@ final class CrossSlotCommand {
     private static final byte[] OK = RespReply.status("OK");
 
     private final KvCommand command;
+
+    /** Maps a key to the number of the command that takes its pieces: its hash slot or its group. */
+    private final ToIntFunction<byte[]> targetOf;
+
     private final List<KvCommand> parts = new ArrayList<>();
     private final List<KvCommand> conditions = new ArrayList<>();
-    private final Map<Integer, List<byte[]>> piecesBySlot = new LinkedHashMap<>();
+    private final Map<Integer, List<byte[]>> piecesByTarget = new LinkedHashMap<>();
     private final List<KvCommand> commands = new ArrayList<>();
 
     /** @throws InvalidArgumentException if a hash slot has too many pieces */
     CrossSlotCommand(KvCommand command) throws InvalidArgumentException {
+        this(command, HashSlots::of, Operation.TRANSACTION);
+    }
+
+    private CrossSlotCommand(KvCommand command, ToIntFunction<byte[]> targetOf, Operation container)
+            throws InvalidArgumentException {
         this.command = command;
+        this.targetOf = targetOf;
         if (command.operation() == Operation.MSETNX) {
             Map<Integer, List<byte[]>> pairs = new LinkedHashMap<>();
             piecesOf(command).forEach(pair -> listOf(pair, pairs).addAll(pair.arguments()));
@@ -49,21 +65,42 @@ final class CrossSlotCommand {
         } else {
             partsOf(command).forEach(part -> (part.operation() == Operation.UNCHANGED ? conditions : parts).add(part));
         }
-        parts.stream().flatMap(part -> piecesOf(part).stream()).forEach(piece -> listOf(piece, piecesBySlot)
+        parts.stream().flatMap(part -> piecesOf(part).stream()).forEach(piece -> listOf(piece, piecesByTarget)
                 .add(piece.encode()));
-        piecesBySlot.remove(KeySlots.NONE);
-        commands.addAll(conditions);
-        for (List<byte[]> pieces : piecesBySlot.values()) {
+        piecesByTarget.remove(KeySlots.NONE);
+        for (List<byte[]> pieces : piecesByTarget.values()) {
             if (pieces.size() > KvCommand.PARTS_MAX) {
-                throw new InvalidArgumentException(
-                        "ERR transaction is too large: above " + KvCommand.PARTS_MAX + " keys of one hash slot");
+                throw new InvalidArgumentException("ERR transaction is too large: above " + KvCommand.PARTS_MAX
+                        + " keys of one " + (container.isRead() ? "group" : "hash slot"));
             }
-            commands.add(new KvCommand(Operation.TRANSACTION, pieces));
+            commands.add(new KvCommand(container, pieces));
         }
     }
 
-    private static List<byte[]> listOf(KvCommand piece, Map<Integer, List<byte[]>> bySlot) {
-        return bySlot.computeIfAbsent(KeySlots.of(piece.keys()), slot -> new ArrayList<>());
+    /** Divides a command that {@linkplain #onlyReads only reads} by the groups of this map. */
+    static CrossSlotCommand ofRead(KvCommand command, SlotMap map) throws InvalidArgumentException {
+        return new CrossSlotCommand(
+                command, key -> map.rangeOf(HashSlots.of(key)).group().number(), Operation.READ_TRANSACTION);
+    }
+
+    /** Returns whether each part reads, or checks a watched key. */
+    static boolean onlyReads(KvCommand command) {
+        return partsOf(command).stream()
+                .map(KvCommand::operation)
+                .allMatch(each -> each.isRead() || each == Operation.UNCHANGED);
+    }
+
+    static boolean onlyWatches(KvCommand command) {
+        return partsOf(command).stream().allMatch(part -> part.operation() == Operation.WATCH);
+    }
+
+    private List<byte[]> listOf(KvCommand piece, Map<Integer, List<byte[]>> byTarget) {
+        return byTarget.computeIfAbsent(targetOf(piece), target -> new ArrayList<>());
+    }
+
+    int targetOf(KvCommand piece) {
+        List<byte[]> keys = piece.keys();
+        return keys.isEmpty() ? KeySlots.NONE : targetOf.applyAsInt(keys.get(0));
     }
 
     private static List<KvCommand> partsOf(KvCommand command) {
@@ -88,14 +125,27 @@ final class CrossSlotCommand {
         return pieces;
     }
 
-    /** Returns the commands of the transaction. Each has keys of exactly one hash slot. */
+    /** Returns the commands that precede the {@link #commands} in a transaction. Each has keys of one hash slot. */
+    List<KvCommand> conditions() {
+        return conditions;
+    }
+
+    /** Returns one command for each hash slot, or for each group of a read. */
     List<KvCommand> commands() {
         return commands;
     }
 
-    /** Returns the reply for the client. The client may repeat a read, whatever its outcome. */
+    /** Returns the reply to a read, given the answers to its {@link #commands}. */
+    byte[] replyTo(List<byte[]> answers) {
+        boolean isComplete = fitsReply(answers)
+                && answers.stream()
+                        .flatMap(answer -> RespReply.elementsOf(answer).stream())
+                        .noneMatch(reply -> ErrorCode.of(reply) == ErrorCode.APPLIED);
+        return isComplete ? merge(answers) : LongCommands.TOO_LARGE;
+    }
+
+    /** Returns the reply to a write. */
     byte[] replyTo(TransactionOutcome outcome) {
-        boolean isRead = command.operation().isRead();
         if (outcome instanceof TransactionOutcome.Refused refused) {
             return replyTo(refused);
         }
@@ -106,26 +156,18 @@ final class CrossSlotCommand {
         if (outcome.isCommitted() && command.operation() == Operation.MSETNX) {
             return RespReply.integer(1);
         }
-        if (outcome instanceof TransactionOutcome.Committed committed
-                && committed.results().stream()
-                                .mapToLong(result -> result.length)
-                                .sum()
-                        <= KvStore.REPLY_BYTES_MAX) {
-            return merge(committed.results());
+        if (outcome instanceof TransactionOutcome.Committed committed && fitsReply(committed.results())) {
+            List<byte[]> results = committed.results();
+            return merge(results.subList(conditions.size(), results.size()));
         }
         String doubt = outcome instanceof TransactionOutcome.Unknown unknown
                 ? unknown.detail()
                 : outcome instanceof TransactionOutcome.Broken broken
                         ? "only some groups have executed it: " + broken.detail()
                         : null;
-        if (doubt != null) {
-            return RespReply.error(
-                    (isRead ? "TRYAGAIN the read failed: " : "UNKNOWN outcome unknown, may have been applied: ")
-                            + doubt);
-        }
         return RespReply.error(
-                isRead
-                        ? "ERR reply is too large: " + REPLY_LIMITS + ", ask for fewer keys"
+                doubt != null
+                        ? "UNKNOWN outcome unknown, may have been applied: " + doubt
                         : "APPLIED the command took effect, but its reply is " + REPLY_LIMITS + "; do not repeat it");
     }
 
@@ -147,18 +189,22 @@ final class CrossSlotCommand {
         };
     }
 
+    private static boolean fitsReply(List<byte[]> results) {
+        return results.stream().mapToLong(result -> result.length).sum() <= KvStore.REPLY_BYTES_MAX;
+    }
+
     private byte[] merge(List<byte[]> results) {
-        Iterator<byte[]> arrays = results.listIterator(conditions.size());
-        Map<Integer, Iterator<byte[]>> repliesBySlot = new HashMap<>();
-        for (int slot : piecesBySlot.keySet()) {
-            repliesBySlot.put(slot, RespReply.elementsOf(arrays.next()).iterator());
+        Iterator<byte[]> arrays = results.iterator();
+        Map<Integer, Iterator<byte[]>> repliesByTarget = new HashMap<>();
+        for (int target : piecesByTarget.keySet()) {
+            repliesByTarget.put(target, RespReply.elementsOf(arrays.next()).iterator());
         }
         List<byte[]> replies = new ArrayList<>(parts.size());
         for (KvCommand part : parts) {
             List<byte[]> ofPieces = new ArrayList<>();
             for (KvCommand piece : piecesOf(part)) {
-                Iterator<byte[]> ofSlot = repliesBySlot.get(KeySlots.of(piece.keys()));
-                ofPieces.add(ofSlot == null ? piece.argument(0) : ofSlot.next()); // only a REPLY has no keys
+                Iterator<byte[]> ofTarget = repliesByTarget.get(targetOf(piece));
+                ofPieces.add(ofTarget == null ? piece.argument(0) : ofTarget.next()); // only a REPLY has no keys
             }
             replies.add(ofPieces.size() == 1 ? ofPieces.get(0) : merge(part.operation(), ofPieces));
         }

@@ -98,6 +98,9 @@ public final class HostBackend implements KvBackend {
                 .eachReplica(settings::applyTo);
         groups.zones().forEach(builder::zone);
         settings.time().applyTo(builder);
+        if (groups.isCrossSlot()) { // A read of several groups needs it, even before the first transaction.
+            builder.commitTime(true);
+        }
         Optional.ofNullable(groups.meteredGroupsMax()).ifPresent(builder::meteredGroupsMax);
         PaxosHost<KvStateMachine> host = builder.start();
         KvReplicas started = new KvReplicas(host, settings, security, reads);

@@ -11,14 +11,15 @@ import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.model.NodeId;
 import io.paxos.transaction.Transaction;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes commands with any keys for {@code --cross-slot}, wherever their groups run. Keys of several hash slots need
- * a transaction, also for a read at a weaker level. Use it only once the host knows its groups. Thread-safe.
+ * Executes commands with any keys for {@code --cross-slot}, wherever their groups run. A write of several hash slots
+ * needs a transaction. Use it only once the host knows its groups. Thread-safe.
  */
 sealed class RelayedKvLog implements KvLog permits RelayedListings {
 
@@ -32,7 +33,9 @@ sealed class RelayedKvLog implements KvLog permits RelayedListings {
     public CompletableFuture<byte[]> submit(KvCommand command) {
         List<byte[]> keys = command.keys();
         if (KeySlots.of(keys) == KeySlots.SEVERAL) {
-            return transact(command);
+            return CrossSlotCommand.onlyReads(command)
+                    ? new CrossSlotRead(routes, command).run()
+                    : submitDivided(command);
         }
         byte[] encoded = command.encode();
         byte[] refusal = routes.replicas().storeRefusal(keys.get(0), encoded);
@@ -46,7 +49,7 @@ sealed class RelayedKvLog implements KvLog permits RelayedListings {
     public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
         List<byte[]> keys = command.keys();
         CompletableFuture<byte[]> reply = KeySlots.of(keys) == KeySlots.SEVERAL
-                ? transact(command)
+                ? new CrossSlotRead(routes, command).run()
                 : routes.replicas()
                         .host
                         .forKey(keys.get(0))
@@ -55,16 +58,23 @@ sealed class RelayedKvLog implements KvLog permits RelayedListings {
         return reply.thenApply(bytes -> gate.read(() -> bytes));
     }
 
-    private CompletableFuture<byte[]> transact(KvCommand command) {
+    private CompletableFuture<byte[]> submitDivided(KvCommand command) {
         CrossSlotCommand divided;
         try {
             divided = new CrossSlotCommand(command);
         } catch (InvalidArgumentException e) {
             return CompletableFuture.completedFuture(e.reply());
         }
+        if (CrossSlotCommand.onlyWatches(command)) { // Each key has its own ticket, so they need no common moment.
+            return CrossSlotRead.submitEach(routes, divided.commands())
+                    .thenApply(divided::replyTo)
+                    .exceptionally(LogErrors::replyToRead);
+        }
+        List<KvCommand> commands = new ArrayList<>(divided.conditions());
+        commands.addAll(divided.commands());
         KvReplicas replicas = routes.replicas();
         Transaction transaction = replicas.host.transaction();
-        for (KvCommand each : divided.commands()) {
+        for (KvCommand each : commands) {
             byte[] key = each.keys().get(0);
             byte[] encoded = each.encode();
             byte[] refusal = replicas.storeRefusal(key, encoded);
