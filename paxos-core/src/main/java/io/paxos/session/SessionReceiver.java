@@ -26,7 +26,10 @@ public interface SessionReceiver {
     /** Reports commands that were applied or that the session table refused, in log order. */
     void results(List<SessionResult> results);
 
-    /** Reports that commands were skipped as out of order. Resend them in order, starting at {@code nextSequence}. */
+    /**
+     * Reports that commands were skipped as out of order. Resend them in order, starting at {@code nextSequence}.
+     * Ignore a sequence that already has its result. If a lock was the cause, a call with 1 precedes this one.
+     */
     void gap(long nextSequence);
 
     /** Why commands were refused before they entered the log. */

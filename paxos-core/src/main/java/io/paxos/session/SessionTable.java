@@ -48,6 +48,9 @@ import java.util.function.Predicate;
  */
 public final class SessionTable {
 
+    /** A gap at this sequence announces that the next one follows a lock. Clients of 0.4.0 ignore it as outdated. */
+    public static final long LOCK_ENDED_GAP = 1;
+
     /** Maximum number of client sessions, including closed ones that are still in the table. */
     public static final int CLIENT_SESSIONS_MAX = 65_536;
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param results results of the commands that this node's own session submitted in this boot, with consecutive sequence
  *     numbers
  * @param missingSequence the expected sequence number if a command of that session arrived out of order; otherwise 0
+ * @param isResumed whether that command has waited for a lock, which has now ended
  * @param superseded whether a later boot of this node has opened its session, so this process must stop
  * @param ownProcessId the process that opened the session of this boot; see {@link NodeProcesses#processOf}
  * @param agreedTimeMillis agreed time at the slot
@@ -28,6 +29,7 @@ public record AppliedReport(
         long bytes,
         List<SessionResult> results,
         long missingSequence,
+        boolean isResumed,
         boolean superseded,
         long ownProcessId,
         long agreedTimeMillis,

@@ -24,6 +24,9 @@ final class AttachedSession {
     /** Null unless the rules have postponed the session's next command. */
     Admission.@Nullable Waits awaited;
 
+    /** Whether the undelivered gap follows the end of a lock. */
+    private boolean isResumed;
+
     /** @param receiver null for the node's own session, whose results go to the driver */
     AttachedSession(SessionId id, long boot, @Nullable SessionReceiver receiver) {
         this.id = id;
@@ -62,6 +65,18 @@ final class AttachedSession {
 
     void gap(long expectedSequence) {
         gap = expectedSequence;
+    }
+
+    void resume() {
+        awaited = null;
+        isResumed = true;
+    }
+
+    /** Returns whether a wait for a lock has ended since the last call. */
+    boolean takeIsResumed() {
+        boolean wasResumed = isResumed;
+        isResumed = false;
+        return wasResumed;
     }
 
     /** Returns the results since the last call. The list is never modified again. */

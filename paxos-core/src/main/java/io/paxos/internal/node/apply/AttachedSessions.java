@@ -113,7 +113,7 @@ final class AttachedSessions {
         }
         postponed.removeIf(session -> {
             if (session.awaited != null && session.awaited.isReleased()) {
-                session.awaited = null;
+                session.resume();
                 onGap(session, sessions.nextSequence(session.id(), session.boot()));
             }
             return session.awaited == null;
@@ -139,6 +139,9 @@ final class AttachedSessions {
             List<SessionResult> results = session.takeResults();
             if (!results.isEmpty()) {
                 receiver.results(results);
+            }
+            if (session.takeIsResumed()) {
+                receiver.gap(SessionTable.LOCK_ENDED_GAP);
             }
             long expectedSequence = session.takeGap();
             if (expectedSequence != 0) {

@@ -147,6 +147,7 @@ public final class LogApplier {
                 bytes,
                 ownAttachment.takeResults(),
                 ownAttachment.takeGap(),
+                ownAttachment.takeIsResumed(),
                 commands.superseded,
                 tables.processes.processOf(ownSession, ownBoot),
                 agreedTimeMillis,

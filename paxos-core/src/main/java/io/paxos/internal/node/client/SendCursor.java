@@ -2,6 +2,7 @@
 package io.paxos.internal.node.client;
 
 import io.paxos.model.Command;
+import io.paxos.session.SessionTable;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks which command of the {@link SequenceWindow} to send next, and limits how fast commands are resent. */
@@ -26,6 +27,12 @@ final class SendCursor {
     private long lastMissingSequence;
     private long gapQuietUntilMillis;
 
+    /** Whether the node has announced that its next gap follows the end of a lock. */
+    private boolean hasLockEnded;
+
+    /** Whether the resends in progress follow a lock. No limit applies to them, because the log works. */
+    private boolean isResuming;
+
     SendCursor(OpenCommands commands, RetryBudget budget) {
         this.commands = commands;
         this.budget = budget;
@@ -37,15 +44,22 @@ final class SendCursor {
         for (; !isAtEnd(); next++) {
             PendingCommand command = commands.window().get(next);
             if (command != null) {
-                if (resendsLeft == 0 || !budget.take(nowMillis)) {
+                if (!isResuming && !tryCharge(nowMillis)) {
                     return null;
                 }
-                resendsLeft--;
                 next++;
                 return command.numberedCommand();
             }
         }
         return null;
+    }
+
+    private boolean tryCharge(long nowMillis) {
+        if (resendsLeft == 0 || !budget.take(nowMillis)) {
+            return false;
+        }
+        resendsLeft--;
+        return true;
     }
 
     /** Returns whether the whole window has been sent. */
@@ -67,20 +81,26 @@ final class SendCursor {
         next = commands.window().first();
         resendsLeft = UNANSWERED_RESENDS_MAX;
         lastMissingSequence = 0;
+        isResuming = false;
     }
 
     /** Resends from this sequence on, unless the cursor is already before it. */
     void rewindTo(long sequence) {
         next = Math.min(next, Math.max(sequence, commands.window().first()));
+        isResuming = false;
         resendsLeft = UNANSWERED_RESENDS_MAX;
     }
 
     void onGap(long missingSequence, long nowMillis) {
-        boolean wasSent = missingSequence >= commands.window().first() && missingSequence < next;
-        if (wasSent && (missingSequence != lastMissingSequence || nowMillis >= gapQuietUntilMillis)) {
+        boolean followsLock = hasLockEnded;
+        hasLockEnded = missingSequence == SessionTable.LOCK_ENDED_GAP;
+        boolean isDue =
+                missingSequence < next && (missingSequence != lastMissingSequence || nowMillis >= gapQuietUntilMillis);
+        if (missingSequence >= commands.window().first() && (followsLock || isDue)) {
             lastMissingSequence = missingSequence;
             gapQuietUntilMillis = nowMillis + GAP_QUIET_MILLIS;
             rewindTo(missingSequence);
+            isResuming = followsLock;
         }
     }
 

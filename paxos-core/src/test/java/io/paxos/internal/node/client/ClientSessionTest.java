@@ -13,6 +13,7 @@ import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionReceiver.Refusal;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionResult.Status;
+import io.paxos.session.SessionTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -721,5 +722,38 @@ class ClientSessionTest {
         query(20, first, 2, 9_000);
         query(30, first, 3, 9_000);
         assertOutcomes("3 done", "20 INVALID", "30 SESSION_EXPIRED");
+    }
+
+    @Test
+    void resendsAfterALockHaveNoLimitsButLaterOnesDo() {
+        int many = 3 * SendCursor.UNANSWERED_RESENDS_MAX;
+        ClientSession busy = new ClientSession(
+                new Port(),
+                new SessionSettings(many, 1 << 20, 90_000, 300),
+                new RetryBudget(2, 0, 0, 0),
+                new RetryBackoff(10, 80, bound -> bound - 1),
+                random::nextLong);
+        for (int i = 0; i < many; i++) {
+            busy.submit(new PendingCommand(new byte[1], 90_000, outcome -> {}));
+        }
+        busy.onHomeConnected(LIMITS, 0);
+        busy.flush(0);
+        busy.onAttached(busy.id(), 2, 500, 0);
+        busy.flush(0);
+
+        for (int now = 1; now <= 3; now++) {
+            sent.clear();
+            busy.onGap(busy.id(), SessionTable.LOCK_ENDED_GAP, now);
+            busy.onGap(busy.id(), 2, now);
+            busy.flush(now);
+            busy.onGap(busy.id(), 2, now); // caused by a command that was still in flight
+            busy.flush(now);
+            assertEquals(many, sent.size());
+        }
+
+        sent.clear();
+        busy.tick(300);
+        busy.flush(300);
+        assertSent("2/2", "3/2");
     }
 }

@@ -287,7 +287,8 @@ public final class NodeSession {
             pausedUntilMillis = Math.min(pausedUntilMillis, nowMillis + backoff.firstMillis());
         }
         long gap = report.missingSequence();
-        if (gap >= commands.firstUnapplied() && gap < commands.nextSequence() && gap != lastResentGap) {
+        boolean isNew = gap != lastResentGap || report.isResumed();
+        if (gap >= commands.firstUnapplied() && gap < commands.nextSequence() && isNew) {
             lastResentGap = gap;
             sendAgainFrom(gap);
         }

@@ -248,6 +248,17 @@ class NodeSessionTest {
     }
 
     @Test
+    void theEndOfEachLockCausesAResend() {
+        open();
+        submit(2);
+        handOn();
+        for (int locks = 0; locks < 2; locks++) {
+            session.onApplied(report(0, 0, 2, true), nowMillis);
+            assertEquals(List.of(2L, 3L), sequences(handOn()));
+        }
+    }
+
+    @Test
     void aGapThatWasFilledMeanwhileIsIgnored() {
         open();
         submit(2);
@@ -411,6 +422,10 @@ class NodeSessionTest {
     }
 
     private static AppliedReport report(long first, int results, long missingSequence) {
+        return report(first, results, missingSequence, false);
+    }
+
+    private static AppliedReport report(long first, int results, long missingSequence, boolean isResumed) {
         List<SessionResult> reported = new ArrayList<>();
         for (int i = 0; i < results; i++) {
             reported.add(result(first + i));
@@ -420,6 +435,7 @@ class NodeSessionTest {
                 0,
                 reported,
                 missingSequence,
+                isResumed,
                 false,
                 77,
                 0,
