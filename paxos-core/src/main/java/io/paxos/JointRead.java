@@ -21,7 +21,8 @@ import java.util.function.Consumer;
  * List<byte[]> balances = host.jointRead().add("ann", query).add("bob", query).run().join().values();
  * }</pre>
  *
- * <p>The read takes no lock. If it meets one, it keeps new locks out of its groups for a moment, and tries again.
+ * <p>The read takes no lock. If it meets one, it waits for its end. It then keeps new locks off its hash slots for a
+ * moment, and tries again.
  */
 public final class JointRead {
 

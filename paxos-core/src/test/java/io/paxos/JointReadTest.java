@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.routed.JointReadPort;
+import io.paxos.internal.group.sender.JointReadRun;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.HashSlotRange;
 import io.paxos.testing.TestHostCluster;
@@ -24,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -107,6 +110,18 @@ class JointReadTest {
                 var plain = host.query(ReadLevel.at(host.presentTime().plusSeconds(1)), Accounts.get(ANN));
                 var brief = host.jointRead().add(ANN, Accounts.get(ANN)).run(Duration.ofSeconds(1));
                 var patient = host.jointRead().add(ANN, Accounts.get(ANN)).run(TIMEOUT);
+                var pauses = new AtomicInteger();
+                var counted = new CompletableFuture<JointReadRun.Result<byte[]>>();
+                JointReadPort.Query ofGroup = (level, left) -> {
+                    pauses.addAndGet(level.pausesLocks() ? 1 : 0);
+                    return host.log(1).query(level, Accounts.sum(), left);
+                };
+                new JointReadRun<byte[]>(
+                                new JointReadPort(host),
+                                TIMEOUT.toMillis(),
+                                counted::complete,
+                                counted::completeExceptionally)
+                        .read(JointReadPort.queriesOf(List.of(ofGroup), ReadResult::value));
 
                 Throwable refusal =
                         assertThrows(CompletionException.class, plain::join).getCause();
@@ -114,9 +129,11 @@ class JointReadTest {
                 assertInstanceOf(
                         ReadTimedOutException.class,
                         assertThrows(CompletionException.class, brief::join).getCause());
+                assertEquals(0, pauses.get(), "a read that cannot succeed must pause nothing");
                 mayVote.complete(true);
                 assertTrue(payment.join().isCommitted());
                 assertEquals(1, totalOf(patient));
+                assertEquals(1, Accounts.balanceIn(counted.join().values().get(0)));
             } finally {
                 mayVote.complete(true);
             }

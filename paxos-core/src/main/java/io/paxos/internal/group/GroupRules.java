@@ -184,8 +184,8 @@ public final class GroupRules implements LogRules {
     }
 
     @Override
-    public void runReadAtTime(ReadTask read, LogApplier log) {
-        timedReads.run(read, log, log.stateSlot());
+    public @Nullable DelayedRead runReadAtTime(ReadTask read, LogApplier log) {
+        return timedReads.run(read, log, log.stateSlot());
     }
 
     @Override
@@ -216,7 +216,7 @@ public final class GroupRules implements LogRules {
 
     /** A pause would create the tables of the exchange, and a restore would then ask for force. */
     @Override
-    public byte @Nullable [] pauseCommand(int millis) {
+    public byte @Nullable [] pauseCommand(int millis, List<Integer> hashSlots) {
         return exchange.tables() == null ? null : ExchangeCodec.encode(new ExchangeCommand.Pause(millis));
     }
 

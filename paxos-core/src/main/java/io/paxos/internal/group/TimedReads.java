@@ -6,6 +6,8 @@ import io.paxos.internal.group.exchange.ReadGuard;
 import io.paxos.internal.group.exchange.SlotLocks;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.LogApplier;
+import io.paxos.internal.node.apply.LogRules;
+import io.paxos.internal.node.apply.LogRules.DelayedRead;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.model.CommitTimes;
@@ -19,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs reads at a commit time, on the present state or on a kept one. The driver dispatches such a read only when no
  * further slot can have its time. Used only by the applying thread.
+ *
+ * <p>A read fails if its keys are locked at its time, because another group may show the other half of a transaction.
+ * A part of a joint read fails only after that lock or split has ended. An earlier retry could not succeed, and would
+ * pause the transactions of all its groups.
  */
 final class TimedReads {
 
@@ -73,8 +79,13 @@ final class TimedReads {
         history.clear();
     }
 
-    /** @param stateSlot see {@link LogApplier#stateSlot} */
-    void run(ReadTask read, LogApplier log, long stateSlot) {
+    /**
+     * Implements {@link LogRules#runReadAtTime}.
+     *
+     * @param stateSlot see {@link LogApplier#stateSlot}
+     */
+    @Nullable
+    DelayedRead run(ReadTask read, LogApplier log, long stateSlot) {
         long appliedSlot = log.applied();
         long commitMicros = log.commitMicros();
         long micros = Objects.requireNonNull(read.time()).micros();
@@ -82,12 +93,16 @@ final class TimedReads {
         // A kept state could lack a write that was acknowledged before a linearizable read.
         Map.Entry<Long, Version> kept = read.isCurrent() ? null : history.floorEntry(micros);
         if (commitMicros <= micros && stateSlot == appliedSlot) {
-            SlotLocks locks = tables.exchange == null ? null : tables.exchange.locks();
-            finish(reader, guard.runAt(reader::read, locks, isChanging()), appliedSlot);
+            List<List<Integer>> used = guard.runAt(reader::read);
+            boolean isBlocked = isBlocked(read, used, presentLocks(), Long.MAX_VALUE);
+            if (isBlocked && read.isCurrent()) {
+                return failAfterRelease(read, used, appliedSlot);
+            }
+            finish(reader, !isBlocked, appliedSlot);
         } else if (kept != null) {
             Version version = kept.getValue();
-            Runnable onVersion = () -> version.state.accept(reader::read);
-            finish(reader, guard.runAt(onVersion, SlotLocks.of(version.locks), isChanging()), version.slot);
+            List<List<Integer>> used = guard.runAt(() -> version.state.accept(reader::read));
+            finish(reader, !isBlocked(read, used, SlotLocks.of(version.locks), Long.MAX_VALUE), version.slot);
         } else {
             long earliestMicros = history.isEmpty() || read.isCurrent() ? commitMicros : history.firstKey();
             reader.failed(ReadFailure.of(
@@ -96,10 +111,33 @@ final class TimedReads {
                             + " read is now " + CommitTimes.toInstant(earliestMicros)
                             + "; choose a time slightly ahead, or keep a longer history"));
         }
+        return null;
     }
 
-    private boolean isChanging() {
-        return tables.range != null && tables.range.isChanging();
+    private @Nullable DelayedRead failAfterRelease(ReadTask read, List<List<Integer>> used, long slot) {
+        if (isBlocked(read, used, presentLocks(), slot)) {
+            return () -> failAfterRelease(read, used, slot);
+        }
+        read.reader().failed(LOCKED);
+        return null;
+    }
+
+    private @Nullable SlotLocks presentLocks() {
+        return tables.exchange == null ? null : tables.exchange.locks();
+    }
+
+    /** Ignores the locks that were taken after the slot. */
+    private boolean isBlocked(ReadTask read, List<List<Integer>> used, @Nullable SlotLocks locks, long slot) {
+        return used.stream().anyMatch(each -> ReadGuard.isLockedSince(slot, locks, each) || meetsSplit(read, each));
+    }
+
+    /** A read of the whole group could count keys that another group has too. */
+    private boolean meetsSplit(ReadTask read, List<Integer> hashSlots) {
+        GroupRange present = tables.range;
+        if (present == null || !present.isChanging()) {
+            return false;
+        }
+        return hashSlots.isEmpty() || (read.isCurrent() && !hashSlots.stream().allMatch(present.served()::contains));
     }
 
     private static void finish(ReadTask.Reader reader, boolean isValid, long slot) {

@@ -2,6 +2,7 @@
 package io.paxos.internal.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.group.exchange.Exchange;
@@ -116,5 +117,22 @@ public class TimedReadsTest {
         reads.run(outcome.taskAt(ReadTask.Kind.AT_LEAST, 150), child, child.stateSlot());
 
         assertEquals("TIME_PASSED", outcome.text);
+    }
+
+    @Test
+    void aPartOfAJointReadFailsOnlyAfterTheSplitHasEnded() {
+        tables.range = new GroupRange(1, new HashSlotRange(0, 10), 5, false);
+        apply(1);
+        Outcome outcome = new Outcome();
+
+        var delayed = reads.run(outcome.taskAt(ReadTask.Kind.LINEARIZABLE, 100), log, 1);
+        assertEquals("", outcome.text);
+        apply(2);
+        delayed = delayed.retry();
+        assertEquals("", outcome.text);
+
+        tables.range = GroupRange.settled(2, new HashSlotRange(0, 5));
+        assertNull(delayed.retry());
+        assertEquals("LOCKED_AT_TIME", outcome.text);
     }
 }

@@ -63,13 +63,18 @@ final class CommitTimeMutants {
                 Mutant.of("timestamp-ignores-causes", "M13", "a leader with a slow clock dates an effect too early")
                         .in(CLOCK, "Math.max(confirmedMicros(), seen + 1);", "Math.max(confirmedMicros(), 1);"),
                 Mutant.of("timed-read-passes-lock", "M14", "a read at a time shows half a transaction")
-                        .in(
-                                "ReadGuard",
-                                "(locks != null && locks.oldestOn(hashSlots) != null)",
-                                "(false && locks.oldestOn(hashSlots) != null)")
+                        .in("ReadGuard", "oldest != null && oldest.slot() <= slot", "false")
                         .caughtBy(
                                 "JointReadTest#aLockAtTheTimeFailsAPlainReadAndDelaysAJointOne",
                                 "few reads fall between the two commits of a transfer"),
+                Mutant.of(
+                                "joint-read-repeats-at-lock",
+                                "M14",
+                                "a read of a stuck key pauses its groups again and again")
+                        .in("TimedReads", "if (isBlocked && read.isCurrent()) {", "if (isBlocked && appliedSlot < 0) {")
+                        .caughtBy(
+                                "TimedReadsTest#aPartOfAJointReadFailsOnlyAfterTheSplitHasEnded",
+                                "it only delays other work"),
                 Mutant.of("timed-read-runs-early", "M14", "a read runs before the log has reached its time")
                         .in(TIMELINE, "reads.dispatchUpTo(fedMicros);", "reads.dispatchUpTo(fedMicros + 50_000);"),
                 Mutant.of("timed-read-runs-late", "M14", "a read shows a state after its time")

@@ -98,7 +98,11 @@ public final class LocalNode {
                 rules.exchange(),
                 runtime.commitClock(),
                 (level, queries, timeoutMillis, receiver) -> runtime.read(
-                        LocalRead.taskOf(level, timeoutMillis, new QueryBatch(keys, queries, receiver, outcomeMapper)),
+                        LocalRead.taskOf(
+                                level,
+                                keys.hashSlotsToPause(level, queries),
+                                timeoutMillis,
+                                new QueryBatch(keys, queries, receiver, outcomeMapper)),
                         false));
         runtime.tasks().include(MonitoredTask.ENDPOINT, gateway::endpointProblems);
     }
@@ -168,9 +172,14 @@ public final class LocalNode {
 
     public <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(
             ReadLevel level, Supplier<R> reader, Duration timeout) {
+        return read(level, List.of(), reader, timeout);
+    }
+
+    private <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(
+            ReadLevel level, List<Integer> pausedHashSlots, Supplier<R> reader, Duration timeout) {
         long timeoutMillis = Timeouts.millisOf(timeout);
         LocalRead<R> read = new LocalRead<>(reader, outcomeMapper);
-        runtime.read(LocalRead.taskOf(level, timeoutMillis, read), true);
+        runtime.read(LocalRead.taskOf(level, pausedHashSlots, timeoutMillis, read), true);
         return read.future();
     }
 
@@ -196,7 +205,7 @@ public final class LocalNode {
 
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         byte[] copy = query.clone();
-        return read(level, () -> keys.query(copy.clone()), timeout);
+        return read(level, keys.hashSlotsToPause(level, List.of(query)), () -> keys.query(copy.clone()), timeout);
     }
 
     public Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {

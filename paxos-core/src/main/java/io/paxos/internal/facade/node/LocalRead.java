@@ -8,6 +8,7 @@ import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.time.ReadTime;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -63,8 +64,9 @@ public final class LocalRead<R extends @Nullable Object> implements ReadTask.Rea
         future.completeExceptionally(outcomeMapper.exceptionOf(failure));
     }
 
-    static ReadTask taskOf(ReadLevel level, long timeoutMillis, ReadTask.Reader reader) {
-        ReadTime time = level.timeMicros() == 0 ? null : new ReadTime(level.timeMicros(), level.pausesLocks());
+    static ReadTask taskOf(ReadLevel level, List<Integer> pausedHashSlots, long timeoutMillis, ReadTask.Reader reader) {
+        ReadTime time =
+                level.timeMicros() == 0 ? null : new ReadTime(level.timeMicros(), level.pausesLocks(), pausedHashSlots);
         return new ReadTask(kindOf(level), level.slot(), level.ageMillisMax(), timeoutMillis, reader, time);
     }
 

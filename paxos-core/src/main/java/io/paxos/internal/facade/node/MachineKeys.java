@@ -3,6 +3,7 @@ package io.paxos.internal.facade.node;
 
 import io.paxos.KeyMovedException;
 import io.paxos.KeyedStateMachine;
+import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.base.UncheckedKeys;
@@ -17,6 +18,7 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 
 /** Checks the keys of a replica's commands and queries. Thread-safe. */
 public final class MachineKeys {
@@ -97,6 +99,17 @@ public final class MachineKeys {
                         "the hash slot " + hashSlot + " of its keys belongs to another group; use forKey");
             }
         }
+    }
+
+    /** Returns the hash slots of queries that pause locks. Returns none if one of them reads the whole group. */
+    List<Integer> hashSlotsToPause(ReadLevel level, List<byte[]> queries) {
+        if (!level.pausesLocks()) {
+            return List.of();
+        }
+        List<List<byte[]>> keys =
+                queries.stream().map(query -> ofQuery(machine, query)).toList();
+        Stream<Integer> hashSlots = keys.stream().flatMap(List::stream).map(HashSlots::of);
+        return keys.contains(List.of()) ? List.of() : hashSlots.distinct().toList();
     }
 
     /** Runs a query on the apply thread, unless a split has taken one of its keys. */

@@ -2,8 +2,8 @@
 package io.paxos.internal.group.exchange;
 
 import io.paxos.model.HashSlots;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,10 +35,8 @@ public final class ReadGuard {
     /** Whether a store shows the state of a later slot than the tables, whose locks are unknown. */
     private boolean isStateAhead;
 
-    /** Null unless the read in progress is a read at a time. */
-    private @Nullable Predicate<List<Integer>> isLockedAtTime;
-
-    private boolean wasLockedAtTime;
+    /** The hash slots of each query. Null unless the read in progress is a read at a time. */
+    private @Nullable List<List<Integer>> usedAtTime;
 
     ReadGuard(Exchange exchange) {
         this.exchange = exchange;
@@ -92,20 +90,19 @@ public final class ReadGuard {
         return wait;
     }
 
-    /**
-     * Runs a read at a commit time. Returns false if its answer does not count, because another group may show the
-     * other half of a transaction at that time.
-     *
-     * @param locks the locks at that time, or null for none
-     * @param isSplitting whether a read of the whole group could count keys that another group has too
-     */
-    public boolean runAt(Runnable read, @Nullable SlotLocks locks, boolean isSplitting) {
-        isLockedAtTime = hashSlots ->
-                (isSplitting && hashSlots.isEmpty()) || (locks != null && locks.oldestOn(hashSlots) != null);
-        wasLockedAtTime = false;
+    /** Runs a read at a commit time. Returns the hash slots of each of its queries; none for the whole group. */
+    public List<List<Integer>> runAt(Runnable read) {
+        List<List<Integer>> used = new ArrayList<>();
+        usedAtTime = used;
         runGuarded(read);
-        isLockedAtTime = null;
-        return !wasLockedAtTime;
+        usedAtTime = null;
+        return used;
+    }
+
+    /** Returns whether one of the hash slots has a lock from this slot of the log, or from an earlier one. */
+    public static boolean isLockedSince(long slot, @Nullable SlotLocks locks, List<Integer> hashSlots) {
+        SlotLocks.Lock oldest = locks == null ? null : locks.oldestOn(hashSlots);
+        return oldest != null && oldest.slot() <= slot;
     }
 
     private void runGuarded(Runnable read) {
@@ -119,15 +116,15 @@ public final class ReadGuard {
     }
 
     private void check(List<Integer> hashSlots) {
-        if (isLockedAtTime != null) {
-            wasLockedAtTime |= isLockedAtTime.test(hashSlots);
+        if (usedAtTime != null) {
+            usedAtTime.add(hashSlots);
             return;
         }
         ExchangeTables tables = exchange.tables();
         SlotLocks.Lock lock = tables == null ? null : tables.locks.oldestOn(hashSlots);
         if (hashSlots.size() == 1 ? lock != null && lock.slot() <= firstSlot : lock != null || isStateAhead) {
             wait = new Wait(firstSlot, hashSlots);
-            if (lock != null && hashSlots.size() != 1) {
+            if (lock != null && hashSlots.size() != 1 && lock.isYoung(exchange.presentTimeMillis())) {
                 exchange.requestPause();
             }
         }

@@ -51,7 +51,7 @@ public final class JointReadRun<T> {
     /** The replica had passed the time. */
     public record Passed<T>() implements Reply<T> {}
 
-    /** A transaction or a split had locked a key at the time. */
+    /** A transaction or a split had locked a key at the time. A replica reports that after its end. */
     public record Locked<T>() implements Reply<T> {}
 
     /** A later time would not help. */
@@ -132,12 +132,14 @@ public final class JointReadRun<T> {
     }
 
     private void repeat(boolean wasLocked, long elapsedMillis, Runnable nextAttempt) {
-        pausesLocks |= wasLocked;
+        // No pause outlasts so slow an attempt. It may have waited for a stuck lock, and then asked another replica.
+        pausesLocks = wasLocked || (pausesLocks && elapsedMillis <= ReadTime.PAUSE_MILLIS_MAX);
         leadMillis = wasLocked
                 ? Math.min(ReadTime.PAUSE_MILLIS_MAX, Math.max(2 * leadMillis, PAUSING_LEAD_MILLIS_MIN))
                 : Math.min(LEAD_MILLIS_MAX, Math.max(2 * leadMillis, elapsedMillis));
-        // An attempt that the deadline interrupts would hide the cause.
-        if (port.nowMillis() + 2 * elapsedMillis >= deadlineMillis) {
+        // An attempt that the deadline interrupts would hide the cause. The wait for a lock does not recur.
+        long expectedMillis = wasLocked ? Math.min(leadMillis, elapsedMillis) : elapsedMillis;
+        if (port.nowMillis() + 2 * expectedMillis >= deadlineMillis) {
             onFailed.accept(port.newTimeout(
                     wasLocked
                             ? "a transaction or a split kept the keys locked until the deadline; see transaction list"

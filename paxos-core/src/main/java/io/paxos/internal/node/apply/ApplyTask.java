@@ -155,7 +155,10 @@ public sealed interface ApplyTask {
             List<ReadBatchResult.HeldBack> heldBack = new ArrayList<>();
             for (Ready each : ready) {
                 if (each.read.time() != null) {
-                    rules.runReadAtTime(each.read, state);
+                    var wait = each.delayed == null ? rules.runReadAtTime(each.read, state) : each.delayed.retry();
+                    if (wait != null) {
+                        heldBack.add(new ReadBatchResult.HeldBack(each.read, appliedSlot + 1, wait));
+                    }
                     continue;
                 }
                 ReadTask.Reader reader = each.read.reader();

@@ -72,7 +72,7 @@ public interface LogRules {
     /** A read whose answer did not count. */
     @FunctionalInterface
     interface DelayedRead {
-        /** Runs the read again, after a later slot. Returns the same as {@link LogRules#runRead}. */
+        /** Runs the read again, after a later slot. The result means the same as that of its first run. */
         @Nullable
         DelayedRead retry();
     }
@@ -81,8 +81,12 @@ public interface LogRules {
     @Nullable
     DelayedRead runRead(ReadTask read, LogApplier log);
 
-    /** Runs a read that has a {@link ReadTask#time}, and answers or fails it. No later slot can have that time. */
-    void runReadAtTime(ReadTask read, LogApplier log);
+    /**
+     * Runs a read that has a {@link ReadTask#time}. No later slot can have that time. This method, or a retry, returns
+     * null once it has answered or failed the read.
+     */
+    @Nullable
+    DelayedRead runReadAtTime(ReadTask read, LogApplier log);
 
     /** Returns whether {@link #runRead} could delay any read. If so, no read may pass the proposals in flight. */
     boolean hasLocks();
@@ -97,9 +101,9 @@ public interface LogRules {
 
     /**
      * Returns the payload of a command that prevents new locks for this long, or null if the log needs none. The
-     * driver's thread calls this, for a read at a time.
+     * driver's thread calls this, for a read at a time. No hash slots stand for the whole log.
      */
-    byte @Nullable [] pauseCommand(int millis);
+    byte @Nullable [] pauseCommand(int millis, List<Integer> hashSlots);
 
     // ---- snapshots and stores -------------------------------------------------------------------------------
 

@@ -10,8 +10,6 @@ import io.paxos.internal.node.time.ReadTime;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.Proposal;
 import java.util.List;
-import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Follows commit time through the fed slots. It runs a read at a time just before the first later slot, and asks an
@@ -20,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Used only by the driver's thread.
  */
 final class CommitTimeline implements ApplyFeed.Gate {
-
-    /** A pause of the locks outlasts its read by this time, because the leader's clock can lag. */
-    private static final int PAUSE_SLACK_MILLIS = 20;
 
     private static final ReadFailure OFF = ReadFailure.of(
             ReadFailure.Kind.NO_COMMIT_TIME,
@@ -35,9 +30,7 @@ final class CommitTimeline implements ApplyFeed.Gate {
     /** The commit time of the last fed slot. */
     private long fedMicros;
 
-    private long pausedUntilMicros;
-
-    private IntFunction<byte @Nullable []> pauseCommand = millis -> null;
+    private LockPauses pauses;
 
     /** The time of the earliest read, and when that read may move commit time there. */
     private long awaitedMicros;
@@ -49,10 +42,11 @@ final class CommitTimeline implements ApplyFeed.Gate {
         this.session = session;
         this.reads = reads;
         this.fedMicros = restoredMicros;
+        this.pauses = new LockPauses((millis, hashSlots) -> null, session::submitExchange);
     }
 
-    void pauseLocksWith(IntFunction<byte @Nullable []> command) {
-        pauseCommand = command;
+    void pauseLocksWith(LockPauses.Encoder encoder) {
+        pauses = new LockPauses(encoder, session::submitExchange);
     }
 
     void onRestored(long commitMicros) {
@@ -94,24 +88,14 @@ final class CommitTimeline implements ApplyFeed.Gate {
             return false;
         }
         if (at.pausesLocks() && presentMicros > 0) {
-            pauseLocksUntil(at.micros(), presentMicros);
+            pauses.add(at);
         }
         return true;
     }
 
-    private void pauseLocksUntil(long micros, long presentMicros) {
-        if (micros <= Math.max(presentMicros, pausedUntilMicros)) {
-            return;
-        }
-        int millis = (int) Math.min(ReadTime.PAUSE_MILLIS_MAX, time.clock().waitMicrosFor(micros) / 1_000);
-        byte[] payload = pauseCommand.apply(millis + PAUSE_SLACK_MILLIS);
-        if (payload != null && session.submitExchange(payload)) {
-            pausedUntilMicros = Math.min(micros, presentMicros + 1_000L * (millis + 1));
-        }
-    }
-
     /** Asks for a later slot once the earliest read has waited; see {@link CommitClock#waitMicrosFor}. */
     void endIteration(long nowMillis) {
+        pauses.submitNext(time.clock());
         reads.dispatchUpTo(fedMicros);
         long earliestMicros = reads.earliestTimeMicros();
         CommitClock clock = time.clock();

@@ -50,7 +50,6 @@ import io.paxos.transport.CopyRefusal;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -181,7 +180,7 @@ public final class Driver {
      *
      * @param pauseCommand see {@link io.paxos.internal.node.apply.LogRules#pauseCommand}
      */
-    public void useTime(NodeTime time, IntFunction<byte @Nullable []> pauseCommand) {
+    public void useTime(NodeTime time, LockPauses.Encoder pauseCommand) {
         parts.time.use(time);
         timeline.pauseLocksWith(pauseCommand);
     }

@@ -3,18 +3,24 @@ package io.paxos.internal.node.time;
 
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.CommitTimes;
+import java.util.List;
 
 /**
  * The commit time at which a read sees the state.
  *
  * @param pausesLocks whether the group admits no new lock until then, so that the read meets none
+ * @param hashSlots the hash slots that the pause must cover; none for the whole group
  */
-public record ReadTime(long micros, boolean pausesLocks) {
+public record ReadTime(long micros, boolean pausesLocks, List<Integer> hashSlots) {
 
     /** The longest time for which one read may keep new locks out. */
     public static final int PAUSE_MILLIS_MAX = 1_000;
 
     public ReadTime {
         AllowedRange.require("time", micros, "microseconds", 1, CommitTimes.MICROS_MAX);
+    }
+
+    public ReadTime(long micros, boolean pausesLocks) {
+        this(micros, pausesLocks, List.of());
     }
 }

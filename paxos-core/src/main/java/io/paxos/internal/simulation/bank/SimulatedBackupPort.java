@@ -133,10 +133,11 @@ final class SimulatedBackupPort implements BackupPort {
     @Override
     public JointReadRun.Queries<Long> slotQueries(List<Source> sources) {
         List<SimulatedReadPort.Query<Long>> queries = sources.stream()
-                .map(source -> new SimulatedReadPort.Query<Long>(source.group(), source.host(), (replica, time) -> {
-                    replica.exchange().reads().useNoKeys();
-                    return JointReadRun.Answered::new;
-                }))
+                .map(source ->
+                        new SimulatedReadPort.Query<Long>(source.group(), source.host(), List.of(), (replica, time) -> {
+                            replica.exchange().reads().useNoKeys();
+                            return JointReadRun.Answered::new;
+                        }))
                 .toList();
         return (time, leftMillis, onEnded) ->
                 reads.send(queries, ReadTask.Kind.LINEARIZABLE, time, leftMillis, onEnded);

@@ -37,10 +37,14 @@ record SimulatedReadPort(HostCluster hosts, SimulatedHostProcess caller, Splitta
     /**
      * One query.
      *
+     * @param hashSlots those of its keys; none for the whole group
      * @param reader reads the state, and returns what makes the reply from the slot
      */
     record Query<T>(
-            GroupRecord group, NodeId host, BiFunction<SimulatedProcess, ReadTime, LongFunction<Reply<T>>> reader) {}
+            GroupRecord group,
+            NodeId host,
+            List<Integer> hashSlots,
+            BiFunction<SimulatedProcess, ReadTime, LongFunction<Reply<T>>> reader) {}
 
     @Override
     public long nowMillis() {
@@ -143,6 +147,7 @@ record SimulatedReadPort(HostCluster hosts, SimulatedHostProcess caller, Splitta
                         });
             }
         };
-        replica.enqueue(driver -> driver.read(new ReadTask(kind, 0, 0, waitMillis, reader, time)));
+        var ofKeys = new ReadTime(time.micros(), time.pausesLocks(), query.hashSlots);
+        replica.enqueue(driver -> driver.read(new ReadTask(kind, 0, 0, waitMillis, reader, ofKeys)));
     }
 }

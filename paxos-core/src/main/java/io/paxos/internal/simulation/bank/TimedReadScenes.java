@@ -148,7 +148,8 @@ final class TimedReadScenes {
                 .filter(host -> port.replicaOf(group, host) != null)
                 .toList();
         NodeId host = running.isEmpty() ? NodeId.NONE : running.get(random.nextInt(running.size()));
-        return new Query<>(group, host, (replica, time) -> {
+        List<Integer> hashSlots = keys.stream().map(KeyedCommand::hashSlotOf).toList();
+        return new Query<>(group, host, hashSlots, (replica, time) -> {
             List<byte[]> named = keys.stream().map(KeyedCommand::bytesOf).toList();
             replica.exchange().reads().name(named);
             if (replica.ranges().refusalOf(named) != null) {

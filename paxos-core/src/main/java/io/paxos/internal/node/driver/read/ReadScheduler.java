@@ -82,7 +82,7 @@ public final class ReadScheduler {
 
     private static final ReadFailure LOCKED = ReadFailure.of(
             ReadFailure.Kind.TIMED_OUT,
-            "a transaction kept the read's keys locked until the deadline; try again, and see transaction list");
+            "a split or a transaction kept the read's keys locked until the deadline; see transaction list");
 
     /** Steps the core, which may call {@link #ready} during the step. */
     private final Consumer<Event.ReadPointWanted> step;
@@ -341,7 +341,7 @@ public final class ReadScheduler {
         List<Waiting> group = new ArrayList<>();
         while (!parked.isEmpty() && parked.firstKey() <= fedSlot) {
             for (Waiting each : parked.pollFirstEntry().getValue()) {
-                ReadTime time = each.read.time();
+                ReadTime time = each.wait == null ? each.read.time() : null;
                 (time == null ? group : timed.computeIfAbsent(time.micros(), none -> new ArrayList<>())).add(each);
             }
         }
