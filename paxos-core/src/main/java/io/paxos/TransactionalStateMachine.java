@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.internal.facade.ReleaseProbe;
 import io.paxos.model.Entry;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +19,8 @@ public interface TransactionalStateMachine extends StateMachine {
      * {@link #apply} gets the commands in this order, with no other command of their hash slots before them.
      *
      * <p>The method runs like {@link #apply}, on all replicas, and an exception is a {@link FailedCommand}. It must
-     * be deterministic, and must change nothing. It may read only the state of the commands' hash slots, and no time.
-     * So it must not accept because of a key that can expire.
+     * be deterministic, and must change nothing. It may read only the state of the commands' hash slots. It
+     * gets the time from {@link CheckContext}, and from no other source.
      *
      * <p>Check the commands together. Two withdrawals can each be covered, while their sum is not.
      *
@@ -29,15 +28,6 @@ public interface TransactionalStateMachine extends StateMachine {
      * @return empty to accept; otherwise the reason for the caller, of which 200 characters are kept
      */
     Optional<String> check(List<byte[]> commands);
-
-    /**
-     * Like {@link #check(List)}, for a check that depends on the {@linkplain io.paxos.model.Entry#agreedRelease agreed
-     * release}. The node calls only this method, and the default calls the other one. An override needs
-     * {@link NodeBuilder#automaticReleaseMax}.
-     */
-    default Optional<String> check(List<byte[]> commands, int agreedRelease) {
-        return ReleaseProbe.isActive() ? ReleaseProbe.VERDICT : check(commands);
-    }
 
     /**
      * Returns true by default. With false, the machine behaves as if it lacked this interface. That serves a class

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.host.placement.HostRecord;
 import io.paxos.model.Entry;
 import io.paxos.sqlite.KeyedSqliteStateMachine;
 import io.paxos.sqlite.SqliteDataException;
@@ -139,7 +140,8 @@ class GroupSplitTest {
             assertEquals(4, host.splitGroup(1, TIMEOUT));
             IntStream.range(0, 8).forEach(number -> hosts.host(3).advertise("service" + number, "address"));
             hosts.await("n3 looks older", () -> hosts.hosts().stream()
-                    .noneMatch(each -> Internals.runtimeOf(each).placement().allowsExchange2()));
+                    .noneMatch(each -> Internals.runtimeOf(each).placement().hosts().values().stream()
+                            .allMatch(HostRecord::knowsExchange2)));
 
             String refusal = assertThrows(Exception.class, () -> host.splitGroup(1, TIMEOUT))
                     .getMessage();

@@ -16,7 +16,6 @@ import io.paxos.typed.ValueMachine;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 
@@ -152,15 +151,10 @@ class MissingReleaseSettingTest {
 
     @Test
     void theProbeFindsEachOverrideAlsoBehindAProxy() {
-        class Plain implements TransactionalStateMachine {
+        class Plain implements StateMachine {
             @Override
             public byte[] apply(Entry entry) {
                 return entry.command();
-            }
-
-            @Override
-            public Optional<String> check(List<byte[]> commands) {
-                return Optional.empty();
             }
         }
         StateMachine newFormat = new Plain() {
@@ -169,16 +163,10 @@ class MissingReleaseSettingTest {
                 return agreedRelease >= 2 ? out -> out.writeByte(2) : super.snapshot(agreedRelease);
             }
         };
-        StateMachine newCheck = new Plain() {
-            @Override
-            public Optional<String> check(List<byte[]> commands, int agreedRelease) {
-                return commands.get(0).length > agreedRelease ? Optional.of("too long") : Optional.empty();
-            }
-        };
 
         assertFalse(ReleaseProbe.findsUseIn(new Plain(), 2));
         assertTrue(ReleaseProbe.findsUseIn(newFormat, 2));
-        assertTrue(ReleaseProbe.findsUseIn(newCheck, 2));
+
         assertTrue(ReleaseProbe.findsUseIn(proxyOf(withOldFormat(2)), 2));
         assertFalse(ReleaseProbe.isActive());
     }

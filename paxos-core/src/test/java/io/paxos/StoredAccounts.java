@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.base.jvm.RunningCheck;
 import io.paxos.model.Entry;
-import io.paxos.model.SessionId;
 import io.paxos.rocksdb.KeyedRocksStateMachine;
 import io.paxos.rocksdb.RocksTable;
 import io.paxos.sqlite.KeyedSqliteStateMachine;
@@ -45,7 +45,7 @@ public enum StoredAccounts {
 
     /** Sends the messages before the balance is known, so that a refusal must withdraw them. */
     private static long sendAndReturnChange(String command, Entry entry, Runnable beforeTrial) {
-        if (entry.session().equals(SessionId.NONE)) {
+        if (RunningCheck.inputs().isPresent()) {
             beforeTrial.run();
         }
         String[] words = command.strip().split(" ", -1);

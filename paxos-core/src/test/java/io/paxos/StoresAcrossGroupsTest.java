@@ -129,7 +129,7 @@ class StoresAcrossGroupsTest {
             String amy = Accounts.nameIn("amy", new HashSlotRange(4_096, 4_096));
             bank(host).submit(ANN + " 100").join();
             bank(host).submit(amy + " 100").join();
-            // Group 2 coordinates, and loses its quorum before the vote. So the lock and the messages stay in group 1.
+            // Group 2 loses its quorum before it decides. So the lock and the messages stay in group 1.
             TypedTransaction<String, Long> payment = transfer(host, BOB, ANN, -30);
             var firstOutcome = payment.commit(TIMEOUT);
             isChecking.orTimeout(30, TimeUnit.SECONDS).join();
@@ -152,7 +152,7 @@ class StoresAcrossGroupsTest {
 
             hosts.await("n2 has both again", () -> shows(hosts.host(2), 1, hasBoth));
             hosts.heal();
-            firstOutcome.join(); // The coordinator may have aborted meanwhile.
+            firstOutcome.join(); // The attempt may have been aborted meanwhile.
             hosts.await(
                     "the payment commits", () -> payment.commit(TIMEOUT).join().isCommitted());
             awaitBalances(hosts, 70, 30 + messages);

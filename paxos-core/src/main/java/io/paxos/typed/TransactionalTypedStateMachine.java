@@ -34,13 +34,4 @@ public interface TransactionalTypedStateMachine<C> extends TransactionalStateMac
         }
         return ((TypedStateMachine<C, ?, ?, ?>) typed).decodeAndCheck(commands, this::checkTogether);
     }
-
-    /** Gives the release to the entries of {@link TypedStateMachine#tryInOrder}, and checks the commands. */
-    @Override
-    default Optional<String> check(List<byte[]> commands, int agreedRelease) {
-        if (this instanceof TypedStateMachine<?, ?, ?, ?> typed) {
-            typed.releaseOfTrials = agreedRelease;
-        }
-        return TransactionalStateMachine.super.check(commands, agreedRelease);
-    }
 }

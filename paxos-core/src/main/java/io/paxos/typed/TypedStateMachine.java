@@ -2,7 +2,9 @@
 package io.paxos.typed;
 
 import io.paxos.StateMachine;
+import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.base.jvm.RunningCheck;
 import io.paxos.model.Entry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,9 +38,6 @@ import java.util.function.Function;
 public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
 
     private final Codecs<C, R, Q, A> codecs;
-
-    /** The agreed release of the current check. */
-    int releaseOfTrials = 1;
 
     /** Creates a machine in its initial state. */
     protected TypedStateMachine(Codecs<C, R, Q, A> codecs) {
@@ -96,23 +95,26 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
      * Implements {@link TransactionalTypedStateMachine#checkTogether} by trying the commands in order. Their events and
      * messages are discarded, and too many of them refuse the command.
      *
-     * <p>The real entries are unknown, so positions and sessions are placeholders. The commands are tried twice: at
-     * agreed time 0, and after 100 years. A refusal at either time counts. So a command may store its time or position,
-     * but it is refused if its success depends on a deadline. No other condition may depend on its entry.
+     * <p>The entries have the times of {@link io.paxos.CheckContext}, which the commands also get when they are applied.
+     * So their success may depend on the time. It must not depend on the position or the session, which can change.
+     *
+     * <p>Until all members have run library 0.5.0, and outside a node, the commands are tried twice instead: at agreed
+     * time 0, and after 100 years. A refusal at either time counts.
      *
      * @param attempt applies a command, and returns its result only if that is a refusal
      * @param undo restores the state from before the first command
      */
     protected final Optional<String> tryInOrder(
             List<C> commands, BiFunction<C, Entry, Optional<R>> attempt, Runnable undo) {
-        for (TrialEntries trial : TrialEntries.values()) {
+        List<Entry> trials = checkInputs().trials();
+        for (Entry trial : trials) {
             Optional<String> refusal = Optional.empty();
             for (int i = 0; i < commands.size() && refusal.isEmpty(); i++) {
                 refusal = tryOne(commands.get(i), trial, i, attempt);
             }
             undo.run();
             if (refusal.isPresent()) {
-                return trial == TrialEntries.EARLIEST
+                return trials.indexOf(trial) == 0
                         ? refusal
                         : Optional.of("a command depends on the time; later its refusal would be: " + refusal.get());
             }
@@ -120,8 +122,11 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
         return Optional.empty();
     }
 
-    private Optional<String> tryOne(
-            C command, TrialEntries trial, int index, BiFunction<C, Entry, Optional<R>> attempt) {
+    private static CheckInputs checkInputs() {
+        return RunningCheck.inputs().orElseGet(CheckInputs::withoutSlot);
+    }
+
+    private Optional<String> tryOne(C command, Entry trial, int index, BiFunction<C, Entry, Optional<R>> attempt) {
         byte[] encoded;
         C copy; // The attempt may change its command.
         try {
@@ -131,7 +136,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
             return Optional.of("a command cannot be encoded again for its trial");
         }
         try {
-            Entry entry = trial.entryOf(index, encoded).withAgreedRelease(releaseOfTrials);
+            Entry entry = checkInputs().entryOf(trial, index, encoded);
             return attempt.apply(copy, entry).map(result -> reasonFor(command, result));
         } catch (RuntimeException thrown) {
             EmittedEvents.LimitException limit = EmittedEvents.LimitException.causing(thrown);
@@ -158,7 +163,8 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
             try {
                 decoded.add(codecs.commands().decode(command));
             } catch (IllegalArgumentException undecodable) {
-                skipUndecodable(TrialEntries.EARLIEST.entryOf(decoded.size(), command.clone()), undecodable);
+                CheckInputs inputs = checkInputs();
+                skipUndecodable(inputs.entryOf(inputs.trials().get(0), decoded.size(), command.clone()), undecodable);
                 return Optional.of("a command cannot be decoded");
             }
         }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  *   <li>{@code simulation} uses {@code typed}, because the default model needs only the codec of the commands.
  *   <li>{@code consumer} uses {@code node.callback} for its threads, so that a blocked store delays no node or client.
  *   <li>{@code consumer} and {@code host.backup} use {@code base.jvm} to unwrap the failures of futures.
- *   <li>{@code typed} uses {@code store} for the hash of a row.
+ *   <li>{@code typed} uses {@code store} for the hash of a row, and {@code base.jvm} for the running check.
  *   <li>{@code store.rocksdb} uses {@code node.callback} for the thread that frees disk space after a split.
  *   <li>{@code journal} uses {@code hostlog}. Groups share forces, but repair and retention stay per replica.
  *   <li>{@code host} uses {@code node.work} and {@code transport}, so that the simulator runs what groups share.
@@ -55,7 +55,7 @@ final class LayerTable {
     static {
         row("model", "base");
         row("base", "model message");
-        row("base.jvm");
+        row("base.jvm", "base");
         row("base.health");
         row("message", "base model");
         row("transport", "base model message");
@@ -114,7 +114,7 @@ final class LayerTable {
         MAY_USE.get("simulation").removeAll(names("node.runtime host.runtime facade"));
 
         row("store", "base model storage");
-        row("typed", API, "base model store transaction");
+        row("typed", API, "base base.jvm model store transaction");
         row("consumer", API, "base base.jvm model node.callback");
         row("testing", API, "base base.jvm model storage transport facade");
 

@@ -118,6 +118,11 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
         return agreedRelease > 1 ? new AtRelease(agreedRelease) : new EmittedEvents();
     }
 
+    /** Returns an empty list with the agreed release of another. That does not count as a question for the release. */
+    static EmittedEvents withReleaseOf(List<byte[]> eventsOfEntry) {
+        return at(eventsOfEntry instanceof AtRelease known ? known.release : 1);
+    }
+
     /** Returns the agreed release that {@link #at} has stored, and 1 for any other list. */
     public static int agreedReleaseOf(List<byte[]> eventsOfEntry) {
         if (eventsOfEntry instanceof AtRelease known) {

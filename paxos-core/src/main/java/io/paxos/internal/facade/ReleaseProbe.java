@@ -3,19 +3,15 @@ package io.paxos.internal.facade;
 
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
-import io.paxos.TransactionalStateMachine;
-import java.util.List;
-import java.util.Optional;
 
 /**
- * Finds out whether the snapshots or the checks of a state machine depend on the agreed release.
+ * Finds out whether the snapshots of a state machine depend on the agreed release.
  *
- * <p>During a probe, the default methods return a marker, and call no code of the application. Any other result comes
+ * <p>During a probe, the default method returns a marker, and calls no code of the application. Any other result comes
  * from an override. Reflection would also count a proxy or a wrapper that only passes the call on.
  */
 public final class ReleaseProbe {
     public static final Snapshot SNAPSHOT = out -> {};
-    public static final Optional<String> VERDICT = Optional.of("the default check");
 
     private static final ThreadLocal<Boolean> ACTIVE = new ThreadLocal<>();
 
@@ -38,8 +34,6 @@ public final class ReleaseProbe {
     }
 
     private static boolean overridesAt(StateMachine machine, int release) {
-        return !SNAPSHOT.equals(machine.snapshot(release))
-                || (machine instanceof TransactionalStateMachine checks
-                        && !VERDICT.equals(checks.check(List.of(), release)));
+        return !SNAPSHOT.equals(machine.snapshot(release));
     }
 }

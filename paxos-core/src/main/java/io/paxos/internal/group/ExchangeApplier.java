@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.group;
 
+import io.paxos.internal.base.CheckInputs;
+import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.EventOverflow;
+import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand;
 import io.paxos.internal.group.exchange.ExchangeLimits;
 import io.paxos.internal.group.exchange.ExchangeMachine;
@@ -12,9 +16,11 @@ import io.paxos.internal.group.exchange.TransactionReply;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.CurrentSlot;
+import io.paxos.internal.node.apply.EntryTimes;
 import io.paxos.internal.node.apply.EventOverflowException;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.message.Skip;
+import io.paxos.model.Command;
 import io.paxos.model.Decline;
 import io.paxos.model.GroupMessage;
 import io.paxos.model.GroupName;
@@ -44,6 +50,7 @@ final class ExchangeApplier implements ExchangeMachine {
     private SessionId session = SessionId.NONE;
     private Position carrier = Position.FIRST;
     private int nextEntry;
+    private boolean hasCheckReadTimes;
 
     ExchangeApplier(Application application, GroupTables tables, @Nullable GroupName group, ExchangeLimits limits) {
         this.application = application;
@@ -87,7 +94,11 @@ final class ExchangeApplier implements ExchangeMachine {
     }
 
     /** Applies a command that is next in its session, and returns its result. */
-    byte[] apply(Position position, ExchangeCommand command) {
+    byte[] apply(Position position, Command logged) {
+        ExchangeCommand command = ExchangeCodec.decode(logged);
+        if (ExchangeCodec.isVersion2(logged.payload())) {
+            tablesInUse().upgrade();
+        }
         carrier = position;
         nextEntry = 0;
         byte[] result = tablesInUse().apply(position, command, this);
@@ -174,19 +185,34 @@ final class ExchangeApplier implements ExchangeMachine {
     }
 
     private Optional<String> callCheck(int check, List<byte[]> commands) {
+        EmittedEvents events = EmittedEvents.at(openSlot().agreedRelease());
+        var inputs = new CheckInputs(
+                openSlot().peekEntry(session, events), tablesInUse().isUpgraded());
+        Optional<String> refusal;
         try {
-            Optional<String> refusal = application.check(commands, openSlot().agreedRelease());
-            // The hash leaves out the replies, because a repeated one can hold the results of an earlier release.
-            openSlot().addToHash(new byte[] {(byte) (refusal.isEmpty() ? 1 : 0)});
-            return refusal.map(TransactionReply::shorten);
+            refusal = application.check(commands, inputs);
         } catch (Throwable thrown) {
+            openSlot().requireSettingIfAsked(events);
             throw new ApplyFailedException(
                     FailedCall.of(carrier, check, FailedCall.Kind.CHECK, commands, thrown), thrown);
         }
+        openSlot().requireSettingIfAsked(events);
+        hasCheckReadTimes = inputs.hasShownTimes();
+        // The hash leaves out the replies, because a repeated one can hold the results of an earlier release.
+        openSlot().addToHash(new byte[] {(byte) (refusal.isEmpty() ? 1 : 0)});
+        return refusal.map(TransactionReply::shorten);
     }
 
     @Override
-    public Execution apply(int entry, byte[] command, FailedCall.Kind kind, int resultBytesMax) {
+    public @Nullable EntryTimes timesOfLastCheck() {
+        boolean keepsTimes = tablesInUse().isUpgraded()
+                && tape.answer(() -> hasCheckReadTimes, FieldBuffer::putBoolean, FieldBuffer::getBoolean);
+        return keepsTimes ? openSlot().times() : null;
+    }
+
+    @Override
+    public Execution apply(
+            int entry, byte[] command, FailedCall.Kind kind, int resultBytesMax, @Nullable EntryTimes times) {
         skipUpTo(entry);
         nextEntry++;
         Position position = openSlot().nextPosition();
@@ -196,7 +222,7 @@ final class ExchangeApplier implements ExchangeMachine {
         }
         openSlot().onExecuted();
         Execution execution = tape.answer(
-                () -> call(position, command, kind, resultBytesMax),
+                () -> call(position, command, kind, resultBytesMax, times),
                 (out, done) -> out.putOptional(done.result(), out::putBytes)
                         .putOptional(done.overflow(), out::putConstant)
                         .putBoolean(done.isRefused()),
@@ -208,9 +234,10 @@ final class ExchangeApplier implements ExchangeMachine {
         return execution;
     }
 
-    private Execution call(Position position, byte[] command, FailedCall.Kind kind, int resultBytesMax) {
+    private Execution call(
+            Position position, byte[] command, FailedCall.Kind kind, int resultBytesMax, @Nullable EntryTimes times) {
         try {
-            byte[] result = openSlot().apply(position, session, command, kind);
+            byte[] result = openSlot().apply(position, session, command, kind, times);
             return new Execution(
                     result.length <= resultBytesMax ? result : null,
                     null,

@@ -115,7 +115,7 @@ public final class GroupRules implements LogRules {
     public byte[] apply(Position position, Command command) {
         if (command.kind() != Command.Kind.RANGE_STEP) {
             applier.setSession(command.session());
-            return applier.apply(position, ExchangeCodec.decode(command));
+            return applier.apply(position, command);
         }
         CurrentSlot slot = applier.openSlot();
         GroupRange step = GroupRange.decode(command.payload());
@@ -203,6 +203,12 @@ public final class GroupRules implements LogRules {
     @Override
     public byte @Nullable [] nextDelivery(int commandBytesMax) {
         return LoneDelivery.next(Objects.requireNonNull(exchange.tables()), commandBytesMax, this::isValid);
+    }
+
+    /** A lone log needs version 2 only for the real times in checks, and otherwise keeps its rollback. */
+    @Override
+    public byte[] inNewestFormat(byte[] delivery) {
+        return exchange.isTransactional() ? ExchangeCodec.encode(ExchangeCodec.decode(delivery), true) : delivery;
     }
 
     private boolean isValid(byte[] command) {

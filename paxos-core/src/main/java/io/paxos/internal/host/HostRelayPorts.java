@@ -62,6 +62,11 @@ record HostRelayPorts<N extends HostedNode>(HostCore<N> core, HostPlatform<N> pl
     }
 
     @Override
+    public boolean knowsExchange2(NodeId host) {
+        return transport.frameVersion(host) >= FrameCodec.RELEASE_VERSION;
+    }
+
+    @Override
     public void send(NodeId to, Message.Relayed message) {
         core.links().sendAsHost(to, message.withSeen(core.commitClock().seenMicros()));
     }

@@ -17,7 +17,12 @@ final class ExchangeMutants {
     private ExchangeMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(ofTransactions(), ofMessages(), ofProgress())
+        return Stream.of(
+                        ofTransactions(),
+                        LockQueueMutants.ofDecisions(),
+                        LockQueueMutants.ofWaits(),
+                        ofMessages(),
+                        ofProgress())
                 .flatMap(List::stream)
                 .map(Mutant::inRunsWithTransactions)
                 .toList();
@@ -48,10 +53,10 @@ final class ExchangeMutants {
                 Mutant.of("timeout-after-commit", "M11", "a late timeout aborts a transaction that is committed")
                         .in(
                                 OPEN,
-                                "if (answered != step ||",
+                                "boolean isAwaited =",
                                 "if (step == Step.COMMIT && reply.status() == Status.UNREACHABLE) {"
                                         + " step = Step.PREPARE; replies.set(part, NO_VOTE); }"
-                                        + " if (answered != step ||")
+                                        + " boolean isAwaited =")
                         .caughtBy(
                                 "TransactionTablesTest#aTimeoutAfterTheDecisionToCommitIsVoid",
                                 "it needs a second courier whose timeout arrives within one round trip"),

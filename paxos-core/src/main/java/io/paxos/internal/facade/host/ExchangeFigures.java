@@ -14,18 +14,20 @@ import org.jspecify.annotations.Nullable;
  * The locks, transactions and messages of one replica, or of several.
  *
  * @param lockAgeMillis the age of the oldest lock
+ * @param undecided the number of old transactions that another group has yet to decide
  * @param messageAgeMillis the age of the oldest message
  */
 record ExchangeFigures(
         long locks,
         long lockAgeMillis,
         long openTransactions,
+        long undecided,
         long messages,
         long messageAgeMillis,
         long fullOutboxes,
         Totals totals) {
 
-    static final ExchangeFigures NONE = new ExchangeFigures(0, 0, 0, 0, 0, 0, new Totals(0, 0, 0));
+    static final ExchangeFigures NONE = new ExchangeFigures(0, 0, 0, 0, 0, 0, 0, new Totals(0, 0, 0));
 
     /** From this age on, the oldest message is a reason of the health. */
     static final long STUCK_MILLIS = 10_000;
@@ -64,6 +66,9 @@ record ExchangeFigures(
                 status.locks().size(),
                 reportsAges ? nowMillis - sinceMillis : 0,
                 transactions.open().size(),
+                transactions.open().stream()
+                        .filter(each -> each.awaitsDecisionSince(nowMillis - SlotLocks.WAIT_MILLIS))
+                        .count(),
                 outbox.count(),
                 reportsAges ? exchange.ageMillisOf(outbox.oldest()) : 0,
                 reportsAges && outbox.isFull() ? 1 : 0,
@@ -75,6 +80,7 @@ record ExchangeFigures(
                 locks + other.locks,
                 Math.max(lockAgeMillis, other.lockAgeMillis),
                 openTransactions + other.openTransactions,
+                undecided + other.undecided,
                 messages + other.messages,
                 Math.max(messageAgeMillis, other.messageAgeMillis),
                 fullOutboxes + other.fullOutboxes,
@@ -83,7 +89,7 @@ record ExchangeFigures(
 
     ExchangeFigures withTotals(Totals next) {
         return new ExchangeFigures(
-                locks, lockAgeMillis, openTransactions, messages, messageAgeMillis, fullOutboxes, next);
+                locks, lockAgeMillis, openTransactions, undecided, messages, messageAgeMillis, fullOutboxes, next);
     }
 
     /**
@@ -94,7 +100,8 @@ record ExchangeFigures(
     List<String> reasons(List<NodeId> olderHosts) {
         List<String> reasons = new ArrayList<>();
         if (lockAgeMillis >= SlotLocks.WAIT_MILLIS) {
-            reasons.add("an old lock refuses the commands for its keys" + ADVICE);
+            String end = undecided > 0 ? ", until another group decides its transaction" : "";
+            reasons.add("an old lock refuses the commands for its keys" + end + ADVICE);
         }
         if (fullOutboxes > 0) {
             reasons.add("the outbox is full, so commands are refused" + ADVICE);

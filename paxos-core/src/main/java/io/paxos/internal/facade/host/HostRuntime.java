@@ -348,7 +348,7 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
         LocalNode node = new LocalNode(ofReplica, started, true);
         node.logReader.useOrigin(() -> relay.log(start.group()).reader().origin());
         node.gateway.admitTransactionsIf(
-                () -> placement().hasExchange(), core.relay().exchange().releases());
+                () -> placement().hasExchange(), core.relay().exchange());
         return node;
     }
 

@@ -13,9 +13,10 @@ import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.admission.CommandRules;
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.group.exchange.Exchange;
+import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.internal.group.exchange.ExchangeValidator;
-import io.paxos.internal.host.relay.PartReleases;
+import io.paxos.internal.host.relay.RelayedExchange;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.runtime.request.ClientSessions;
 import io.paxos.internal.node.time.CommitClock;
@@ -63,7 +64,7 @@ public final class NodeClientGateway implements ClientGateway {
     private volatile @Nullable HostTransactions hostTransactions;
 
     /** @param areEnabled reads {@link HostGateway#hasTransactions} */
-    private record HostTransactions(BooleanSupplier areEnabled, PartReleases releases) {}
+    private record HostTransactions(BooleanSupplier areEnabled, RelayedExchange exchange) {}
 
     /** Executes the queries of one call. */
     @FunctionalInterface
@@ -90,8 +91,8 @@ public final class NodeClientGateway implements ClientGateway {
         this.clock = clock;
     }
 
-    public void admitTransactionsIf(BooleanSupplier condition, PartReleases releases) {
-        hostTransactions = new HostTransactions(condition, releases);
+    public void admitTransactionsIf(BooleanSupplier condition, RelayedExchange ofHost) {
+        hostTransactions = new HostTransactions(condition, ofHost);
     }
 
     @Override
@@ -138,6 +139,7 @@ public final class NodeClientGateway implements ClientGateway {
 
     @Override
     public boolean submit(List<Command> commands) {
+        boolean hasTransaction = false;
         for (Command command : commands) {
             requireClient(command.session(), command.boot());
             if (!CommandRules.of(command.kind()).mayComeFrom(CommandRules.Sender.CLIENT)) {
@@ -147,8 +149,20 @@ public final class NodeClientGateway implements ClientGateway {
             if (!passesChecks(command)) {
                 return false;
             }
+            hasTransaction |= command.kind() == Command.Kind.TRANSACTION;
         }
-        return commands.isEmpty() || sessions.submit(List.copyOf(commands));
+        return commands.isEmpty()
+                || sessions.submit(
+                        hasTransaction ? commands.stream().map(this::mark).toList() : List.copyOf(commands));
+    }
+
+    private Command mark(Command command) {
+        HostTransactions host = hostTransactions;
+        if (host == null || command.kind() != Command.Kind.TRANSACTION) {
+            return command;
+        }
+        var submission = (Submission) ExchangeCodec.decode(command);
+        return ExchangeCodec.withPayload(command, host.exchange.marks().encode(submission));
     }
 
     /** Returns false if the client must send the command again. Throws if the command is refused. */
@@ -196,7 +210,7 @@ public final class NodeClientGateway implements ClientGateway {
         return rules.objectionTo(
                 transaction,
                 decoded -> decoded instanceof Submission submission
-                        ? host.releases.objectionTo(submission.parts())
+                        ? host.exchange.releases().objectionTo(submission.parts())
                         : null);
     }
 

@@ -9,11 +9,13 @@ import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.TransactionalStateMachine;
+import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.base.jvm.RunningCheck;
 import io.paxos.internal.facade.ReleaseProbe;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.CapturedState;
@@ -147,9 +149,10 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
     }
 
     @Override
-    public Optional<String> check(List<byte[]> commands, int agreedRelease) {
+    public Optional<String> check(List<byte[]> commands, CheckInputs inputs) {
         return machine instanceof TransactionalStateMachine transactional && transactional.isTransactional()
-                ? Objects.requireNonNull(transactional.check(commands, agreedRelease), "check() returned null")
+                ? Objects.requireNonNull(
+                        RunningCheck.run(inputs, () -> transactional.check(commands)), "check() returned null")
                 : Optional.empty();
     }
 

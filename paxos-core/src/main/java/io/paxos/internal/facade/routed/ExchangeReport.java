@@ -47,7 +47,7 @@ record ExchangeReport(long slot, List<HeldLock> locks, List<ListedTransaction> t
                 .putList(lock.hashSlots(), out::putInt)
                 .putLong(Math.max(0, nowMillis - lock.sinceMillis())));
         out.putList(status.transactions().open(), open -> out.putPosition(open.id())
-                .putConstant(open.step())
+                .putConstant(open.step().isFirst() ? ExchangeCommand.Step.PREPARE : open.step())
                 .putLong(Math.max(0, nowMillis - open.sinceMillis()))
                 .putList(open.awaitedGroups(), out::putInt));
         ExchangeStatus.Messages outbox = status.messages();

@@ -8,10 +8,12 @@ import io.paxos.internal.group.exchange.ExchangeCommand.Request;
 import io.paxos.internal.group.exchange.ExchangeCommand.Requests;
 import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
 import io.paxos.internal.group.exchange.ExchangeCommand.Step;
+import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
 import io.paxos.model.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
@@ -53,7 +55,7 @@ public final class Coordinator {
         this.limits = limits;
     }
 
-    /** Continues with the rules of {@linkplain ExchangeCommand.Upgrade version 2}. */
+    /** Continues with the rules of version 2. */
     synchronized void upgrade() {
         isUpgraded = true;
         open.values().stream().filter(each -> each.step() == Step.ABORT).forEach(this::dropCommands);
@@ -118,6 +120,31 @@ public final class Coordinator {
         return null;
     }
 
+    /** Chooses how a new transaction is decided. The choice is permanent, so that only one log can decide. */
+    synchronized Step firstStepOf(Submission submission) {
+        if (!isUpgraded || !submission.locksInOrder()) {
+            return Step.PREPARE;
+        }
+        List<Part> parts = submission.parts();
+        return submission.mayDelegate()
+                        && parts.size() == 2
+                        && mayDecideMore(parts.get(1).group())
+                ? Step.DECIDE
+                : Step.LOCK;
+    }
+
+    /** Bounds the locks that stay here while the group is down. */
+    private boolean mayDecideMore(int group) {
+        int delegated = 0;
+        for (OpenPart part : unfinished.getOrDefault(group, new TreeMap<>()).values()) {
+            if (part.transaction.hasTimedOut(part.index)) {
+                return false;
+            }
+            delegated += part.transaction.step() == Step.DECIDE ? 1 : 0;
+        }
+        return delegated < limits.delegatedMax();
+    }
+
     synchronized void add(OpenTransaction transaction) {
         open.put(transaction.id, transaction);
         openBytes += transaction.bytes();
@@ -143,6 +170,16 @@ public final class Coordinator {
         return ofGroup == null ? null : ofGroup.get(id);
     }
 
+    synchronized List<byte[]> ownCommandsOf(Position id) {
+        return Objects.requireNonNull(open.get(id)).parts.get(0).commands();
+    }
+
+    /** Records how the wait of the own part has ended. A refused part has no lock that an abort would release. */
+    synchronized void onOwnVote(Position id, TransactionReply vote) {
+        Step step = Objects.requireNonNull(open.get(id)).step();
+        var unused = onAnswer(ExchangeCommand.OWN_GROUP, new Answer(id, step, vote));
+    }
+
     /** Records the answer of a group. If that aborts the transaction, returns the abort of the own part. */
     synchronized @Nullable Request onAnswer(int group, Answer answer) {
         OpenPart part = find(group, answer.transaction());
@@ -153,15 +190,18 @@ public final class Coordinator {
         TransactionReply reply = answer.reply();
         boolean lacksSpace = !reply.results().isEmpty() && openBytes + reply.bytes() > 2L * limits.openBytesMax();
         long bytesBefore = transaction.bytes();
+        boolean wasUndecided = transaction.step().isFirst();
         TransactionReply kept = lacksSpace ? TransactionReply.of(Status.RESULTS_GONE) : reply;
         if (!transaction.onReply(part.index, answer.step(), kept, limits.resultBytesMax())) {
             return null;
         }
         openBytes += transaction.bytes() - bytesBefore;
-        boolean aborts = answer.step() == Step.PREPARE && transaction.step() == Step.ABORT;
+        boolean aborts = wasUndecided && transaction.step() == Step.ABORT;
         if (aborts) {
-            forgetPart(ExchangeCommand.OWN_GROUP, transaction.id);
-            addOutcome(transaction, answer.reply());
+            IntStream.range(0, transaction.parts.size())
+                    .filter(transaction::isFinished)
+                    .forEach(each -> forgetPart(transaction.groupOf(each), transaction.id));
+            addOutcome(transaction, OpenTransaction.abortedOutcome(group, reply));
             countAsActive(transaction, -1);
             if (isUpgraded) {
                 dropCommands(transaction);
@@ -258,13 +298,6 @@ public final class Coordinator {
                         .orElse(null);
     }
 
-    /** Returns the oldest open transaction if there are more than one group should cause, and otherwise null. */
-    synchronized @Nullable Position oldestIfCrowded() {
-        boolean isCrowded = open.size() >= Math.min(limits.openPerGroupMax(), limits.openMax() / 2)
-                || openBytes >= limits.openBytesMax() / 2;
-        return isCrowded && !open.isEmpty() ? open.firstKey() : null;
-    }
-
     /**
      * Returns the due requests for a group in the order of their ids, or null if there are none.
      *
@@ -282,8 +315,8 @@ public final class Coordinator {
         long bytes = 0;
         for (OpenPart part : parts.values()) {
             OpenTransaction transaction = part.transaction;
-            if (part.isDue() && !isOmitted.test(transaction.id, transaction.step())) {
-                Request request = transaction.requestOf(part.index, transaction.step());
+            if (part.isDue() && !isOmitted.test(transaction.id, transaction.dueStep())) {
+                Request request = transaction.requestOf(part.index, transaction.dueStep());
                 bytes += request.bytes();
                 if (bytes > bytesMax && !due.isEmpty()) {
                     break;
@@ -298,7 +331,9 @@ public final class Coordinator {
     /** Returns the commit of the coordinator's own part if one vote decides the transaction, and otherwise null. */
     public synchronized @Nullable Request ownCommitAfterOneVote(Position id) {
         OpenTransaction transaction = open.get(id);
-        return transaction == null || transaction.parts.size() > 2 || transaction.step() != Step.PREPARE
+        return transaction == null
+                        || transaction.parts.size() > 2
+                        || !transaction.step().isFirst()
                 ? null
                 : transaction.requestOf(0, Step.COMMIT);
     }
@@ -307,7 +342,7 @@ public final class Coordinator {
         List<ExchangeStatus.Coordinated> all = new ArrayList<>();
         for (OpenTransaction each : open.values()) {
             List<Integer> awaited = IntStream.range(0, each.parts.size())
-                    .filter(each::isDue)
+                    .filter(part -> each.isDue(part) || (part == 0 && each.isQueued()))
                     .mapToObj(each::groupOf)
                     .toList();
             all.add(new ExchangeStatus.Coordinated(each.id, each.step(), each.sinceMillis, awaited));

@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe, except where a method states otherwise.
  */
 public final class Exchange {
+    /** After this slot and this much more time, the lock queue needs an {@link ExchangeCommand.Advance}. */
+    public record QueueTimer(long slot, long delayMillis) {}
+
+    private record AwaitedTurn(QueuedRequest request, Runnable action) {}
+
     private final boolean isTransactional;
     private final ReadGuard reads = new ReadGuard(this);
 
@@ -22,9 +27,11 @@ public final class Exchange {
     private volatile Runnable courier = () -> {};
     private volatile boolean isWakeWanted;
     private volatile boolean isPauseWanted;
+    private volatile @Nullable QueueTimer queueTimer;
 
     // Guarded by this object.
     private final TreeMap<Position, List<Consumer<TransactionReply>>> waiters = new TreeMap<>();
+    private final List<AwaitedTurn> turns = new ArrayList<>();
     private long appliedSlot;
     private long agreedTimeMillis;
     private ExchangeAges ages = new ExchangeAges(() -> 0);
@@ -65,6 +72,10 @@ public final class Exchange {
                 }
                 return outcome != null;
             });
+            turns.removeIf(turn -> hasCome(turn) && answers.add(turn.action));
+            queueTimer = current == null || current.waiting.isEmpty()
+                    ? null
+                    : new QueueTimer(slot, current.waiting.dueMillis(timeMillis) - timeMillis);
             if (current != null) {
                 current.coordinator.forgetOldOutcomes();
             }
@@ -106,6 +117,34 @@ public final class Exchange {
 
     // ---- the courier ----
 
+    /** Runs the action on any thread, once the request should be sent again. Returns the action that ends the wait. */
+    public Runnable awaitTurn(QueuedRequest request, Runnable action) {
+        var turn = new AwaitedTurn(request, action);
+        synchronized (this) {
+            if (!hasCome(turn)) {
+                turns.add(turn);
+                return () -> forgetTurn(turn);
+            }
+        }
+        action.run();
+        return () -> {};
+    }
+
+    private synchronized void forgetTurn(AwaitedTurn turn) {
+        turns.remove(turn);
+    }
+
+    private boolean hasCome(AwaitedTurn turn) {
+        ExchangeTables current = tables;
+        return turn.request.slot() <= appliedSlot
+                && (current == null || !current.waiting.isWaiting(turn.request.id(), agreedTimeMillis));
+    }
+
+    /** Returns null while no part waits for a lock. */
+    public @Nullable QueueTimer queueTimer() {
+        return queueTimer;
+    }
+
     /** Sets the action that wakes the courier. It must not block. It runs only when there is work. */
     public void setCourier(Runnable wake) {
         courier = wake;
@@ -125,6 +164,7 @@ public final class Exchange {
         return current != null
                 && (current.coordinator.hasOpenTransactions()
                         || current.outbox.hasDueMessages()
+                        || !current.waiting.isEmpty()
                         || current.locks.hasLocks());
     }
 

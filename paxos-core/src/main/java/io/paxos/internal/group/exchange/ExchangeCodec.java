@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.group.exchange;
 
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.group.exchange.ExchangeCommand.Advance;
 import io.paxos.internal.group.exchange.ExchangeCommand.Answer;
 import io.paxos.internal.group.exchange.ExchangeCommand.Delivery;
 import io.paxos.internal.group.exchange.ExchangeCommand.Existence;
@@ -19,10 +21,10 @@ import io.paxos.internal.group.exchange.ExchangeCommand.Seniority;
 import io.paxos.internal.group.exchange.ExchangeCommand.Step;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.internal.group.exchange.ExchangeCommand.Unlock;
-import io.paxos.internal.group.exchange.ExchangeCommand.Upgrade;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
 import io.paxos.model.HashSlotRange;
+import io.paxos.model.HashSlots;
 import io.paxos.model.Position;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -46,9 +48,14 @@ public final class ExchangeCodec {
     private static final int LOOKUP = 6;
     private static final int PAUSE = 7;
     private static final int UNLOCK = 8;
-    private static final int UPGRADE = 9;
+    private static final int ADVANCE = 9;
     private static final int PRESSING_DELIVERY = 10;
     private static final int NARROW_HOLD = 11;
+    private static final int DELEGATING_SUBMISSION = 12;
+    private static final int KEYED_PAUSE = 13;
+
+    /** Added to any type, switches the group's tables to version 2. So does each type from {@link #ADVANCE} on. */
+    private static final int VERSION_2 = 64;
 
     private ExchangeCodec() {}
 
@@ -58,10 +65,22 @@ public final class ExchangeCodec {
         return carries ? decode(command).entries() : List.of();
     }
 
+    /** Returns whether the tables must have version 2 for this well-formed payload. Release 0.4.0 stops at it. */
+    public static boolean isVersion2(byte[] payload) {
+        return payload[0] >= ADVANCE;
+    }
+
+    /** @param asVersion2 whether the command switches the tables to version 2, even if its type does not need that */
+    public static byte[] encode(ExchangeCommand command, boolean asVersion2) {
+        byte[] payload = encode(command);
+        payload[0] = (byte) (asVersion2 ? payload[0] | VERSION_2 : payload[0]);
+        return payload;
+    }
+
     public static byte[] encode(ExchangeCommand command) {
         FieldBuffer out = FieldBuffer.empty();
         if (command instanceof Submission submission) {
-            writeSubmission(submission, out.putByte(SUBMISSION));
+            writeSubmission(submission, out.putByte(submission.mayDelegate() ? DELEGATING_SUBMISSION : SUBMISSION));
         } else if (command instanceof Requests all) {
             writeSender(all.coordinator(), out.putByte(REQUESTS)).putPosition(all.oldestOpen());
             out.putList(all.requests(), request -> writeRequest(request, out));
@@ -83,8 +102,10 @@ public final class ExchangeCodec {
             out.putPosition(lookup.last());
         } else if (command instanceof Unlock unlock) {
             out.putByte(UNLOCK).putInt(unlock.coordinator()).putBoolean(unlock.releasesOutbox());
-        } else if (command instanceof Upgrade) {
-            out.putByte(UPGRADE);
+        } else if (command instanceof Pause pause && !pause.hashSlots().isEmpty()) {
+            out.putByte(KEYED_PAUSE).putInt(pause.millis()).putList(pause.hashSlots(), out::putInt);
+        } else if (command instanceof Advance) {
+            out.putByte(ADVANCE);
         } else if (command instanceof NarrowHold hold) {
             out.putByte(NARROW_HOLD).putInt(hold.child().code());
             out.putList(hold.targets(), target -> out.putInt(target.code()));
@@ -94,19 +115,34 @@ public final class ExchangeCodec {
         return out.toArray();
     }
 
+    /** Returns a command that takes the original's place in its session. */
+    public static Command withPayload(Command original, byte[] payload) {
+        return new Command(
+                original.kind(),
+                original.session(),
+                original.boot(),
+                original.sequence(),
+                original.acknowledgedBelow(),
+                payload);
+    }
+
     /** Decodes the payload of a {@code TRANSACTION} or {@code EXCHANGE} command. */
     public static ExchangeCommand decode(Command command) {
-        ExchangeCommand decoded = FieldBuffer.read(ByteBuffer.wrap(command.payload()), ExchangeCodec::read);
+        ExchangeCommand decoded = decode(command.payload());
         if (decoded instanceof Submission != (command.kind() == Command.Kind.TRANSACTION)) {
             throw new MalformedFrameException("the payload does not fit the kind " + command.kind());
         }
         return decoded;
     }
 
+    public static ExchangeCommand decode(byte[] payload) {
+        return FieldBuffer.read(ByteBuffer.wrap(payload), ExchangeCodec::read);
+    }
+
     private static ExchangeCommand read(FieldBuffer in) {
-        int type = in.getByte();
+        int type = in.getByte() & ~VERSION_2;
         return switch (type) {
-            case SUBMISSION -> readSubmission(in);
+            case SUBMISSION, DELEGATING_SUBMISSION -> readSubmission(in, type == DELEGATING_SUBMISSION);
             case REQUESTS -> new Requests(readSender(in), in.getPosition(), in.getList(() -> readRequest(in)));
             case REPLIES -> new Replies(in.getInt(), in.getList(() -> readAnswer(in)));
             case DELIVERY, PRESSING_DELIVERY ->
@@ -119,7 +155,8 @@ public final class ExchangeCodec {
             case LOOKUP -> new Lookup(in.getInt(), in.getConstant(Existence.values()), in.getPosition());
             case PAUSE -> new Pause(in.getInt());
             case UNLOCK -> new Unlock(in.getInt(), in.getBoolean());
-            case UPGRADE -> new Upgrade();
+            case KEYED_PAUSE -> new Pause(in.getInt(), readHashSlots(in));
+            case ADVANCE -> new Advance();
             case NARROW_HOLD ->
                 new NarrowHold(new Envelope.Target(in.getInt()), in.getList(() -> new Envelope.Target(in.getInt())));
             default -> throw new IllegalArgumentException("type " + type + " is unknown to this version");
@@ -149,8 +186,13 @@ public final class ExchangeCodec {
         writeSeniority(submission.seniority(), out);
     }
 
-    static Submission readSubmission(FieldBuffer in) {
-        return new Submission(in.getList(() -> new Part(in.getInt(), in.getList(in::getBytes))), readSeniority(in));
+    static Submission readSubmission(FieldBuffer in, boolean mayDelegate) {
+        List<Part> parts = in.getList(() -> new Part(in.getInt(), in.getList(in::getBytes)));
+        return new Submission(parts, readSeniority(in), mayDelegate);
+    }
+
+    static List<Integer> readHashSlots(FieldBuffer in) {
+        return in.getList(() -> (int) AllowedRange.require("hash slot", in.getInt(), 0, HashSlots.COUNT - 1));
     }
 
     private static void writeSeniority(@Nullable Seniority seniority, FieldBuffer out) {
@@ -161,11 +203,11 @@ public final class ExchangeCodec {
         return in.getOptional(() -> new Seniority(in.getLong(), in.getInt()));
     }
 
-    private static FieldBuffer writeSender(Sender sender, FieldBuffer out) {
+    static FieldBuffer writeSender(Sender sender, FieldBuffer out) {
         return out.putInt(sender.group()).putLong(sender.identity());
     }
 
-    private static Sender readSender(FieldBuffer in) {
+    static Sender readSender(FieldBuffer in) {
         return new Sender(in.getInt(), in.getLong());
     }
 

@@ -6,6 +6,7 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *                          coordinator ─ Requests (COMMIT or ABORT) ─▶ participant
  *                          coordinator ◀─ Replies (results) ──────────┘
  * </pre>
+ *
+ * <p>With {@link Step#DECIDE}, the first request and its reply are the only ones.
  */
 public sealed interface ExchangeCommand {
     /** In {@link Requests}, stands for the group that gets them. They concern the coordinator's own part. */
@@ -71,8 +74,13 @@ public sealed interface ExchangeCommand {
      * Begins a transaction, whose id is this command's position. The result is a {@link TransactionReply}.
      *
      * @param parts the first is that of the coordinator
+     * @param mayDelegate whether the second of two groups may decide, because it seemed to serve. Needs version 2
      */
-    record Submission(List<Part> parts, @Nullable Seniority seniority) implements ExchangeCommand {
+    record Submission(List<Part> parts, @Nullable Seniority seniority, boolean mayDelegate) implements ExchangeCommand {
+
+        /** More parts never lock one after another, because the first locks would become old. */
+        public static final int ORDERED_PARTS_MAX = 16;
+
         public Submission {
             parts = List.copyOf(parts);
             if (parts.isEmpty() || parts.stream().map(Part::group).distinct().count() < parts.size()) {
@@ -81,7 +89,19 @@ public sealed interface ExchangeCommand {
         }
 
         public Submission(List<Part> parts) {
-            this(parts, null);
+            this(parts, null, false);
+        }
+
+        /** Two parts always lock one after another. More do so only after a conflict, because it takes more slots. */
+        boolean locksInOrder() {
+            return parts.size() <= (seniority == null ? 2 : ORDERED_PARTS_MAX)
+                    && IntStream.range(1, parts.size()).allMatch(i -> parts.get(i - 1).group < parts.get(i).group);
+        }
+
+        int commandBytes() {
+            return parts.stream()
+                    .mapToInt(part -> ExchangeCodec.bytesOf(part.commands))
+                    .sum();
         }
 
         @Override
@@ -92,16 +112,26 @@ public sealed interface ExchangeCommand {
 
     /** The order of the constants is part of the format. */
     enum Step {
+        /** Checks and locks the part, or reports a conflict. All parts get it at once. */
         PREPARE,
         COMMIT,
-        ABORT
+        ABORT,
+        /** Like {@link #PREPARE}, but waits for a lock. A part gets it once all lower groups have locked. */
+        LOCK,
+        /** Waits for a lock, and then checks and applies the second of two parts. That decides the transaction. */
+        DECIDE;
+
+        /** Returns whether the step precedes the decision, and brings its commands to a group for the first time. */
+        public boolean isFirst() {
+            return this != COMMIT && this != ABORT;
+        }
     }
 
     /**
      * One step of one transaction.
      *
      * @param commands empty for an abort
-     * @param rejection null unless the validation has refused the commands of a {@code PREPARE}
+     * @param rejection null unless the validation has refused the commands of a first step
      * @param seniority that of the submission. An abort has it only if a conflict is the cause, so a retry follows
      */
     record Request(
@@ -111,6 +141,10 @@ public sealed interface ExchangeCommand {
             @Nullable String rejection,
             @Nullable Seniority seniority) {
         private static final int OVERHEAD_BYTES = 32;
+
+        List<byte[]> entries() {
+            return step == Step.COMMIT || step == Step.DECIDE ? commands : List.of();
+        }
 
         /** Returns an upper bound of the encoded size, without a rejection. */
         public int bytes() {
@@ -126,13 +160,9 @@ public sealed interface ExchangeCommand {
     record Requests(Sender coordinator, Position oldestOpen, List<Request> requests) implements ExchangeCommand {
         @Override
         public List<byte[]> entries() {
-            List<byte[]> committed = new ArrayList<>();
-            for (Request request : requests) {
-                if (request.step == Step.COMMIT) {
-                    committed.addAll(request.commands);
-                }
-            }
-            return committed;
+            List<byte[]> all = new ArrayList<>();
+            requests.forEach(request -> all.addAll(request.entries()));
+            return all;
         }
     }
 
@@ -165,7 +195,7 @@ public sealed interface ExchangeCommand {
      * taken effect or was refused, or empty.
      *
      * @param pressure a target at its hard limit takes the messages while the load of its {@link Outbox} is at most
-     *     this. Any value but 0 needs {@linkplain Upgrade version 2} on all hosts
+     *     this. Any value but 0 needs version 2 on all hosts
      */
     record Delivery(Sender sender, Route route, List<Envelope> messages, long pressure) implements ExchangeCommand {
         public Delivery {
@@ -208,11 +238,16 @@ public sealed interface ExchangeCommand {
      * Admits no new lock, because a read waits.
      *
      * @param millis the duration, for a read at a time. With 0, the pause ends with the last lock
+     * @param hashSlots none for the whole group. Any others need version 2, and a duration
      */
-    record Pause(int millis) implements ExchangeCommand {
+    record Pause(int millis, List<Integer> hashSlots) implements ExchangeCommand {
 
         public Pause {
-            AllowedRange.require("pause", millis, "ms", 0, SlotLocks.WAIT_MILLIS);
+            AllowedRange.require("pause", millis, "ms", hashSlots.isEmpty() ? 0 : 1, SlotLocks.WAIT_MILLIS);
+        }
+
+        public Pause(int millis) {
+            this(millis, List.of());
         }
     }
 
@@ -223,14 +258,11 @@ public sealed interface ExchangeCommand {
      */
     record Unlock(int coordinator, boolean releasesOutbox) implements ExchangeCommand {}
 
-    /**
-     * Switches the group's tables to version 2, in which a failed group delays only the work that needs it. Release
-     * 0.4.0 stops at this command. So a courier sends it only when a group needs it, and all hosts know it.
-     */
-    record Upgrade() implements ExchangeCommand {}
+    /** Has only the effects of every command of version 2: it upgrades the tables, and ends the waits that are due. */
+    record Advance() implements ExchangeCommand {}
 
     /**
-     * Lets the held child of a split send to all other targets than these. It includes an {@link Upgrade}. The result
+     * Lets the held child of a split send to all other targets than these. It needs version 2. The result
      * is empty if the group is not that child.
      *
      * @param child the child's first hash slot, which its own splits never change

@@ -20,6 +20,9 @@ package io.paxos.internal.group.exchange;
  * @param keptBytesMax the size of the results that a participant keeps for repeated commits
  * @param replyBytesMax from this size of the replies to one command on, the courier must ask again for further results
  * @param claimsMax the number of {@link LockClaims}
+ * @param waitersMax the number of parts in the {@link LockQueue}
+ * @param waiterBytesMax the size of their commands
+ * @param delegatedMax the number of transactions that one other group has yet to decide. Their locks outlast its outage
  */
 public record ExchangeLimits(
         int outboxMessagesMax,
@@ -36,9 +39,12 @@ public record ExchangeLimits(
         int resultBytesMax,
         int keptBytesMax,
         int replyBytesMax,
-        int claimsMax) {
+        int claimsMax,
+        int waitersMax,
+        int waiterBytesMax,
+        int delegatedMax) {
 
     public static final ExchangeLimits STANDARD = new ExchangeLimits(
             16_384, 16 << 20, 4, 1_024, 256 << 10, 4_096, 1_024, 32 << 20, 8_192, 8 << 20, 1 << 20, 2 << 20, 16 << 20,
-            2 << 20, 32);
+            2 << 20, 32, 1_024, 16 << 20, 64);
 }

@@ -20,7 +20,15 @@ public record ExchangeStatus(
      * @param sinceMillis the agreed time of its submission
      * @param awaitedGroups the groups whose replies to the step are missing; 0 is this group
      */
-    public record Coordinated(Position id, Step step, long sinceMillis, List<Integer> awaitedGroups) {}
+    public record Coordinated(Position id, Step step, long sinceMillis, List<Integer> awaitedGroups) {
+
+        /** Returns whether it began by this agreed time, and only another group can end its lock. */
+        public boolean awaitsDecisionSince(long timeMillis) {
+            return step == Step.DECIDE
+                    && sinceMillis <= timeMillis
+                    && !awaitedGroups.contains(ExchangeCommand.OWN_GROUP);
+        }
+    }
 
     /**
      * The transactions that this group coordinates.

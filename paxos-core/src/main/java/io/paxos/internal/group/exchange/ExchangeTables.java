@@ -18,7 +18,6 @@ import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
 import io.paxos.internal.group.exchange.ExchangeCommand.Step;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.internal.group.exchange.ExchangeCommand.Unlock;
-import io.paxos.internal.group.exchange.ExchangeCommand.Upgrade;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
 import io.paxos.internal.node.apply.Admission;
 import io.paxos.internal.node.failure.FailedCall;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A group's replicated state for messages and transactions, and the rules that change it. Only the applying thread may
- * change it. The tables begin in version 1 of the format, until an {@link Upgrade}.
+ * change it. The tables begin in version 1 of the format, until an {@link #upgrade}.
  */
 public final class ExchangeTables {
     private static final byte[] NO_RESULT = new byte[0];
@@ -42,6 +41,7 @@ public final class ExchangeTables {
     final Outbox outbox;
     final SlotLocks locks;
     final Coordinator coordinator;
+    final WaitingParts waiting;
     private final Inbox inbox;
     private final Participant participant;
     private volatile boolean isUpgraded;
@@ -63,6 +63,7 @@ public final class ExchangeTables {
         this.locks = new SlotLocks();
         this.participant = new Participant(locks, limits);
         this.coordinator = new Coordinator(limits);
+        this.waiting = new WaitingParts(participant, coordinator, locks, limits);
     }
 
     private ExchangeTables(FieldBuffer in, ExchangeLimits limits, boolean isVersion2) {
@@ -73,8 +74,11 @@ public final class ExchangeTables {
         this.locks = SlotLocks.readFrom(in);
         this.participant = Participant.readFrom(in, locks, limits);
         this.coordinator = Coordinator.readFrom(in, limits);
+        this.waiting = new WaitingParts(participant, coordinator, locks, limits);
         if (isVersion2) {
             outbox.readHoldsFrom(in);
+            locks.readTimesFrom(in);
+            waiting.readFrom(in);
             upgrade();
         }
     }
@@ -103,21 +107,18 @@ public final class ExchangeTables {
         return coordinator;
     }
 
-    /** Returns the work that needs an {@link Upgrade} if it does not end soon, or null. */
-    public @Nullable Position workThatNeedsUpgrade() {
-        if (isUpgraded) {
-            return null;
-        }
-        List<Envelope> releases = outbox.hasDueMessages() ? outbox.blockedReleases() : List.of();
-        return releases.isEmpty()
-                ? coordinator.oldestIfCrowded()
-                : releases.get(0).number();
+    /** Returns whether the tables have version 2. Any thread may call this. */
+    public boolean isUpgraded() {
+        return isUpgraded;
     }
 
-    private void upgrade() {
-        isUpgraded = true;
-        outbox.upgrade();
-        coordinator.upgrade();
+    /** Switches to version 2, permanently. Call it before each command of that version. */
+    public void upgrade() {
+        if (!isUpgraded) {
+            isUpgraded = true;
+            outbox.upgrade();
+            coordinator.upgrade();
+        }
     }
 
     // ---- ordinary commands ----
@@ -199,6 +200,7 @@ public final class ExchangeTables {
     /** Applies a command that is next in its session, and returns its result. */
     public byte[] apply(Position position, ExchangeCommand command, ExchangeMachine machine) {
         byte[] result = execute(position, command, machine);
+        waiting.advance(machine);
         outbox.sendDueReleases(position.slot());
         return result;
     }
@@ -220,13 +222,12 @@ public final class ExchangeTables {
             outbox.apply(position.slot(), lookup);
         } else if (command instanceof Unlock unlock) {
             return FieldBuffer.empty().putInt(unlock(unlock, nowMillis)).toArray();
-        } else if (command instanceof Upgrade) {
-            upgrade();
+
         } else if (command instanceof NarrowHold hold) {
             return narrowHold(hold, machine.range());
         } else if (command instanceof Pause pause && pause.millis() > 0) {
-            locks.pauseUntil(nowMillis + pause.millis());
-        } else {
+            locks.pause(pause.hashSlots(), pause.millis(), nowMillis);
+        } else if (command instanceof Pause) {
             SlotLocks.Lock blocking = locks.oldestOn(List.of());
             if (blocking != null) {
                 locks.reserve(List.of(), blocking, SlotLocks.READ_GRACE_MILLIS, nowMillis);
@@ -240,7 +241,6 @@ public final class ExchangeTables {
         if (range == null || range.owned().first() != hold.child().code()) {
             return NO_RESULT;
         }
-        upgrade();
         outbox.narrowHold(hold.targets());
         return new byte[] {1};
     }
@@ -252,17 +252,20 @@ public final class ExchangeTables {
         TransactionReply reply;
         if (obstacle != null) {
             reply = TransactionReply.of(Status.OVERLOADED, obstacle);
+        } else if (isUpgraded) {
+            reply = waiting.submit(id, submission, machine);
         } else if (parts.size() == 1) {
             reply = participant.runAlone(own, machine);
         } else {
-            reply = participant.prepare(
-                    new TransactionId(ExchangeCommand.OWN_GROUP, id), own, submission.seniority(), machine);
+            var request = new Request(id, Step.PREPARE, own, null, submission.seniority());
+            reply = prepareInVersion1(new TransactionId(ExchangeCommand.OWN_GROUP, id), request, machine);
         }
-        if (reply.status() != Status.PREPARED) {
+        if (reply.status() != Status.PREPARED && reply.status() != Status.QUEUED) {
             coordinator.count(reply);
             return reply;
         }
-        coordinator.add(new OpenTransaction(id, machine.agreedTimeMillis(), submission));
+        Step first = coordinator.firstStepOf(submission);
+        coordinator.add(new OpenTransaction(id, machine.agreedTimeMillis(), submission, first, reply));
         return TransactionReply.of(Status.PENDING);
     }
 
@@ -278,6 +281,7 @@ public final class ExchangeTables {
         boolean isOwn = all.coordinator().group() == ExchangeCommand.OWN_GROUP;
         if (!isOwn) {
             participant.closeBelow(all.coordinator(), all.oldestOpen(), machine.agreedTimeMillis());
+            waiting.forgetBelow(all.coordinator(), all.oldestOpen());
         }
         List<TransactionReply> replies = new ArrayList<>();
         long replyBytes = 0;
@@ -293,27 +297,38 @@ public final class ExchangeTables {
                 replies.add(fits ? reply : TransactionReply.of(Status.PENDING));
                 replyBytes += reply.bytes();
             }
-            entry += request.step() == Step.COMMIT ? request.commands().size() : 0;
+            entry += request.entries().size();
         }
         return replies;
     }
 
     private TransactionReply answer(Sender from, Request request, int entry, ExchangeMachine machine) {
         var id = new TransactionId(from.group(), request.transaction());
-        if (!participant.passes(from, id.position()) && request.step() == Step.PREPARE) {
+        boolean isLate = !isUpgraded && !participant.passes(from, id.position());
+        if (request.step() == Step.COMMIT) {
+            return participant.commit(id, request.commands(), entry, machine);
+        } else if (request.step() == Step.ABORT) {
+            participant.abort(id, request.seniority(), machine.agreedTimeMillis());
+            return isUpgraded ? waiting.abort(from, id.position()) : TransactionReply.of(Status.ABORTED);
+        } else if (isLate) {
             return participant.repeatVote(id);
         }
-        if (request.step() == Step.PREPARE && outbox.isFull()) {
+        TransactionReply obstacle = obstacleTo(request);
+        if (isUpgraded) {
+            return waiting.answer(from, request, obstacle, entry, machine);
+        }
+        return obstacle != null ? obstacle : prepareInVersion1(id, request, machine);
+    }
+
+    private @Nullable TransactionReply obstacleTo(Request request) {
+        if (outbox.isFull()) {
             return TransactionReply.of(Status.OVERLOADED, Decline.OUTBOX_FULL.describe());
         }
-        return switch (request.step()) {
-            case PREPARE -> participant.vote(id, request, machine);
-            case COMMIT -> participant.commit(id, request.commands(), entry, machine);
-            case ABORT -> {
-                participant.abort(id, request.seniority(), machine.agreedTimeMillis());
-                yield TransactionReply.of(Status.ABORTED);
-            }
-        };
+        return request.rejection() == null ? null : TransactionReply.of(Status.INVALID, request.rejection());
+    }
+
+    private TransactionReply prepareInVersion1(TransactionId id, Request request, ExchangeMachine machine) {
+        return participant.prepare(id, request, machine.hashSlotsOf(request.commands()), false, machine);
     }
 
     /** A courier sends this request together with the last vote, so the decision may be another one. */
@@ -391,7 +406,7 @@ public final class ExchangeTables {
                     message.type() == Envelope.Type.REFUND ? FailedCall.Kind.REFUND : FailedCall.Kind.MESSAGE;
             isRefused = !isServed
                     || (message.type() == Envelope.Type.COMMAND && machine.check(command) != null)
-                    || machine.apply(entry, message.command(), kind, -1).isUndone();
+                    || machine.apply(entry, message.command(), kind, -1, null).isUndone();
         }
         if (isRefused) {
             int sender = delivery.route().isSender() ? 0 : delivery.sender().group();
@@ -413,6 +428,8 @@ public final class ExchangeTables {
         coordinator.writeTo(out);
         if (isUpgraded) {
             outbox.writeHoldsTo(out);
+            locks.writeTimesTo(out);
+            waiting.writeTo(out);
         }
         byte[] section = out.toArray();
         ByteBuffer.wrap(section).putInt(Integer.BYTES, section.length - GroupSections.EXCHANGE_HEADER_BYTES);

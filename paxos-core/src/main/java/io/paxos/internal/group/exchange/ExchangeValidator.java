@@ -5,7 +5,6 @@ import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.group.exchange.ExchangeCommand.Delivery;
 import io.paxos.internal.group.exchange.ExchangeCommand.Request;
 import io.paxos.internal.group.exchange.ExchangeCommand.Requests;
-import io.paxos.internal.group.exchange.ExchangeCommand.Step;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
@@ -42,7 +41,7 @@ public record ExchangeValidator(
         }
         return payload instanceof Requests all
                 ? all.requests().stream()
-                        .filter(request -> request.step() == Step.PREPARE)
+                        .filter(request -> request.step().isFirst())
                         .flatMap(request -> request.commands().stream())
                         .toList()
                 : List.of();
@@ -120,7 +119,7 @@ public record ExchangeValidator(
     }
 
     private Request mark(Request request, Consumer<Objection> temporary) {
-        Objection objection = request.step() == Step.PREPARE ? objectionTo(request.commands()) : null;
+        Objection objection = request.step().isFirst() ? objectionTo(request.commands()) : null;
         if (objection != null && !objection.isInvalid()) {
             temporary.accept(objection);
         }
@@ -143,12 +142,7 @@ public record ExchangeValidator(
     }
 
     private static Command with(Command original, ExchangeCommand payload) {
-        return new Command(
-                original.kind(),
-                original.session(),
-                original.boot(),
-                original.sequence(),
-                original.acknowledgedBelow(),
-                ExchangeCodec.encode(payload));
+        return ExchangeCodec.withPayload(
+                original, ExchangeCodec.encode(payload, ExchangeCodec.isVersion2(original.payload())));
     }
 }

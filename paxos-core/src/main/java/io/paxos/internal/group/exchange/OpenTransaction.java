@@ -16,41 +16,44 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction in its coordinator's table. The first part is the coordinator's own, and is prepared from the start.
+ * A transaction in its coordinator's table. The first part is the coordinator's own. No other part gets a request
+ * while that one is queued.
  *
  * <pre>
- *   PREPARE ── all parts vote yes ──▶ COMMIT ── all parts have replied ──▶ finished
- *      └────── one part does not ───▶ ABORT ─── no part can hold a lock ──▶ finished
+ *   PREPARE or LOCK ── all parts vote yes ──▶ COMMIT ── all parts have replied ──▶ finished
+ *      └────── one part does not in time ───▶ ABORT ─── no part can hold a lock ──▶ finished
+ *
+ *   DECIDE ── the second part is applied ──▶ COMMIT
+ *      └───── it never will be ────────────▶ ABORT
  * </pre>
+ *
+ * <p>In {@code DECIDE}, a timeout decides nothing, because the second part may be applied already. The coordinator then
+ * asks that group to abort, and follows its answer.
  */
 final class OpenTransaction {
     private static final TransactionReply NO_VOTE = TransactionReply.of(Status.PENDING);
+    private static final TransactionReply ABORTED = TransactionReply.of(Status.ABORTED);
 
     final Position id;
     final long sinceMillis;
-    private final @Nullable Seniority seniority;
+    private @Nullable Seniority seniority;
 
     /** The latest reply of each part. */
     private final List<TransactionReply> replies;
 
     List<Part> parts;
     private int commandBytes;
-    private Step step = Step.PREPARE;
+    private Step step;
 
-    OpenTransaction(Position id, long sinceMillis, Submission submission) {
+    OpenTransaction(Position id, long sinceMillis, Submission submission, Step first, TransactionReply ownVote) {
+        this.step = first;
         this.id = id;
         this.sinceMillis = sinceMillis;
         this.parts = submission.parts();
-        this.commandBytes = bytesOf(parts);
+        this.commandBytes = submission.commandBytes();
         this.seniority = submission.seniority();
         this.replies = new ArrayList<>(Collections.nCopies(parts.size(), NO_VOTE));
-        replies.set(0, TransactionReply.of(Status.PREPARED));
-    }
-
-    private static int bytesOf(List<Part> parts) {
-        return parts.stream()
-                .mapToInt(part -> ExchangeCodec.bytesOf(part.commands()))
-                .sum();
+        replies.set(0, ownVote);
     }
 
     /** Leaves one empty command in each part, because an abort needs only the groups. */
@@ -58,7 +61,7 @@ final class OpenTransaction {
         parts = parts.stream()
                 .map(part -> new Part(part.group(), List.of(new byte[0])))
                 .toList();
-        commandBytes = bytesOf(parts);
+        commandBytes = Integer.BYTES * parts.size();
     }
 
     int commandBytes() {
@@ -69,6 +72,28 @@ final class OpenTransaction {
         return step;
     }
 
+    /** Returns whether the deciding group has not answered in time. */
+    boolean isInDoubt() {
+        return step == Step.DECIDE && hasTimedOut(1);
+    }
+
+    boolean hasTimedOut(int part) {
+        return statusOf(part) == Status.UNREACHABLE;
+    }
+
+    /** Returns the step of the next request. */
+    Step dueStep() {
+        return isInDoubt() ? Step.ABORT : step;
+    }
+
+    boolean isQueued() {
+        return statusOf(0) == Status.QUEUED;
+    }
+
+    private Status statusOf(int part) {
+        return replies.get(part).status();
+    }
+
     /** Returns the group of the part, or {@link ExchangeCommand#OWN_GROUP}. */
     int groupOf(int part) {
         return part == 0 ? ExchangeCommand.OWN_GROUP : parts.get(part).group();
@@ -76,15 +101,20 @@ final class OpenTransaction {
 
     /** Returns whether the part needs no further request. */
     boolean isFinished(int part) {
-        return switch (replies.get(part).status()) {
-            case PENDING, PREPARED, UNREACHABLE -> false;
+        return switch (statusOf(part)) {
+            case PENDING, PREPARED, UNREACHABLE, QUEUED -> false;
             default -> true;
         };
     }
 
     /** Returns whether the part lacks a reply to the current step. */
     boolean isDue(int part) {
-        return step == Step.PREPARE ? replies.get(part).status() == Status.PENDING : !isFinished(part);
+        return switch (step) {
+            case PREPARE -> statusOf(part) == Status.PENDING && !isQueued();
+            case LOCK -> statusOf(part) == Status.PENDING && statusOf(part - 1) == Status.PREPARED;
+            case DECIDE -> part == 1 && !isQueued();
+            case COMMIT, ABORT -> !isFinished(part);
+        };
     }
 
     Request requestOf(int part, Step wanted) {
@@ -97,22 +127,45 @@ final class OpenTransaction {
 
     /** Records a reply. Returns false if it is outdated. So the decision is made once, and a late timeout is void. */
     boolean onReply(int part, Step answered, TransactionReply reply, int resultBytesMax) {
-        if (answered != step || !isDue(part) || reply.status() == Status.PENDING) {
+        boolean isAwaited = isDue(part) || (part == 0 && isQueued());
+        if ((answered != step && answered != dueStep()) || !isAwaited || reply.status() == Status.PENDING) {
             return false;
         }
         boolean isTooLarge = !reply.results().isEmpty() && resultBytes() + reply.bytes() > resultBytesMax;
         replies.set(part, isTooLarge ? TransactionReply.of(Status.RESULTS_GONE) : reply);
-        if (step == Step.PREPARE && reply.status() != Status.PREPARED) {
-            step = Step.ABORT;
-            replies.set(0, TransactionReply.of(Status.ABORTED));
-        } else if (step == Step.PREPARE && replies.stream().allMatch(vote -> vote.status() == Status.PREPARED)) {
-            step = Step.COMMIT;
+        if (step.isFirst() && !isInDoubt()) {
+            decideAfter(part, reply);
         }
         return true;
     }
 
+    private void decideAfter(int part, TransactionReply reply) {
+        if (reply.isApplied() || replies.stream().allMatch(vote -> vote.status() == Status.PREPARED)) {
+            step = Step.COMMIT;
+        } else if (reply.status() != Status.PREPARED) {
+            if (part == 0 || step != Step.PREPARE) { // The later parts have got no request, and no claim is needed.
+                Collections.fill(replies.subList(part + 1, replies.size()), ABORTED);
+                seniority = null;
+            }
+            step = Step.ABORT;
+            replies.set(0, ABORTED);
+        }
+    }
+
     boolean isFinished() {
         return IntStream.range(0, parts.size()).allMatch(this::isFinished);
+    }
+
+    /** Returns the outcome of a transaction that this reply has aborted. */
+    static TransactionReply abortedOutcome(int group, TransactionReply reply) {
+        return switch (reply.status()) {
+            case ABORTED -> TransactionReply.of(Status.UNREACHABLE, "group " + group + " did not decide in time");
+            case FORGOTTEN ->
+                TransactionReply.of(
+                        Status.BROKEN,
+                        "group " + group + " was deleted, and may have applied its commands; no other group has");
+            default -> reply;
+        };
     }
 
     /** Returns the outcome of a finished transaction that was committed. */
@@ -141,7 +194,7 @@ final class OpenTransaction {
 
     void writeTo(FieldBuffer out) {
         ExchangeCodec.writeSubmission(
-                new Submission(parts, seniority), out.putPosition(id).putLong(sinceMillis));
+                new Submission(parts, seniority, false), out.putPosition(id).putLong(sinceMillis));
         out.putConstant(step);
         replies.forEach(reply -> reply.writeTo(out));
     }
@@ -149,8 +202,8 @@ final class OpenTransaction {
     static OpenTransaction readFrom(FieldBuffer in) {
         Position id = in.getPosition();
         long sinceMillis = in.getLong();
-        var open = new OpenTransaction(id, sinceMillis, ExchangeCodec.readSubmission(in));
-        open.step = in.getConstant(Step.values());
+        Submission submission = ExchangeCodec.readSubmission(in, false);
+        var open = new OpenTransaction(id, sinceMillis, submission, in.getConstant(Step.values()), NO_VOTE);
         open.replies.replaceAll(none -> TransactionReply.readFrom(in));
         return open;
     }

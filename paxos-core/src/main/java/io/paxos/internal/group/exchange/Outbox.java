@@ -58,7 +58,7 @@ public final class Outbox {
         this.limits = limits;
     }
 
-    /** Continues with the rules of {@linkplain ExchangeCommand.Upgrade version 2}. */
+    /** Continues with the rules of version 2. */
     synchronized void upgrade() {
         if (!isUpgraded) {
             // A release that may leave can be in flight, so it keeps its place.
@@ -170,7 +170,7 @@ public final class Outbox {
     }
 
     /** Returns the releases that delay later messages to their child. Only version 1 has such. */
-    synchronized List<Envelope> blockedReleases() {
+    private List<Envelope> blockedReleases() {
         return messages.values().stream()
                 .filter(message -> message.type() == Envelope.Type.RELEASE && !mayRelease(message))
                 .toList();

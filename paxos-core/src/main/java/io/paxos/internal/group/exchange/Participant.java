@@ -7,11 +7,13 @@ import io.paxos.internal.group.exchange.ExchangeCommand.Request;
 import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
 import io.paxos.internal.group.exchange.ExchangeCommand.Seniority;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
+import io.paxos.internal.node.apply.EntryTimes;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +25,13 @@ import org.jspecify.annotations.Nullable;
  *      └── PREPARE fails, or ABORT ──▶ closed ◀── ABORT ──┘
  * </pre>
  *
- * <p>A coordinator prepares its transactions in the order of their ids. So a transaction without a lock is closed once
- * a request has named it or a later one. Otherwise a late copy of its {@code PREPARE} would lock its keys again.
+ * <p>A late copy of a {@code PREPARE} must not lock its keys again. In version 1, a coordinator prepares its
+ * transactions in the order of their ids. So a transaction without a lock is closed once a request has named it or a
+ * later one. In version 2, {@link WaitingParts} remembers each of them.
  */
 final class Participant {
     private static final TransactionReply PREPARED = TransactionReply.of(Status.PREPARED);
-    private static final TransactionReply CONFLICT =
+    static final TransactionReply CONFLICT =
             TransactionReply.of(Status.CONFLICT, "another transaction has locked one of its keys");
 
     private final SlotLocks locks;
@@ -70,24 +73,26 @@ final class Participant {
         return true;
     }
 
-    /** Returns the vote on a request that does not {@linkplain #passes pass}. */
+    boolean isClosed(Sender coordinator, Position transaction) {
+        return transaction.compareTo(firstPreparable.getOrDefault(coordinator, Position.FIRST)) < 0;
+    }
+
+    /** Returns the vote on a request that must not take a lock again. */
     TransactionReply repeatVote(TransactionId id) {
         return locks.isHeldBy(id) ? PREPARED : CONFLICT;
     }
 
-    /** Returns the first vote on a request of another group. */
-    TransactionReply vote(TransactionId id, Request request, ExchangeMachine machine) {
-        return request.rejection() == null
-                ? prepare(id, request.commands(), request.seniority(), machine)
-                : TransactionReply.of(Status.INVALID, request.rejection());
-    }
-
-    /** Checks the commands, and locks their hash slots. It never waits for a lock, so there is no deadlock. */
+    /**
+     * Checks the commands, and locks their hash slots. It never waits for a lock.
+     *
+     * @param hasWaiters whether a queued part wants one of the hash slots
+     */
     TransactionReply prepare(
-            TransactionId id, List<byte[]> commands, @Nullable Seniority seniority, ExchangeMachine machine) {
-        List<Integer> hashSlots = machine.hashSlotsOf(commands);
+            TransactionId id, Request request, List<Integer> hashSlots, boolean hasWaiters, ExchangeMachine machine) {
+        Seniority seniority = request.seniority();
         long nowMillis = machine.agreedTimeMillis();
-        boolean isFree = !locks.isPaused(nowMillis)
+        boolean isFree = !hasWaiters
+                && !locks.isPaused(hashSlots, nowMillis)
                 && claims.admits(hashSlots, seniority, nowMillis)
                 && locks.admits(hashSlots, nowMillis);
         if (seniority != null && !isFree && !hasOldLock(hashSlots, nowMillis)) {
@@ -95,35 +100,69 @@ final class Participant {
         } else if (seniority != null) {
             claims.remove(seniority);
         }
-        TransactionReply refusal = refusalOf(commands, hashSlots, isFree, machine);
+        return isFree
+                ? checkAndLock(id, request.commands(), hashSlots, machine)
+                : conflictOf(request.commands(), hashSlots, machine);
+    }
+
+    /** Returns whether no older transaction has claimed a hash slot. The transaction's own claim then ends. */
+    boolean passesClaims(List<Integer> hashSlots, @Nullable Seniority seniority, long nowMillis) {
+        boolean passes = claims.admits(hashSlots, seniority, nowMillis);
+        if (passes && seniority != null) {
+            claims.remove(seniority);
+        }
+        return passes;
+    }
+
+    /** The hash slots must admit a lock. */
+    TransactionReply checkAndLock(
+            TransactionId id, List<byte[]> commands, List<Integer> hashSlots, ExchangeMachine machine) {
+        TransactionReply refusal = refusalOf(commands, hashSlots, machine);
         if (refusal != null) {
             return refusal;
         }
-        locks.lock(new SlotLocks.Lock(id, hashSlots, machine.slot(), nowMillis));
+        locks.lock(new SlotLocks.Lock(
+                id, hashSlots, machine.slot(), machine.agreedTimeMillis(), machine.timesOfLastCheck()));
         return PREPARED;
     }
 
-    private boolean hasOldLock(List<Integer> hashSlots, long nowMillis) {
+    /** The hash slots must have no lock. */
+    TransactionReply checkAndApply(
+            List<byte[]> commands, List<Integer> hashSlots, int firstEntry, ExchangeMachine machine) {
+        TransactionReply refusal = refusalOf(commands, hashSlots, machine);
+        return refusal == null ? apply(commands, firstEntry, machine, null, null) : refusal;
+    }
+
+    boolean hasOldLock(List<Integer> hashSlots, long nowMillis) {
         SlotLocks.Lock oldest = locks.oldestOn(hashSlots);
         return oldest != null && !oldest.isYoung(nowMillis);
     }
 
-    /** Checks and applies a transaction that has no other part. It needs no lock, and reserves like a command. */
+    /** In version 1, runs a transaction that has no other part. It needs no lock, and reserves like a command. */
     TransactionReply runAlone(List<byte[]> commands, ExchangeMachine machine) {
         List<Integer> hashSlots = machine.hashSlotsOf(commands);
         boolean isFree = locks.passOrReserve(hashSlots, machine.agreedTimeMillis()) == null;
-        TransactionReply refusal = refusalOf(commands, hashSlots, isFree, machine);
-        return refusal == null ? apply(commands, 0, machine, null) : refusal;
+        return isFree ? checkAndApply(commands, hashSlots, 0, machine) : conflictOf(commands, hashSlots, machine);
+    }
+
+    private static TransactionReply conflictOf(
+            List<byte[]> commands, List<Integer> hashSlots, ExchangeMachine machine) {
+        return Objects.requireNonNullElse(refusalOfRange(commands, hashSlots, machine), CONFLICT);
+    }
+
+    private static @Nullable TransactionReply refusalOfRange(
+            List<byte[]> commands, List<Integer> hashSlots, ExchangeMachine machine) {
+        GroupRange range = machine.range();
+        return range == null || isServed(commands, hashSlots, range, machine)
+                ? null
+                : TransactionReply.of(range.isChanging() ? Status.CONFLICT : Status.MOVED, range.describeRefusal());
     }
 
     private static @Nullable TransactionReply refusalOf(
-            List<byte[]> commands, List<Integer> hashSlots, boolean isFree, ExchangeMachine machine) {
-        GroupRange range = machine.range();
-        if (range != null && !isServed(commands, hashSlots, range, machine)) {
-            return TransactionReply.of(range.isChanging() ? Status.CONFLICT : Status.MOVED, range.describeRefusal());
-        }
-        if (!isFree) {
-            return CONFLICT;
+            List<byte[]> commands, List<Integer> hashSlots, ExchangeMachine machine) {
+        TransactionReply ofRange = refusalOfRange(commands, hashSlots, machine);
+        if (ofRange != null) {
+            return ofRange;
         }
         String refusal = machine.check(commands);
         return refusal == null ? null : TransactionReply.of(Status.REFUSED, refusal);
@@ -147,7 +186,7 @@ final class Participant {
         }
         GroupRange range = machine.range();
         HashSlotRange only = range == null || locks.isWithin(id, range.owned()) ? null : range.owned();
-        TransactionReply reply = apply(commands, firstEntry, machine, only);
+        TransactionReply reply = apply(commands, firstEntry, machine, only, locks.timesOf(id));
         locks.unlock(id, machine.agreedTimeMillis());
         if (id.coordinator() == ExchangeCommand.OWN_GROUP) {
             return reply;
@@ -162,7 +201,11 @@ final class Participant {
      *     of a child. The split has waited for those locks, so the child's state includes their commands
      */
     private TransactionReply apply(
-            List<byte[]> commands, int firstEntry, ExchangeMachine machine, @Nullable HashSlotRange only) {
+            List<byte[]> commands,
+            int firstEntry,
+            ExchangeMachine machine,
+            @Nullable HashSlotRange only,
+            @Nullable EntryTimes times) {
         List<byte[]> results = new ArrayList<>(commands.size());
         String failure = null;
         int bytesLeft = limits.partResultBytesMax();
@@ -172,12 +215,12 @@ final class Participant {
                 continue;
             }
             ExchangeMachine.Execution execution =
-                    machine.apply(firstEntry + i, commands.get(i), FailedCall.Kind.PART, bytesLeft);
+                    machine.apply(firstEntry + i, commands.get(i), FailedCall.Kind.PART, bytesLeft, times);
             if (execution.overflow() != null) {
                 failure = "a command has no result: " + execution.overflow().describe();
             } else if (execution.isRefused()) {
-                failure = "a command has passed its check, and then refused itself or was skipped; it must not depend"
-                        + " on the time";
+                // Replies count against replicated limits, so the text has the same length as in release 0.4.0.
+                failure = "a command has passed its check, and then refused itself, or the operator has skipped it";
             }
             if (execution.result() != null) {
                 results.add(execution.result());

@@ -2,12 +2,16 @@
 package io.paxos.internal.group.exchange;
 
 import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.node.apply.EntryTimes;
 import io.paxos.model.HashSlotRange;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +38,14 @@ public final class SlotLocks {
      *
      * @param slot the slot of the log that has taken it
      * @param sinceMillis the agreed time of that slot
+     * @param times the times with which the part must be applied, or null if its check has read none
      */
-    public record Lock(TransactionId owner, List<Integer> hashSlots, long slot, long sinceMillis) {
+    public record Lock(
+            TransactionId owner,
+            List<Integer> hashSlots,
+            long slot,
+            long sinceMillis,
+            @Nullable EntryTimes times) {
         boolean isYoung(long nowMillis) {
             return nowMillis - sinceMillis < WAIT_MILLIS;
         }
@@ -49,6 +59,9 @@ public final class SlotLocks {
 
     /** No new lock is admitted before this agreed time, because a read of several groups needs a moment without. */
     private long pausedUntilMillis;
+
+    /** The same for single hash slots, in version 2. */
+    private final TreeMap<Integer, Long> pauses = new TreeMap<>();
 
     /** Returns a table with these locks, which {@link #all} has listed. */
     public static SlotLocks of(List<Lock> locks) {
@@ -75,6 +88,11 @@ public final class SlotLocks {
 
     synchronized boolean isHeldBy(TransactionId owner) {
         return byOwner.containsKey(owner);
+    }
+
+    /** Returns the {@link Lock#times} of an owner that has a lock. */
+    synchronized @Nullable EntryTimes timesOf(TransactionId owner) {
+        return Objects.requireNonNull(byOwner.get(owner)).times;
     }
 
     /** Returns whether the owner's lock names its hash slots, and all are in the range. */
@@ -118,12 +136,38 @@ public final class SlotLocks {
                         && hashSlots.stream().noneMatch(reservations::containsKey));
     }
 
-    synchronized void pauseUntil(long untilMillis) {
-        pausedUntilMillis = Math.max(pausedUntilMillis, untilMillis);
+    /** Returns the agreed time from which the hash slots admit a lock, or {@code Long.MAX_VALUE} while one has one. */
+    synchronized long freeFromMillis(List<Integer> hashSlots) {
+        return oldestOn(hashSlots) != null
+                ? Long.MAX_VALUE
+                : Math.max(pauseEndOf(hashSlots), latestOf(hashSlots, reservations, Reservation::untilMillis));
     }
 
-    synchronized boolean isPaused(long nowMillis) {
-        return nowMillis < pausedUntilMillis;
+    private long pauseEndOf(List<Integer> hashSlots) {
+        return Math.max(pausedUntilMillis, latestOf(hashSlots, pauses, Long::longValue));
+    }
+
+    /** Returns the latest end among the entries that cover one of the hash slots, or 0. */
+    private static <T> long latestOf(List<Integer> hashSlots, Map<Integer, T> entries, ToLongFunction<T> end) {
+        if (entries.isEmpty()) {
+            return 0;
+        }
+        Stream<Integer> keys = hashSlots.isEmpty()
+                ? entries.keySet().stream()
+                : Stream.concat(hashSlots.stream(), Stream.of(WHOLE_GROUP));
+        return keys.map(entries::get).filter(Objects::nonNull).mapToLong(end).reduce(0, Math::max);
+    }
+
+    synchronized void pause(List<Integer> hashSlots, int millis, long nowMillis) {
+        pauses.values().removeIf(untilMillis -> untilMillis <= nowMillis);
+        hashSlots.forEach(hashSlot -> pauses.merge(hashSlot, nowMillis + millis, Math::max));
+        if (hashSlots.isEmpty()) {
+            pausedUntilMillis = Math.max(pausedUntilMillis, nowMillis + millis);
+        }
+    }
+
+    synchronized boolean isPaused(List<Integer> hashSlots, long nowMillis) {
+        return nowMillis < pauseEndOf(hashSlots);
     }
 
     synchronized void lock(Lock lock) {
@@ -191,9 +235,26 @@ public final class SlotLocks {
         out.putLong(pausedUntilMillis);
     }
 
+    /** Writes the fields that version 2 adds. */
+    synchronized void writeTimesTo(FieldBuffer out) {
+        for (Lock lock : all()) {
+            out.putOptional(lock.times, times -> out.putLong(times.commitMicros()));
+        }
+        out.putList(pauses.entrySet(), each -> out.putInt(each.getKey()).putLong(each.getValue()));
+    }
+
+    synchronized void readTimesFrom(FieldBuffer in) {
+        for (Lock old : all()) {
+            EntryTimes times = in.getOptional(() -> new EntryTimes(old.sinceMillis, in.getLong()));
+            lock(new Lock(old.owner, old.hashSlots, old.slot, old.sinceMillis, times));
+        }
+        in.getList(() -> Map.entry(in.getInt(), in.getLong()))
+                .forEach(each -> pauses.put(each.getKey(), each.getValue()));
+    }
+
     static SlotLocks readFrom(FieldBuffer in) {
         SlotLocks locks = of(in.getList(
-                () -> new Lock(TransactionId.readFrom(in), in.getList(in::getInt), in.getLong(), in.getLong())));
+                () -> new Lock(TransactionId.readFrom(in), in.getList(in::getInt), in.getLong(), in.getLong(), null)));
         in.getList(() -> Map.entry(in.getInt(), new Reservation(in.getLong(), in.getLong())))
                 .forEach(each -> locks.reservations.put(each.getKey(), each.getValue()));
         locks.pausedUntilMillis = in.getLong();

@@ -55,7 +55,9 @@ public record TransactionReply(Status status, String reason, List<byte[]> result
         UNREACHABLE,
 
         /** The coordinator no longer knows the outcome. */
-        FORGOTTEN
+        FORGOTTEN,
+        /** The part waits for a lock. Only couriers get this status. */
+        QUEUED
     }
 
     public TransactionReply {
@@ -70,6 +72,11 @@ public record TransactionReply(Status status, String reason, List<byte[]> result
 
     TransactionReply withParticipants(List<Integer> groups) {
         return new TransactionReply(status, reason, results, groups);
+    }
+
+    /** Returns whether the commands have reached the state machine, so that the transaction cannot be aborted. */
+    public boolean isApplied() {
+        return status == Status.COMMITTED || status == Status.RESULTS_GONE || status == Status.BROKEN;
     }
 
     TransactionReply withoutResults() {

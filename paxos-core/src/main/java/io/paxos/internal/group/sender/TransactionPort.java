@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.group.sender;
 
+import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand.Part;
+import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.internal.group.exchange.TransactionReply;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.client.OutcomeQuery;
@@ -52,6 +54,11 @@ public interface TransactionPort {
     default void checkReleases(
             List<Part> parts, long deadlineMillis, Runnable onPassed, Consumer<CommandOutcome.Refused> onFailed) {
         onPassed.run();
+    }
+
+    /** A host adds its marks here. A client leaves them to the host that gets the transaction. */
+    default byte[] encode(Submission submission) {
+        return ExchangeCodec.encode(submission);
     }
 
     /** Submits a command in the caller's session with the group. */

@@ -2,7 +2,6 @@
 package io.paxos.internal.group.sender;
 
 import io.paxos.internal.base.admission.Objection;
-import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand.Part;
 import io.paxos.internal.group.exchange.ExchangeCommand.Seniority;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
@@ -18,14 +17,14 @@ import io.paxos.transaction.Transaction;
 import io.paxos.transaction.TransactionOutcome;
 import io.paxos.transaction.TransactionOutcome.Reason;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits one transaction to the group of its first command, and waits for the outcome. Not thread-safe.
+ * Submits one transaction to the lowest of its groups, and waits for the outcome. Not thread-safe.
  *
  * <pre>
  *   routing ──▶ submitted ── pending ──▶ awaited ──▶ committed, or refused
@@ -59,7 +58,7 @@ public final class TransactionRun {
     private int moves;
     private long beganMillis;
     private int coordinator;
-    private Map<Integer, List<Integer>> routed = new LinkedHashMap<>();
+    private Map<Integer, List<Integer>> routed = new TreeMap<>();
 
     /** The indexes of the items in the order of the parts, which is that of the results. */
     private List<Integer> order = List.of();
@@ -100,7 +99,8 @@ public final class TransactionRun {
     }
 
     private void submit(TransactionPort.Routes routes, boolean areCurrent) {
-        Map<Integer, List<Integer>> indexesByGroup = new LinkedHashMap<>();
+        // Parts may wait for locks only in the order of their groups.
+        Map<Integer, List<Integer>> indexesByGroup = new TreeMap<>();
         for (int index = 0; index < items.size(); index++) {
             TransactionItem item = items.get(index);
             int group = item.group() == 0 ? routes.ownerOf(item.hashSlot()) : item.group();
@@ -122,10 +122,11 @@ public final class TransactionRun {
         order = indexesByGroup.values().stream().flatMap(List::stream).toList();
         coordinator = parts.get(0).group();
         beganMillis = port.nowMillis();
-        token = attempts == ATTEMPTS_BEFORE_CLAIM ? port.random(Long.MAX_VALUE - 1) : token;
-        Seniority seniority =
-                attempts++ < ATTEMPTS_BEFORE_CLAIM ? null : new Seniority(token, (int) (beganMillis - startMillis));
-        byte[] payload = ExchangeCodec.encode(new Submission(parts, seniority));
+        // With a seniority, a few parts wait for their locks. Many parts claim them, which aborts other transactions.
+        boolean isSenior = attempts++ >= (parts.size() <= Submission.ORDERED_PARTS_MAX ? 1 : ATTEMPTS_BEFORE_CLAIM);
+        token = isSenior && token == 0 ? 1 + port.random(Long.MAX_VALUE - 1) : token;
+        Seniority seniority = isSenior ? new Seniority(token, (int) (beganMillis - startMillis)) : null;
+        byte[] payload = port.encode(new Submission(parts, seniority, false));
         var command = new PendingCommand(Command.Kind.TRANSACTION, payload, deadlineMillis, this::onResult);
         port.checkReleases(parts, deadlineMillis, () -> port.submit(coordinator, command), this::onRefused);
     }
@@ -191,7 +192,8 @@ public final class TransactionRun {
                     retry(true, Reason.UNAVAILABLE, reply.reason());
                 }
             }
-            case PENDING, PREPARED, ABORTED, FORGOTTEN -> endAsUnknowable("its coordinator no longer has the outcome");
+            case PENDING, PREPARED, ABORTED, FORGOTTEN, QUEUED ->
+                endAsUnknowable("its coordinator no longer has the outcome");
         }
     }
 

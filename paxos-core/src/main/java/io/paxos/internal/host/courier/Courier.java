@@ -42,6 +42,7 @@ final class Courier {
     private final OverdueTargets overdueRequests;
     private final OverdueTargets overdueMessages;
     private final FailureIsolation isolation = new FailureIsolation(this);
+    private final QueueWatch queue = new QueueWatch(this);
 
     private long nowMillis;
     private long dueMillis = Long.MAX_VALUE;
@@ -141,6 +142,7 @@ final class Courier {
                 }
             }
             sendMessages(tables.outbox(), getsMessages);
+            queue.check(exchange.queueTimer());
         }
     }
 
@@ -205,11 +207,17 @@ final class Courier {
     /** Submits a command. A vote that takes longer than this timeout aborts its transaction. */
     void submit(int target, ExchangeCommand command, Consumer<CommandOutcome> completion) {
         openCommands++;
-        ports.submit(target, ExchangeCodec.encode(command), 5 * timeoutMillis, outcome -> {
+        ports.submit(target, ExchangeCodec.encode(command, usesVersion2()), 5 * timeoutMillis, outcome -> {
             openCommands--;
             completion.accept(outcome);
             wake();
         });
+    }
+
+    /** Tables of version 2 show that all hosts knew it. Their requests need it, whatever this host has learned. */
+    boolean usesVersion2() {
+        ExchangeTables tables = exchange.tables();
+        return (tables != null && tables.isUpgraded()) || ports.allowsVersion2();
     }
 
     Sender sender() {

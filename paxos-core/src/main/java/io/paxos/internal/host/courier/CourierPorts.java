@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.courier;
 
+import io.paxos.internal.group.exchange.QueuedRequest;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.node.client.CommandOutcome;
 import java.util.function.Consumer;
@@ -18,6 +19,12 @@ public interface CourierPorts {
 
     /** Returns whether all hosts know the commands of the exchange. Otherwise it asks the placement to record that. */
     boolean ensureEnabled();
+
+    /** Returns whether all hosts know version 2 of the exchange. */
+    boolean allowsVersion2();
+
+    /** Runs the action on the relay's thread once the request should be sent again, or the group has not answered. */
+    void awaitTurn(int group, QueuedRequest request, Runnable action);
 
     /** Returns this host's running replica of the group, or null. */
     @Nullable

@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.courier;
 
+import io.paxos.internal.group.exchange.ExchangeCommand.Advance;
 import io.paxos.internal.group.exchange.ExchangeCommand.NarrowHold;
-import io.paxos.internal.group.exchange.ExchangeCommand.Upgrade;
 import io.paxos.internal.group.exchange.ExchangeTables;
 import io.paxos.internal.node.client.CommandOutcome;
-import io.paxos.model.Position;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps work that waits for a failed group from delaying other work. Its commands belong to version 2 of the exchange,
- * and end the option of a rollback. So it sends them only when a group needs them.
+ * and end the option of a rollback. So it sends them only if all hosts know that version.
  */
 final class FailureIsolation {
     private final Courier courier;
@@ -20,18 +18,14 @@ final class FailureIsolation {
     /** The holds that are in flight, or that their children have applied. */
     private final List<NarrowHold> sent = new ArrayList<>();
 
-    private @Nullable Position slowWork;
-
     FailureIsolation(Courier courier) {
         this.courier = courier;
     }
 
     /** Call it once per timeout. Followers narrow holds too, because the leader may lack the links to a child. */
     void check(ExchangeTables tables, boolean isLeading) {
-        Position before = slowWork;
-        slowWork = isLeading ? tables.workThatNeedsUpgrade() : null;
-        if (slowWork != null && slowWork.equals(before) && isAllowed()) {
-            courier.submit(courier.group, new Upgrade(), outcome -> {});
+        if (isLeading && !tables.isUpgraded() && isAllowed()) {
+            courier.submit(courier.group, new Advance(), outcome -> {});
         }
         List<NarrowHold> holds = tables.outbox().holdsOfChildren();
         sent.retainAll(holds);
@@ -50,6 +44,6 @@ final class FailureIsolation {
     }
 
     private boolean isAllowed() {
-        return courier.ports.ensureEnabled() && courier.ports.placement().allowsExchange2();
+        return courier.ports.ensureEnabled() && courier.usesVersion2();
     }
 }

@@ -89,8 +89,7 @@ final class MessageLane {
                 courier.sender(),
                 route,
                 isOversized && first.type() == Envelope.Type.COMMAND ? List.of(first.rejected()) : next);
-        boolean mayPress =
-                wasHeldBack && !route.isSender() && courier.ports.placement().allowsExchange2();
+        boolean mayPress = wasHeldBack && !route.isSender() && courier.usesVersion2();
         Delivery delivery = mayPress ? outbox.withPressure(plain) : plain;
         List<Envelope> messages = delivery.messages();
         isBusy = true;

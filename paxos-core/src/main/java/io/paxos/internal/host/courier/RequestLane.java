@@ -10,6 +10,8 @@ import io.paxos.internal.group.exchange.ExchangeCommand.Request;
 import io.paxos.internal.group.exchange.ExchangeCommand.Requests;
 import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
 import io.paxos.internal.group.exchange.ExchangeCommand.Step;
+import io.paxos.internal.group.exchange.QueuedRequest;
+import io.paxos.internal.group.exchange.TransactionId;
 import io.paxos.internal.group.exchange.TransactionReply;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
 import io.paxos.internal.node.client.CommandOutcome;
@@ -81,11 +83,22 @@ final class RequestLane {
             Request request = requests.get(i);
             if (replies.get(i).status() == Status.PENDING) {
                 inFlight.remove(request.transaction(), request.step());
+            } else if (replies.get(i).status() == Status.QUEUED) {
+                repeatAtItsTurn(
+                        request, ((CommandOutcome.Applied) outcome).position().slot());
             } else {
                 answers.add(new Answer(request.transaction(), request.step(), fitting(replies.get(i))));
             }
         }
         return answers;
+    }
+
+    private void repeatAtItsTurn(Request queued, long slot) {
+        var id = new TransactionId(courier.group, queued.transaction());
+        courier.ports.awaitTurn(participant, new QueuedRequest(id, slot), () -> {
+            inFlight.remove(queued.transaction(), queued.step());
+            courier.wake();
+        });
     }
 
     /** A commit or an abort is repeated until its group answers, unless that group does not exist. */
@@ -95,9 +108,15 @@ final class RequestLane {
                 && refused.reason() == CommandOutcome.Reason.INVALID
                 && !courier.ports.placement().groups().containsKey(participant);
         if (isMissing) {
-            return TransactionReply.of(step == Step.COMMIT ? Status.BROKEN : Status.INVALID, group + " does not exist");
+            Status status =
+                    switch (step) {
+                        case PREPARE, LOCK -> Status.INVALID;
+                        case COMMIT -> Status.BROKEN;
+                        case DECIDE, ABORT -> Status.FORGOTTEN;
+                    };
+            return TransactionReply.of(status, group + " does not exist");
         }
-        return step == Step.PREPARE && !(outcome instanceof CommandOutcome.ResultGone)
+        return step.isFirst() && !(outcome instanceof CommandOutcome.ResultGone)
                 ? TransactionReply.of(Status.UNREACHABLE, group + " did not vote in time")
                 : TransactionReply.of(Status.PENDING);
     }
@@ -134,9 +153,10 @@ final class RequestLane {
         List<Request> commits = new ArrayList<>();
         long bytes = 0;
         for (Answer answer : answers) {
-            Request commit = answer.reply().status() == Status.PREPARED
-                    ? coordinator.ownCommitAfterOneVote(answer.transaction())
-                    : null;
+            Request commit =
+                    answer.reply().status() == Status.PREPARED || answer.reply().isApplied()
+                            ? coordinator.ownCommitAfterOneVote(answer.transaction())
+                            : null;
             bytes += commit == null ? 0 : commit.bytes();
             if (commit != null && bytes <= courier.bytesMax()) {
                 commits.add(commit);

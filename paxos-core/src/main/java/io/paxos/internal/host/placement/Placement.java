@@ -160,11 +160,6 @@ public record Placement(
                 .toList();
     }
 
-    /** Returns whether all hosts know version 2 of the exchange, also those that are down. */
-    public boolean allowsExchange2() {
-        return hosts.values().stream().allMatch(host -> host.knowsExchange2() || isAbandoned(host.node()));
-    }
-
     /** Returns whether an operator has allowed the host's new directories to vote. */
     public boolean isBeingReplaced(NodeId host) {
         HostRecord found = hosts.get(host);

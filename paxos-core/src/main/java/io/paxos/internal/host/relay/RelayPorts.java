@@ -29,6 +29,9 @@ public interface RelayPorts {
     /** Returns whether the host's release knows {@link Message.Relayed}. */
     boolean canRelay(NodeId host);
 
+    /** Returns whether a reachable host knows version 2 of the exchange. */
+    boolean knowsExchange2(NodeId host);
+
     void send(NodeId to, Message.Relayed message);
 
     void flush();

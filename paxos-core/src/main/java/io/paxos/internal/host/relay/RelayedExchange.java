@@ -4,6 +4,9 @@ package io.paxos.internal.host.relay;
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand.Part;
+import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
+import io.paxos.internal.group.exchange.QueuedRequest;
+import io.paxos.internal.group.exchange.SlotLocks;
 import io.paxos.internal.group.exchange.TransactionReply;
 import io.paxos.internal.group.sender.TransactionPort;
 import io.paxos.internal.host.courier.CourierPorts;
@@ -31,6 +34,9 @@ public final class RelayedExchange {
     /** The first byte of a call that waits for the outcome of a transaction. The id follows. */
     private static final int AWAIT_OUTCOME = 0xFF;
 
+    /** The same for the turn of a queued part. The {@link QueuedRequest} follows. */
+    private static final int AWAIT_TURN = 0xFD;
+
     static final CommandOutcome.Refused CLOSED =
             new CommandOutcome.Refused(CommandOutcome.Reason.CLOSED, "the host has stopped");
 
@@ -41,6 +47,7 @@ public final class RelayedExchange {
     private final RelayPorts ports;
     private final Couriers couriers;
     private final PartReleases releases;
+    private final SubmissionMarks marks;
     private final TransactionPort transactions = new Transactions();
     private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
     private final PriorityQueue<Timer> timers =
@@ -59,11 +66,16 @@ public final class RelayedExchange {
         this.ports = parts.ports();
         this.couriers = new Couriers(new OfCouriers(), parts.settings().timeoutMillis());
         this.releases = new PartReleases(parts, new CallsForReleases());
+        this.marks = new SubmissionMarks(parts.self(), ports);
     }
 
     /** Any thread may use the result. */
     public PartReleases releases() {
         return releases;
+    }
+
+    public SubmissionMarks marks() {
+        return marks;
     }
 
     /** Reports that this host's replica of the group has work for a courier. */
@@ -130,11 +142,16 @@ public final class RelayedExchange {
         if (PartReleases.serve(request, replica, reply)) {
             return () -> {};
         }
-        if (request.length == 0 || Byte.toUnsignedInt(request[0]) != AWAIT_OUTCOME) {
+        int type = request.length == 0 ? 0 : Byte.toUnsignedInt(request[0]);
+        if (type != AWAIT_OUTCOME && type != AWAIT_TURN) {
             return null;
         }
-        Position id = ExchangeCodec.decodePosition(Arrays.copyOfRange(request, 1, request.length));
-        return replica.exchange().await(id, outcome -> reply.answer(outcome.encode()));
+        byte[] fields = Arrays.copyOfRange(request, 1, request.length);
+        if (type == AWAIT_OUTCOME) {
+            return replica.exchange()
+                    .await(ExchangeCodec.decodePosition(fields), outcome -> reply.answer(outcome.encode()));
+        }
+        return replica.exchange().awaitTurn(QueuedRequest.decode(fields), () -> reply.answer(new byte[0]));
     }
 
     /**
@@ -181,6 +198,18 @@ public final class RelayedExchange {
         @Override
         public boolean ensureEnabled() {
             return enable().isEmpty() && ports.placement().hasExchange();
+        }
+
+        @Override
+        public boolean allowsVersion2() {
+            return marks.allowsVersion2();
+        }
+
+        @Override
+        public void awaitTurn(int group, QueuedRequest queued, Runnable action) {
+            byte[] request =
+                    queued.writeTo(FieldBuffer.empty().putByte(AWAIT_TURN)).toArray();
+            call(group, request, nowMillis + SlotLocks.WAIT_MILLIS, answer -> action.run());
         }
 
         @Override
@@ -296,6 +325,11 @@ public final class RelayedExchange {
             } else {
                 new ReleaseCheck(RelayedExchange.this, parts, all, deadlineMillis, onPassed, onFailed).run();
             }
+        }
+
+        @Override
+        public byte[] encode(Submission submission) {
+            return marks.encode(submission);
         }
 
         @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import io.paxos.internal.base.CheckInputs;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import java.io.DataInput;
@@ -107,13 +108,8 @@ public interface Application {
     }
 
     /** Returns why it refuses its part of a transaction, or a message. Any exception stops the node. */
-    default Optional<String> check(List<byte[]> commands) {
+    default Optional<String> check(List<byte[]> commands, CheckInputs inputs) {
         return Optional.empty();
-    }
-
-    /** Like {@link #check(List)}, at this agreed release. */
-    default Optional<String> check(List<byte[]> commands, int agreedRelease) {
-        return check(commands);
     }
 
     /** Returns for how long to keep the results of {@link #keep}, or 0 to call it never. */

@@ -182,7 +182,7 @@ final class CommandApplier {
                     : applied(position, result);
         }
         try {
-            byte[] result = slot.apply(position, command.session(), command.payload(), FailedCall.Kind.COMMAND);
+            byte[] result = slot.apply(position, command.session(), command.payload(), FailedCall.Kind.COMMAND, null);
             if (stored != null) {
                 stored.addResult(commandIndex, result);
             }

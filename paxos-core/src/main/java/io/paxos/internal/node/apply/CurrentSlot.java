@@ -151,13 +151,17 @@ public final class CurrentSlot {
     /**
      * Calls the state machine, and records its result, events and messages.
      *
+     * @param times null for those of this slot
      * @throws EventOverflowException if the library has ended the command without a result
      */
-    public byte[] apply(Position position, SessionId session, byte[] command, FailedCall.Kind kind) {
+    public byte[] apply(
+            Position position, SessionId session, byte[] command, FailedCall.Kind kind, @Nullable EntryTimes times) {
         EmittedEvents emitted = EmittedEvents.at(agreedRelease());
+        long agreedMillis = times == null ? agreedTimeMillis : times.agreedMillis();
+        Instant time = times == null ? commitTime : CommitTimes.toInstant(times.commitMicros());
         byte[] result;
         try {
-            result = application.apply(new Entry(position, agreedTimeMillis, session, command, emitted, commitTime));
+            result = application.apply(new Entry(position, agreedMillis, session, command, emitted, time));
             Objects.requireNonNull(result, "apply() returned null");
         } catch (EventOverflowException ended) {
             endCommand(position, emitted);
@@ -171,8 +175,17 @@ public final class CurrentSlot {
         return result;
     }
 
+    /** Returns an entry without a command at the next position, which it does not assign. */
+    public Entry peekEntry(SessionId session, EmittedEvents events) {
+        return new Entry(new Position(number, nextIndex), agreedTimeMillis, session, new byte[0], events, commitTime);
+    }
+
+    public EntryTimes times() {
+        return new EntryTimes(agreedTimeMillis, tables.commitMicros);
+    }
+
     /** Follows the call, so that the state machine cannot catch the exception. No policy skips the command for it. */
-    private void requireSettingIfAsked(EmittedEvents emitted) {
+    public void requireSettingIfAsked(EmittedEvents emitted) {
         if (emitted.hasShownFirstRelease() && application.runsAheadOfAgreedRelease()) {
             throw AgreedReleaseException.ofMissingSetting();
         }

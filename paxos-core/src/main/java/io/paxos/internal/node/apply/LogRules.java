@@ -99,6 +99,9 @@ public interface LogRules {
     /** Returns the payload of a command that delivers the log's messages to itself, or null. May call validation. */
     byte @Nullable [] nextDelivery(int commandBytesMax);
 
+    /** Returns the delivery for a log whose members all run this library. The driver's thread calls this. */
+    byte[] inNewestFormat(byte[] delivery);
+
     /**
      * Returns the payload of a command that prevents new locks for this long, or null if the log needs none. The
      * driver's thread calls this, for a read at a time. No hash slots stand for the whole log.

@@ -6,6 +6,7 @@ import io.paxos.internal.node.apply.AppliedReport;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.CommandStatus;
 import io.paxos.internal.node.apply.InstallResult;
+import io.paxos.internal.node.apply.LogRules;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.apply.ReadBatchResult;
 import io.paxos.internal.node.apply.ReadFailure;
@@ -426,9 +427,10 @@ public final class Driver {
     }
 
     /** On the leader of a lone log, submits a delivery of its messages, unless one is pending. */
-    public void submitDelivery(byte[] payload, int requiredRelease) {
+    public void submitDelivery(byte[] payload, int requiredRelease, LogRules rules) {
         if (isLeading() && agreement().admitsMessages(requiredRelease)) {
-            var unused = parts.session.submitExchange(payload);
+            boolean isCurrent = agreement().allRunThisLibrary();
+            var unused = parts.session.submitExchange(isCurrent ? rules.inNewestFormat(payload) : payload);
         }
     }
 

@@ -213,7 +213,7 @@ public final class TaskApplier {
         byte[] payload = logApplier.rules().nextDelivery(loneCommandBytesMax);
         if (payload != null) {
             int required = logApplier.release() > logApplier.agreedRelease() ? requiredReleaseOf(payload) : 0;
-            inbox.put(driver -> driver.submitDelivery(payload, required));
+            inbox.put(driver -> driver.submitDelivery(payload, required, logApplier.rules()));
         }
     }
 

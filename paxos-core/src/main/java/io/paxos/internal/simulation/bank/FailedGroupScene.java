@@ -16,7 +16,8 @@ import java.util.stream.IntStream;
 
 /**
  * Fails one group after all other faults. Another group sends it a message, splits, and then tries transactions with
- * it. {@code FailuresStayLocal}: meanwhile, parent and child still exchange messages, and commit transactions.
+ * it. {@code FailuresStayLocal}: meanwhile, parent and child still exchange messages, and commit transactions. The
+ * exception is a key that stays locked because the failed group decides its transaction.
  */
 record FailedGroupScene(
         HostCluster hosts,
@@ -67,7 +68,9 @@ record FailedGroupScene(
             require(succeeds(() -> send(ofChild, ofParent)), "no message of a child reaches its parent");
             require(succeeds(() -> send(ofParent, ofChild)), "no message of a parent reaches its child");
             IntStream.range(0, REFUSED_TRANSACTIONS).forEach(attempt -> commit(ofParent, ofFailed));
-            require(succeeds(() -> commit(ofParent, ofChild)), "no transaction of two healthy groups commits");
+            require(
+                    bank.awaitsDecisionOf(ownerOf(ofFailed)) || succeeds(() -> commit(ofParent, ofChild)),
+                    "no transaction of two healthy groups commits");
         }
         failed.unmute();
     }

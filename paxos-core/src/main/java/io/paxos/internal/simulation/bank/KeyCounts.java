@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.bank;
 
+import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.simulation.bank.KeyedCommand.Kind;
 import io.paxos.model.ClusterId;
@@ -18,6 +19,9 @@ import java.util.Optional;
 public final class KeyCounts {
     /** The check refuses the deposits whose number is a multiple of this one. */
     private static final int REFUSED_DEPOSITS_ONE_IN = 5;
+
+    /** The check refuses some withdrawals if the agreed time is a multiple of this. */
+    private static final int CLOSED_EVERY_MILLIS = 7;
 
     private final KeyHistories histories;
     private final ClusterId group;
@@ -50,17 +54,29 @@ public final class KeyCounts {
         return gains[key];
     }
 
-    public Optional<String> check(List<byte[]> payloads) {
+    public Optional<String> check(List<byte[]> payloads, CheckInputs inputs) {
         int[] after = gains.clone();
         for (byte[] payload : payloads) {
             KeyedCommand command = Objects.requireNonNull(KeyedCommand.in(payload));
             after[command.key()] += Objects.requireNonNull(command.booking()).amount();
             if (after[command.key()] < -KeyedCommand.FIRST_BALANCE
+                    || isClosedFor(command, inputs)
                     || (command.is(Kind.DEPOSIT) && command.number() % REFUSED_DEPOSITS_ONE_IN == 0)) {
                 return Optional.of("key " + command.key() + " refuses");
             }
         }
         return Optional.empty();
+    }
+
+    /** Half of the transactions depend on the time. Version 1 of the exchange does not allow that. */
+    private boolean isClosedFor(KeyedCommand command, CheckInputs inputs) {
+        if (!(command.is(Kind.CHANGE) || command.is(Kind.READ)) || command.unit() % 2 == 0 || !inputs.hasRealTrial()) {
+            return false;
+        }
+        Entry times = inputs.showTimes();
+        histories.onChecked(command, times);
+        return Objects.requireNonNull(command.booking()).amount() < 0
+                && times.agreedTimeMillis() % CLOSED_EVERY_MILLIS == 0;
     }
 
     /**

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.bank;
 
+import io.paxos.internal.node.apply.EntryTimes;
+import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.model.ClusterId;
 import io.paxos.model.CommitTimes;
@@ -31,7 +33,7 @@ import java.util.stream.IntStream;
  *   <li>{@code ReadsAreNotOld}: a read includes all commands that were acknowledged before it began.
  *   <li>{@code EffectsFollowCauses}: a deposit has a higher commit time than its payment. So has a command than the
  *       results that its host had before.
- *   <li>{@code ChecksStayTrue}: no balance falls below zero.
+ *   <li>{@code ChecksStayTrue}: no balance falls below zero, and a command gets the times that its check has read.
  *   <li>{@code StrictlySerializable}: the {@link SerialOrder} has no cycle.
  *   <li>{@code RestoreKeepsKeys}: a restored key has at least the commands that its source certainly had.
  * </ul>
@@ -48,6 +50,8 @@ public final class KeyHistories {
     private final Map<Integer, Integer> countsByCommand = new TreeMap<>();
     private final Map<Integer, Long> timesByCommand = new TreeMap<>();
     private final Map<Integer, Long> causesByCommand = new TreeMap<>();
+    private final Map<Integer, List<EntryTimes>> checksByCommand = new TreeMap<>();
+    private final Map<Integer, Long> slotTimesByCommand = new TreeMap<>();
     private final BitSet refused = new BitSet();
     private final BitSet payments = new BitSet();
     private final BitSet sentNotes = new BitSet();
@@ -124,7 +128,32 @@ public final class KeyHistories {
         }
     }
 
+    void onChecked(KeyedCommand command, Entry entry) {
+        checksByCommand
+                .computeIfAbsent(command.number(), none -> new ArrayList<>())
+                .add(timesOf(entry));
+    }
+
+    /** Returns the entry as readers get it. It differs only if the command's check has read the time. */
+    public Entry withTimesOfSlot(KeyedCommand command, Entry entry, LogApplier log) {
+        if (!checksByCommand.containsKey(command.number())) {
+            return entry;
+        }
+        slotTimesByCommand.put(command.number(), log.commitMicros());
+        return new Entry(entry.position(), log.agreedTimeMillis(), entry.session(), entry.command(), entry.events())
+                .withCommitTime(CommitTimes.toInstant(log.commitMicros()));
+    }
+
+    private static EntryTimes timesOf(Entry entry) {
+        return new EntryTimes(entry.agreedTimeMillis(), CommitTimes.toMicros(entry.commitTime()));
+    }
+
     void onApplied(ClusterId group, KeyedCommand command, int countBefore, Entry entry) {
+        List<EntryTimes> checked = checksByCommand.get(command.number());
+        if (checked != null && !checked.contains(timesOf(entry))) {
+            violations.accept(
+                    "ChecksStayTrue", command + " gets " + timesOf(entry) + ", but was checked at " + checked);
+        }
         if (command.is(KeyedCommand.Kind.READ)) {
             Integer earlier = countsByCommand.put(command.number(), countBefore);
             if ((earlier != null && earlier != countBefore) || refused.get(command.number())) {
@@ -280,7 +309,7 @@ public final class KeyHistories {
     /** Returns how many commands of the key have a commit time up to this one. */
     int countAt(int key, long micros) {
         return (int) histories.get(key).stream()
-                .filter(each -> each.commitMicros <= micros)
+                .filter(each -> slotTimesByCommand.getOrDefault(each.command.number(), each.commitMicros) <= micros)
                 .count();
     }
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.bank;
 
+import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.group.GroupRules;
 import io.paxos.internal.group.exchange.Exchange;
+import io.paxos.internal.group.exchange.QueuedRequest;
 import io.paxos.internal.host.courier.CourierPorts;
 import io.paxos.internal.host.courier.CourierSource;
 import io.paxos.internal.host.courier.Couriers;
@@ -70,18 +72,8 @@ final class RestoredBank implements CourierPorts {
     private final ArrayDeque<Runnable> pending = new ArrayDeque<>();
     private long nowMillis;
 
-    /** The new cluster has none of the old hosts. One without a reported release would restrict the couriers. */
-    RestoredBank(Placement old, SplittableRandom random) {
-        this.placement = new Placement(
-                old.revision(),
-                old.planVersion(),
-                old.settings(),
-                new TreeMap<>(),
-                old.groups(),
-                old.formerHosts(),
-                old.deletedGroups(),
-                old.hasExchange(),
-                0);
+    RestoredBank(Placement placement, SplittableRandom random) {
+        this.placement = placement;
         this.random = random;
     }
 
@@ -172,6 +164,16 @@ final class RestoredBank implements CourierPorts {
     }
 
     @Override
+    public boolean allowsVersion2() {
+        return true;
+    }
+
+    @Override
+    public void awaitTurn(int group, QueuedRequest request, Runnable action) {
+        var unused = Objects.requireNonNull(groups.get(group)).exchange().awaitTurn(request, () -> pending.add(action));
+    }
+
+    @Override
     public @Nullable CourierSource source(int group) {
         return groups.get(group);
     }
@@ -258,8 +260,8 @@ final class RestoredBank implements CourierPorts {
         }
 
         @Override
-        public Optional<String> check(List<byte[]> commands) {
-            return counts.check(commands);
+        public Optional<String> check(List<byte[]> commands, CheckInputs inputs) {
+            return counts.check(commands, inputs);
         }
 
         @Override

@@ -116,9 +116,9 @@ public final class AdaptedDiskMachine implements StateMachine {
     }
 
     /** Counts as a write, so that the next commit reveals anything that the check has left. */
-    public Optional<String> check(List<byte[]> commands, int agreedRelease) {
+    public Optional<String> check(List<byte[]> commands) {
         beginWrite();
-        return ((TransactionalStateMachine) machine).check(commands, agreedRelease);
+        return ((TransactionalStateMachine) machine).check(commands);
     }
 
     private void beginWrite() {

@@ -24,6 +24,7 @@ import io.paxos.internal.simulation.world.RunOverrides;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.internal.simulation.world.WallClocks;
+import io.paxos.message.FrameCodec;
 import io.paxos.model.Entry;
 import io.paxos.model.Founding;
 import io.paxos.model.GroupName;
@@ -79,6 +80,7 @@ public final class HostCluster {
     private long stallsEndMicros;
     private boolean hasFaults = true;
     private long lastCallId;
+    private int frameVersion = FrameCodec.VERSION_MAX;
 
     /** Creates one group. It receives this cluster, because the constructor has not returned yet. */
     interface GroupFactory {
@@ -329,6 +331,16 @@ public final class HostCluster {
 
     public boolean hasFaults() {
         return hasFaults;
+    }
+
+    int frameVersion() {
+        return hasFaults ? frameVersion : FrameCodec.VERSION_MAX;
+    }
+
+    /** Until this time, or the end of the faults, the hosts look to each other like those of release 0.4.0. */
+    public void delayLibraryUpgrade(long micros) {
+        frameVersion = FrameCodec.RELEASE_VERSION - 1;
+        scheduler.after(micros, () -> frameVersion = FrameCodec.VERSION_MAX);
     }
 
     public void endFaults() {

@@ -107,7 +107,7 @@ public final class SimulatedHostTransport implements Transport {
         SimulatedHostProcess other = cluster.host(peer).process();
         return isOld || (other != null && other.transport().isOld)
                 ? FrameCodec.HOST_VERSION - 1
-                : FrameCodec.VERSION_MAX;
+                : cluster.frameVersion();
     }
 
     @Override

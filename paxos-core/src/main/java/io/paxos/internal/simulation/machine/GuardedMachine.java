@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.machine;
 
+import io.paxos.CheckContext;
 import io.paxos.KeyedStateMachine;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
@@ -99,17 +100,17 @@ public final class GuardedMachine {
     public byte[] apply(ScriptedCommand command) {
         beforeApply.run();
         lastCommandNumber = command.number();
-        Entry entry = new Entry(
-                        new Position(lastCommandNumber, 0),
-                        1_000L * lastCommandNumber,
-                        SESSION,
-                        command.bytes().clone())
-                .withAgreedRelease(agreedRelease)
-                .withCommitTime(FIRST_COMMIT_TIME.plusSeconds(lastCommandNumber));
+        Entry entry = entryAt(lastCommandNumber, command.bytes().clone());
         lastEvents = entry.events();
         byte[] result = MachineCallException.guard("apply", () -> "for " + command, () -> machine.apply(entry));
         lastMessages = entry.messages();
         return result;
+    }
+
+    private Entry entryAt(int slot, byte[] command) {
+        return new Entry(new Position(slot, 0), 1_000L * slot, SESSION, command)
+                .withAgreedRelease(agreedRelease)
+                .withCommitTime(FIRST_COMMIT_TIME.plusSeconds(slot));
     }
 
     /** Returns whether {@link EmittedEvents#markSqlError} was called for the last command. */
@@ -143,14 +144,18 @@ public final class GuardedMachine {
 
     /** Returns the verdict of {@code check} as text. The machine must be transactional. */
     String check(List<ScriptedCommand> commands) {
+        return checkAt(lastCommandNumber + 1, commands);
+    }
+
+    /** Like {@link #check}, at the times of the command with this number. */
+    String checkAt(int number, List<ScriptedCommand> commands) {
         List<byte[]> copies =
                 commands.stream().map(each -> each.bytes().clone()).toList();
+        Supplier<Optional<String>> check = () -> machine instanceof AdaptedDiskMachine adapter
+                ? adapter.check(copies)
+                : ((TransactionalStateMachine) machine).check(copies);
         Optional<String> refusal = MachineCallException.guard(
-                "check",
-                () -> "for " + commands,
-                () -> machine instanceof AdaptedDiskMachine adapter
-                        ? adapter.check(copies, agreedRelease)
-                        : ((TransactionalStateMachine) machine).check(copies, agreedRelease));
+                "check", () -> "for " + commands, () -> CheckContext.runAt(entryAt(number, new byte[0]), check));
         return refusal.map(reason -> "refuses with '" + reason + "'").orElse("accepts");
     }
 

@@ -71,7 +71,7 @@ public final class VerdictCheck {
 
     /**
      * Divides the hash slots into parts. An instance with only the commands of one part must give the same verdicts as
-     * one with all. The latter also knows a later agreed time, so a check that reads the time differs too.
+     * one with all. The latter also knows a later agreed time, so a check that reads a stored time differs too.
      */
     public void requireIndependence() {
         if (!(subject.create() instanceof KeyedStateMachine keyed)) {
@@ -112,14 +112,14 @@ public final class VerdictCheck {
 
     private void requireEqual(
             GuardedMachine whole, GuardedMachine alone, List<ScriptedCommand> probe, ScriptedCommand next) {
-        String withOthers = whole.check(probe);
-        String withoutOthers = alone.check(probe);
+        String withOthers = whole.checkAt(next.number(), probe);
+        String withoutOthers = alone.checkAt(next.number(), probe);
         if (!withOthers.equals(withoutOthers)) {
             throw subject.failure(
                     "check reads the time or an undeclared key: before command " + next.number() + ", it " + withOthers
                             + " for " + probe + ", but without the commands of other hash slots it " + withoutOthers,
                     "a transaction locks only the hash slots of its keys, so check may read no other state, and no"
-                            + " time that apply has stored");
+                            + " time that apply has stored; take the time from CheckContext");
         }
     }
 }

@@ -151,6 +151,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         Application machine = machineOf(node, cluster, application);
         this.rules = rulesOf(machine, cluster);
         this.workers = assemble(node, cluster, journal, machine, rules, this::enqueue, snapshots);
+        application.follow(workers.applier().state());
         if (workers.restored().slot() >= Math.max(1, recovered.floor())) {
             application.recordRestore(workers.restored());
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
+import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.node.apply.store.DiskApplication;
 import io.paxos.internal.simulation.bank.KeyedCommand;
 import io.paxos.internal.simulation.world.SimulatedCluster;
@@ -194,8 +195,8 @@ public final class SimulatedStore implements DiskApplication {
     }
 
     @Override
-    public Optional<String> check(List<byte[]> commands) {
-        return application.check(commands);
+    public Optional<String> check(List<byte[]> commands, CheckInputs inputs) {
+        return application.check(commands, inputs);
     }
 
     @Override

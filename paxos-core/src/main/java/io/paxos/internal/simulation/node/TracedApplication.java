@@ -3,8 +3,10 @@ package io.paxos.internal.simulation.node;
 
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
+import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.CapturedState;
+import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.simulation.bank.KeyCounts;
@@ -61,6 +63,9 @@ final class TracedApplication implements Application {
     /** A running hash of all applied slots. Snapshots include it, so it is comparable between all nodes. */
     private long appliedHash;
 
+    /** Null while the process starts. */
+    private @Nullable LogApplier log;
+
     TracedApplication(SimulatedNode node, SimulatedCluster cluster, SimulatedRelease release, long boot) {
         this.node = node;
         this.cluster = cluster;
@@ -70,6 +75,10 @@ final class TracedApplication implements Application {
         this.machine = cluster.newStateMachine();
         KeyHistories histories = cluster.keyHistories();
         this.counts = histories == null ? null : new KeyCounts(histories, cluster.name());
+    }
+
+    void follow(LogApplier started) {
+        log = started;
     }
 
     /** Records a slot before its commands are applied. */
@@ -141,14 +150,17 @@ final class TracedApplication implements Application {
     @Override
     public byte[] apply(Entry entry) {
         cluster.upgrades().onEntry(node, installed, entry);
+        KeyedCommand keyed = KeyedCommand.in(entry.command());
+        Entry forReaders = keyed == null || log == null
+                ? entry
+                : Objects.requireNonNull(cluster.keyHistories()).withTimesOfSlot(keyed, entry, log);
         WallClocks clocks = cluster.wallClocks();
         if (clocks != null && entry.position().slot() >= cluster.firstSlot()) {
-            clocks.check(cluster, entry);
+            clocks.check(cluster, forReaders);
         }
         long operation = OperationPayload.operationOf(entry.command());
-        KeyedCommand keyed = KeyedCommand.in(entry.command());
         if (keyed != null) {
-            cluster.logObserver().onEntry(entry);
+            cluster.logObserver().onEntry(forReaders);
             return release.mark(counts().apply(keyed, entry, cluster.firstSlot()));
         }
         Entry unwrapped = unwrap(entry);
@@ -230,8 +242,8 @@ final class TracedApplication implements Application {
     }
 
     @Override
-    public Optional<String> check(List<byte[]> commands) {
-        return counts == null ? Optional.empty() : counts.check(commands);
+    public Optional<String> check(List<byte[]> commands, CheckInputs inputs) {
+        return counts == null ? Optional.empty() : counts.check(commands, inputs);
     }
 
     @Override

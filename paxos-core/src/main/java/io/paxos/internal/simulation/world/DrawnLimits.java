@@ -32,7 +32,10 @@ final class DrawnLimits {
                 maybeTiny(random, 80, standard.resultBytesMax()),
                 maybeTiny(random, 80, standard.keptBytesMax()),
                 maybeTiny(random, 80, standard.replyBytesMax()),
-                maybeTiny(random, 2, standard.claimsMax()));
+                maybeTiny(random, 2, standard.claimsMax()),
+                maybeTiny(random, 4, standard.waitersMax()),
+                maybeTiny(random, 200, standard.waiterBytesMax()),
+                maybeTiny(random, 2, standard.delegatedMax()));
     }
 
     private static int maybeTiny(SplittableRandom random, int tinyMax, int standard) {

@@ -95,7 +95,7 @@ class CommandRulesTest {
                 new ExchangeCommand.Lookup(2, ExchangeCommand.Existence.EXISTS, Position.FIRST),
                 new ExchangeCommand.Pause(0),
                 new ExchangeCommand.Unlock(1, false),
-                new ExchangeCommand.Upgrade(),
+                new ExchangeCommand.Advance(),
                 new ExchangeCommand.NarrowHold(new Envelope.Target(0), List.of()));
 
         beginning.forEach(each -> assertEquals(List.of(COMMAND), ExchangeValidator.newCommandsOf(each)));

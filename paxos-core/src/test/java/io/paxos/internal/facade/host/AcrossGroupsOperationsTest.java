@@ -209,7 +209,8 @@ class AcrossGroupsOperationsTest {
 
     @Test
     void anOldMessageIsAReason() {
-        var figures = new ExchangeFigures(0, 0, 0, 1, ExchangeFigures.STUCK_MILLIS, 0, ExchangeFigures.NONE.totals());
+        var figures =
+                new ExchangeFigures(0, 0, 0, 0, 1, ExchangeFigures.STUCK_MILLIS, 0, ExchangeFigures.NONE.totals());
 
         assertEquals(List.of("a message is stuck in the outbox; run transaction list"), figures.reasons(List.of()));
     }

@@ -136,6 +136,16 @@ class CouriersTest {
         }
 
         @Override
+        public boolean allowsVersion2() {
+            return false;
+        }
+
+        @Override
+        public void awaitTurn(int group, QueuedRequest request, Runnable action) {
+            throw new AssertionError("version 1 queues no request");
+        }
+
+        @Override
         public boolean ensureEnabled() {
             return true;
         }

@@ -11,8 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.paxos.build.GoldenFile;
+import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.base.GroupSections;
+import io.paxos.internal.group.exchange.ExchangeCommand.Advance;
 import io.paxos.internal.group.exchange.ExchangeCommand.Answer;
 import io.paxos.internal.group.exchange.ExchangeCommand.Delivery;
 import io.paxos.internal.group.exchange.ExchangeCommand.Existence;
@@ -30,7 +32,6 @@ import io.paxos.internal.group.exchange.ExchangeCommand.Seniority;
 import io.paxos.internal.group.exchange.ExchangeCommand.Step;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.internal.group.exchange.ExchangeCommand.Unlock;
-import io.paxos.internal.group.exchange.ExchangeCommand.Upgrade;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
 import io.paxos.model.GroupMessage;
@@ -52,6 +53,12 @@ final class ExchangeFuzzTest {
     private static final Route ROUTE = new Route(2, HashSlotRange.ALL, false);
     private static final NarrowHold HOLD =
             new NarrowHold(new Envelope.Target(8_192), List.of(Envelope.Target.ofGroup(9)));
+    private static final Requests WAITING = new Requests(
+            new Sender(1, 0),
+            ID,
+            List.of(
+                    new Request(ID, Step.LOCK, commands("8193 a"), null, null),
+                    new Request(new Position(8, 0), Step.DECIDE, commands("8193 b"), null, null)));
     private static final int TYPES_OF_VERSION_1 = 8;
 
     static Stream<byte[]> inputs() {
@@ -78,10 +85,16 @@ final class ExchangeFuzzTest {
 
     private static Stream<ExchangeCommand> ofVersion2() {
         var message = new Envelope(ID, Envelope.Type.COMMAND, new Envelope.Target(7), bytes("7 m"), null);
-        return Stream.of(new Upgrade(), new Delivery(new Sender(1, 0), ROUTE, List.of(message), 5), HOLD);
+        return Stream.of(
+                new Advance(),
+                new Delivery(new Sender(1, 0), ROUTE, List.of(message), 5),
+                HOLD,
+                new Submission(List.of(new Part(1, commands("1 a")), new Part(2, commands("2 b"))), null, true),
+                new Pause(50, List.of(7)),
+                WAITING);
     }
 
-    /** A child with a narrowed hold, a held child of its own, and an aborted transaction. */
+    /** A child with a narrowed hold, a held child, an aborted transaction, a lock, a waiter and a pause. */
     private static byte[] sectionOfVersion2() {
         ScriptedGroup group = new ScriptedGroup();
         group.send(GroupMessage.toGroup(9, bytes("9 m")));
@@ -94,7 +107,9 @@ final class ExchangeFuzzTest {
         group.log(HOLD);
         group.log(new Submission(List.of(new Part(1, commands("8192 a")), new Part(2, commands("2 b")))));
         var timeout = TransactionReply.of(TransactionReply.Status.UNREACHABLE);
-        group.log(new Replies(2, List.of(new Answer(new Position(group.slot, 0), Step.PREPARE, timeout))));
+        group.log(new Replies(2, List.of(new Answer(new Position(group.slot, 0), Step.LOCK, timeout))));
+        group.log(WAITING);
+        group.log(new Pause(50, List.of(7)));
         return group.tables.encodeSection();
     }
 
@@ -107,6 +122,9 @@ final class ExchangeFuzzTest {
                     each -> ExchangeCodec.encode(
                             ExchangeCodec.decode(new Command(kind, new SessionId(0, 1), 1, 2, 0, each))));
         }
+        check(
+                bytes,
+                each -> QueuedRequest.decode(each).writeTo(FieldBuffer.empty()).toArray());
         check(bytes, each -> TransactionReply.decode(each).encode());
         check(bytes, each -> ExchangeCodec.encodeReplies(ExchangeCodec.decodeReplies(each)));
         check(bytes, each -> {
@@ -126,7 +144,7 @@ final class ExchangeFuzzTest {
     @Test
     void theSamplesOfVersion2KeepTheirBytes() throws IOException {
         ByteArrayOutputStream commands = new ByteArrayOutputStream();
-        ofVersion2().map(ExchangeCodec::encode).forEach(commands::writeBytes);
+        ofVersion2().map(each -> ExchangeCodec.encode(each, true)).forEach(commands::writeBytes);
 
         assertArrayEquals(GoldenFile.read("exchange", "commands-v2.hex"), commands.toByteArray());
         assertArrayEquals(GoldenFile.read("exchange", "tables-v2.hex"), sectionOfVersion2());

@@ -8,10 +8,7 @@ import io.paxos.internal.host.courier.CourierPorts;
 import io.paxos.internal.host.courier.CourierSource;
 import io.paxos.internal.host.courier.Couriers;
 import io.paxos.internal.host.placement.GroupRecord;
-import io.paxos.internal.host.placement.HostRecord;
-import io.paxos.internal.host.placement.HostUsage;
 import io.paxos.internal.host.placement.Placement;
-import io.paxos.internal.host.placement.PlannedHost;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.model.Command;
@@ -46,6 +43,9 @@ final class ScriptedCluster {
     final List<ExchangeCommand> logged = new ArrayList<>();
 
     boolean hasOldHost;
+
+    /** Whether new transactions have the marks of version 2 that let their last group decide. */
+    boolean delegates;
 
     private final Map<Integer, ScriptedGroup> groups = new TreeMap<>();
     private final Set<Integer> failed = new TreeSet<>();
@@ -102,7 +102,7 @@ final class ScriptedCluster {
         boolean isAdmitted = group.tables.admit(ScriptedGroup.bytes(command), group) == null;
         if (isAdmitted) {
             group.slot++;
-            group.apply(0, ScriptedGroup.bytes(command), FailedCall.Kind.COMMAND, 0);
+            group.apply(0, ScriptedGroup.bytes(command), FailedCall.Kind.COMMAND, 0, null);
             publish(number);
         }
         return isAdmitted;
@@ -113,7 +113,7 @@ final class ScriptedCluster {
         List<Part> parts = Stream.of(commands)
                 .map(command -> new Part(ownerOf(command), ScriptedGroup.commands(command)))
                 .toList();
-        return TransactionReply.decode(log(parts.get(0).group(), new Submission(parts)))
+        return TransactionReply.decode(log(parts.get(0).group(), new Submission(parts, null, delegates)))
                 .status();
     }
 
@@ -154,7 +154,7 @@ final class ScriptedCluster {
 
     /** Returns whether release 0.4.0 can read all logs. */
     boolean hasOnlyVersion1() {
-        return logged.stream().allMatch(command -> ExchangeCodec.encode(command)[0] <= 8);
+        return groups.values().stream().noneMatch(group -> group.tables.isUpgraded());
     }
 
     final class Host implements CourierPorts {
@@ -185,6 +185,9 @@ final class ScriptedCluster {
                     ExchangeCodec.decode(new Command(Command.Kind.EXCHANGE, new SessionId(0, 1), 1, 2, 0, payload));
             timers.add(new Timer(nowMillis, () -> {
                 logged.add(command);
+                if (ExchangeCodec.isVersion2(payload)) {
+                    group(group).tables.upgrade();
+                }
                 completion.accept(new CommandOutcome.Applied(log(group, command), new Position(group(group).slot, 0)));
             }));
         }
@@ -202,12 +205,8 @@ final class ScriptedCluster {
                             false,
                             null,
                             new TreeMap<>())));
-            var host = new HostRecord(
-                    new PlannedHost(HOST, "", "", PlannedHost.Goal.SERVE),
-                    0,
-                    hasOldHost ? new TreeMap<>() : HostRecord.servicesOf(new TreeMap<>(), HostUsage.UNKNOWN));
-            return new Placement(
-                    1, 1, null, new TreeMap<>(Map.of(HOST, host)), listed, new TreeSet<>(), new TreeSet<>(), true, 0);
+
+            return new Placement(1, 1, null, new TreeMap<>(), listed, new TreeSet<>(), new TreeSet<>(), true, 0);
         }
 
         @Override
@@ -226,6 +225,16 @@ final class ScriptedCluster {
         @Override
         public boolean ensureEnabled() {
             return true;
+        }
+
+        @Override
+        public boolean allowsVersion2() {
+            return !hasOldHost;
+        }
+
+        @Override
+        public void awaitTurn(int group, QueuedRequest request, Runnable action) {
+            var unused = exchanges.get(group).awaitTurn(request, () -> timers.add(new Timer(nowMillis, action)));
         }
 
         @Override

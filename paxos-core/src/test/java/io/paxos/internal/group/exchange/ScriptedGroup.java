@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.node.apply.EntryTimes;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.model.Command;
 import io.paxos.model.GroupMessage;
@@ -27,6 +28,7 @@ final class ScriptedGroup implements ExchangeMachine {
 
     final List<String> applied = new ArrayList<>();
     final List<Integer> entries = new ArrayList<>();
+    final List<Long> appliedMillis = new ArrayList<>();
     ExchangeTables tables = new ExchangeTables(0);
     GroupRange range;
     long slot = 1;
@@ -46,6 +48,9 @@ final class ScriptedGroup implements ExchangeMachine {
         Command.Kind kind =
                 command instanceof ExchangeCommand.Submission ? Command.Kind.TRANSACTION : Command.Kind.EXCHANGE;
         var logged = new Command(kind, new SessionId(0, 1), 1, 2, 0, ExchangeCodec.encode(command));
+        if (ExchangeCodec.isVersion2(logged.payload())) {
+            tables.upgrade();
+        }
         byte[] result = tables.apply(new Position(++slot, 0), ExchangeCodec.decode(logged), this);
         tables = ExchangeTables.readSection(ByteBuffer.wrap(tables.encodeSection()), tables.limits());
         return result;
@@ -99,8 +104,14 @@ final class ScriptedGroup implements ExchangeMachine {
     }
 
     @Override
-    public Execution apply(int entry, byte[] command, FailedCall.Kind kind, int resultBytesMax) {
+    public EntryTimes timesOfLastCheck() {
+        return tables.isUpgraded() ? new EntryTimes(timeMillis, slot) : null;
+    }
+
+    @Override
+    public Execution apply(int entry, byte[] command, FailedCall.Kind kind, int resultBytesMax, EntryTimes times) {
         entries.add(entry);
+        appliedMillis.add(times == null ? timeMillis : times.agreedMillis());
         if (new String(command, UTF_8).endsWith("undone")) {
             return new Execution(null, EventOverflow.UNDONE, false);
         }

@@ -227,7 +227,7 @@ class TransactionTablesTest {
 
     private Status submit(Seniority seniority, String... own) {
         var parts = List.of(new Part(1, commands(own)), new Part(2, commands("2 b")));
-        return TransactionReply.decode(one.log(new Submission(parts, seniority)))
+        return TransactionReply.decode(one.log(new Submission(parts, seniority, false)))
                 .status();
     }
 

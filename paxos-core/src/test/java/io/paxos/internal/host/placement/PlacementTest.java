@@ -43,11 +43,12 @@ class PlacementTest {
     }
 
     @Test
-    void version2OfTheExchangeNeedsEveryHost() {
+    void aReportOfUsageShowsThatItsHostKnowsVersion2OfTheExchange() {
         Placement first = Placements.withUsage(planned(2, 0, 1, 1), 1, HostUsage.UNKNOWN);
 
-        assertFalse(first.allowsExchange2());
-        assertTrue(Placements.withUsage(first, 2, HostUsage.UNKNOWN).allowsExchange2());
+        assertEquals(
+                List.of(true, false),
+                first.hosts().values().stream().map(HostRecord::knowsExchange2).toList());
     }
 
     @Test

@@ -170,6 +170,11 @@ public final class ReleaseAgreement {
                 : AgreedRelease.PENDING;
     }
 
+    /** Returns whether all members are reachable, and run library 0.5.0 or later. */
+    public boolean allRunThisLibrary() {
+        return absent().isEmpty() && outdated().isEmpty();
+    }
+
     private List<NodeId> absent() {
         return members.others().stream()
                 .filter(node -> !parts.ports.isReachable(node))

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.group.exchange;
+
+import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
+import io.paxos.model.HashSlots;
+import io.paxos.model.Position;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The parts of transactions that wait for a lock to end. A waiter has no effect, so it may be refused at any time.
+ * Thread-safe.
+ *
+ * <p>No waiter takes a lock before an earlier one with which it shares a hash slot. A deciding part takes no lock, and
+ * runs whenever its hash slots have none. Its entry only keeps new locks away until its request arrives again.
+ */
+final class LockQueue {
+
+    /**
+     * @param hashSlots none for the whole group
+     * @param needsLock false for a deciding part
+     * @param bytes the size of its commands
+     * @param untilMillis the agreed time at which it is refused
+     */
+    record Waiter(
+            Sender coordinator,
+            Position transaction,
+            List<Integer> hashSlots,
+            boolean needsLock,
+            int bytes,
+            long untilMillis) {
+
+        TransactionId id() {
+            return new TransactionId(coordinator.group(), transaction);
+        }
+
+        boolean isOwn() {
+            return coordinator.group() == ExchangeCommand.OWN_GROUP;
+        }
+
+        private boolean is(Sender from, Position position) {
+            return transaction.equals(position) && coordinator.equals(from);
+        }
+
+        private boolean overlaps(BitSet others) {
+            return hashSlots.isEmpty() ? !others.isEmpty() : hashSlots.stream().anyMatch(others::get);
+        }
+
+        private void addTo(BitSet others) {
+            others.set(0, hashSlots.isEmpty() ? HashSlots.COUNT : 0);
+            hashSlots.forEach(others::set);
+        }
+    }
+
+    private final List<Waiter> waiters = new ArrayList<>();
+    private final ExchangeLimits limits;
+
+    LockQueue(ExchangeLimits limits) {
+        this.limits = limits;
+    }
+
+    synchronized boolean isEmpty() {
+        return waiters.isEmpty();
+    }
+
+    synchronized boolean isFull() {
+        return waiters.size() >= limits.waitersMax()
+                || waiters.stream().mapToLong(Waiter::bytes).sum() >= limits.waiterBytesMax();
+    }
+
+    synchronized List<Waiter> select(Predicate<Waiter> condition) {
+        return waiters.stream().filter(condition).toList();
+    }
+
+    synchronized boolean contains(Waiter part) {
+        return !waiters.isEmpty() && waiters.stream().anyMatch(each -> each.is(part.coordinator, part.transaction));
+    }
+
+    /**
+     * A deciding part of one hash slot goes first, because its transaction holds a lock in another group. Such parts
+     * enter only during a lock, so they cannot keep the next lock away. Parts of several hash slots could.
+     */
+    synchronized void add(Waiter part) {
+        waiters.add(!part.needsLock && part.hashSlots.size() == 1 ? 0 : waiters.size(), part);
+    }
+
+    synchronized void remove(Sender coordinator, Position transaction) {
+        waiters.removeIf(each -> each.is(coordinator, transaction));
+    }
+
+    /** Returns whether an earlier waiter shares a hash slot with the part. All are earlier than a new part. */
+    synchronized boolean hasEarlier(Waiter part) {
+        if (waiters.isEmpty()) {
+            return false;
+        }
+        var wanted = new BitSet();
+        part.addTo(wanted);
+        return waiters.stream()
+                .takeWhile(each -> !each.is(part.coordinator, part.transaction))
+                .anyMatch(each -> each.overlaps(wanted));
+    }
+
+    /** Returns the waiters that share no hash slot with an earlier one. */
+    synchronized List<Waiter> heads() {
+        List<Waiter> heads = new ArrayList<>();
+        var taken = new BitSet();
+        for (Waiter each : waiters) {
+            if (!each.overlaps(taken)) {
+                heads.add(each);
+            }
+            each.addTo(taken);
+        }
+        return heads;
+    }
+
+    /** Returns the agreed time of the next refusal, or {@code Long.MAX_VALUE}. */
+    synchronized long firstDeadlineMillis() {
+        return waiters.stream().mapToLong(Waiter::untilMillis).min().orElse(Long.MAX_VALUE);
+    }
+
+    synchronized void writeTo(FieldBuffer out) {
+        out.putList(waiters, each -> {
+            ExchangeCodec.writeSender(each.coordinator, out).putPosition(each.transaction);
+            out.putList(each.hashSlots, out::putInt).putBoolean(each.needsLock);
+            out.putInt(each.bytes).putLong(each.untilMillis);
+        });
+    }
+
+    synchronized void readFrom(FieldBuffer in) {
+        waiters.addAll(in.getList(() -> new Waiter(
+                ExchangeCodec.readSender(in),
+                in.getPosition(),
+                ExchangeCodec.readHashSlots(in),
+                in.getBoolean(),
+                in.getInt(),
+                in.getLong())));
+    }
+}

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.group.exchange;
+
+import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.group.exchange.ExchangeCommand.Request;
+import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
+import io.paxos.internal.group.exchange.ExchangeCommand.Seniority;
+import io.paxos.internal.group.exchange.ExchangeCommand.Step;
+import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
+import io.paxos.internal.group.exchange.LockQueue.Waiter;
+import io.paxos.internal.group.exchange.TransactionReply.Status;
+import io.paxos.model.Position;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules of version 2 for a part that has no lock yet: it waits in the {@link LockQueue}, or goes to the
+ * {@link Participant}. Used only by the applying thread, except where a method states otherwise.
+ *
+ * <pre>
+ *   unknown ── meets a lock ──▶ queued ── timeout, or ABORT ──▶ refused
+ *      └─────────────────────────┴── its turn, and the check passes ──▶ locked, or with DECIDE applied
+ * </pre>
+ *
+ * <p>A part waits only if its transaction holds no lock in a group with a higher number. So there is no deadlock. The
+ * coordinator's own part gets its lock in the slot that releases the previous one. Any other part keeps its place until
+ * its request arrives again, because only that has its commands.
+ */
+final class WaitingParts {
+
+    private static final TransactionReply QUEUED = TransactionReply.of(Status.QUEUED);
+    private static final TransactionReply ABORTED = TransactionReply.of(Status.ABORTED);
+    private static final TransactionReply FULL =
+            TransactionReply.of(Status.OVERLOADED, "too many transactions wait for locks in a group; try again later");
+
+    /** The transaction of another group holds a lock while it waits here. That lock must not become old meanwhile. */
+    private static final long HOLDER_WAIT_MILLIS = SlotLocks.WAIT_MILLIS / 2;
+
+    private final Participant participant;
+    private final Coordinator coordinator;
+    private final SlotLocks locks;
+    private final LockQueue queue;
+    private final FinalReplies finalReplies;
+
+    WaitingParts(Participant participant, Coordinator coordinator, SlotLocks locks, ExchangeLimits limits) {
+        this.participant = participant;
+        this.coordinator = coordinator;
+        this.locks = locks;
+        this.queue = new LockQueue(limits);
+        this.finalReplies = new FinalReplies(limits.keptBytesMax());
+    }
+
+    /** Takes the coordinator's own part of a new transaction. If that is the only part, it locks only after a wait. */
+    TransactionReply submit(Position id, Submission submission, ExchangeMachine machine) {
+        List<byte[]> commands = submission.parts().get(0).commands();
+        long untilMillis = machine.agreedTimeMillis() + SlotLocks.WAIT_MILLIS;
+        var part =
+                new Waiter(Sender.OWN, id, machine.hashSlotsOf(commands), true, submission.commandBytes(), untilMillis);
+        return submission.parts().size() == 1 && locks.oldestOn(part.hashSlots()) == null
+                ? participant.checkAndApply(commands, part.hashSlots(), 0, machine)
+                : lockOrWait(part, commands, submission.seniority(), machine);
+    }
+
+    /**
+     * Answers a request of another group to vote or to decide. Only its first copy that does not wait has an effect.
+     *
+     * @param obstacle the refusal of a part that has no reply yet, or null
+     */
+    TransactionReply answer(
+            Sender from, Request request, @Nullable TransactionReply obstacle, int entry, ExchangeMachine machine) {
+        var id = new TransactionId(from.group(), request.transaction());
+        TransactionReply earlier = finalReplies.get(from, id.position());
+        if (earlier != null && earlier.status() != Status.PREPARED) {
+            return earlier;
+        }
+        if (earlier != null || participant.isClosed(from, id.position())) {
+            return participant.repeatVote(id);
+        }
+        TransactionReply reply = obstacle != null ? obstacle : attempt(from, request, entry, machine);
+        if (reply.status() != Status.QUEUED) {
+            close(from, id.position(), reply);
+        }
+        return reply;
+    }
+
+    private TransactionReply attempt(Sender from, Request request, int entry, ExchangeMachine machine) {
+        List<byte[]> commands = request.commands();
+        List<Integer> hashSlots = machine.hashSlotsOf(commands);
+        long nowMillis = machine.agreedTimeMillis();
+        boolean decides = request.step() == Step.DECIDE;
+        var part = new Waiter(
+                from, request.transaction(), hashSlots, !decides, request.bytes(), nowMillis + HOLDER_WAIT_MILLIS);
+        if (decides) {
+            return mustWait(part, nowMillis)
+                    ? enqueue(part, nowMillis)
+                    : participant.checkAndApply(commands, hashSlots, entry, machine);
+        }
+        return request.step() == Step.LOCK
+                ? lockOrWait(part, commands, request.seniority(), machine)
+                : participant.prepare(part.id(), request, hashSlots, queue.hasEarlier(part), machine);
+    }
+
+    private TransactionReply lockOrWait(
+            Waiter part, List<byte[]> commands, @Nullable Seniority seniority, ExchangeMachine machine) {
+        long nowMillis = machine.agreedTimeMillis();
+        if (!queue.contains(part) && !participant.passesClaims(part.hashSlots(), seniority, nowMillis)) {
+            return Participant.CONFLICT;
+        }
+        return mustWait(part, nowMillis)
+                ? enqueue(part, nowMillis)
+                : participant.checkAndLock(part.id(), commands, part.hashSlots(), machine);
+    }
+
+    private boolean mustWait(Waiter part, long nowMillis) {
+        return part.needsLock()
+                ? nowMillis < locks.freeFromMillis(part.hashSlots()) || queue.hasEarlier(part)
+                : locks.oldestOn(part.hashSlots()) != null;
+    }
+
+    private TransactionReply enqueue(Waiter part, long nowMillis) {
+        if (queue.contains(part)) {
+            return QUEUED;
+        }
+        if (participant.hasOldLock(part.hashSlots(), nowMillis)) {
+            return Participant.CONFLICT;
+        }
+        if (queue.isFull()) {
+            return FULL;
+        }
+        queue.add(part);
+        return QUEUED;
+    }
+
+    /** Ends a part, unless it has decided for a commit. The log's order of the two requests picks the outcome. */
+    TransactionReply abort(Sender from, Position transaction) {
+        TransactionReply earlier = finalReplies.get(from, transaction);
+        if (earlier == null) {
+            close(from, transaction, ABORTED);
+        }
+        return earlier != null && earlier.isApplied() ? earlier : ABORTED;
+    }
+
+    private void close(Sender from, Position transaction, TransactionReply reply) {
+        queue.remove(from, transaction);
+        if (from.group() == ExchangeCommand.OWN_GROUP) {
+            coordinator.onOwnVote(transaction, reply);
+        } else {
+            finalReplies.add(from, transaction, reply);
+        }
+    }
+
+    void forgetBelow(Sender from, Position oldestOpen) {
+        finalReplies.removeBelow(from, oldestOpen);
+    }
+
+    /** Refuses the overdue waiters, and checks and locks the own parts whose turn has come. */
+    void advance(ExchangeMachine machine) {
+        long nowMillis = machine.agreedTimeMillis();
+        boolean mayHaveNewHead = !queue.isEmpty();
+        while (mayHaveNewHead) {
+            mayHaveNewHead = false;
+            for (Waiter part : queue.select(each -> mustLeave(each, nowMillis))) {
+                close(part.coordinator(), part.transaction(), Participant.CONFLICT);
+            }
+            for (Waiter part : queue.heads()) {
+                if (part.isOwn() && nowMillis >= locks.freeFromMillis(part.hashSlots())) {
+                    List<byte[]> commands = coordinator.ownCommandsOf(part.transaction());
+                    TransactionReply vote = participant.checkAndLock(part.id(), commands, part.hashSlots(), machine);
+                    close(Sender.OWN, part.transaction(), vote);
+                    mayHaveNewHead |= vote.status() != Status.PREPARED;
+                }
+            }
+        }
+    }
+
+    /** A pause ends at the time of a read. A transaction that waited for it would hold its other locks then. */
+    private boolean mustLeave(Waiter part, long nowMillis) {
+        return nowMillis >= part.untilMillis()
+                || (part.needsLock() && !part.isOwn() && locks.isPaused(part.hashSlots(), nowMillis));
+    }
+
+    /** Returns the agreed time from which a further slot would end a wait, or {@code Long.MAX_VALUE}. */
+    long dueMillis(long nowMillis) {
+        long dueMillis = queue.firstDeadlineMillis();
+        for (Waiter part : queue.heads()) {
+            if (part.isOwn() || mustWait(part, nowMillis)) {
+                dueMillis = Math.min(dueMillis, locks.freeFromMillis(part.hashSlots()));
+            }
+        }
+        return dueMillis;
+    }
+
+    /** Returns whether a repeated request would still find its part waiting. Any thread may call this. */
+    boolean isWaiting(TransactionId id, long nowMillis) {
+        return !queue.select(part -> part.id().equals(id) && mustWait(part, nowMillis))
+                .isEmpty();
+    }
+
+    /** Any thread may call this. */
+    boolean isEmpty() {
+        return queue.isEmpty();
+    }
+
+    void writeTo(FieldBuffer out) {
+        queue.writeTo(out);
+        finalReplies.writeTo(out);
+    }
+
+    void readFrom(FieldBuffer in) {
+        queue.readFrom(in);
+        finalReplies.readFrom(in);
+    }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.mutants;
+
+import java.util.List;
+
+/** Bugs in the lock queue, and in the decision by the last group. */
+final class LockQueueMutants {
+
+    private static final String TEST = "WaitingPartsTest#";
+
+    private LockQueueMutants() {}
+
+    static List<Mutant> ofDecisions() {
+        return List.of(
+                Mutant.of(
+                                "timeout-aborts-delegated",
+                                "M11",
+                                "the coordinator aborts a transaction that the last group has applied")
+                        .in("OpenTransaction", "step.isFirst() && !isInDoubt()", "step.isFirst()")
+                        .caughtBy(
+                                TEST + "afterATimeoutTheCoordinatorStillFollowsTheDecidingGroup",
+                                "that test needs no seed"),
+                Mutant.of(
+                                "abort-hides-decision",
+                                "M11",
+                                "the last group confirms an abort after it has applied its part")
+                        .in("WaitingParts", "earlier != null && earlier.isApplied()", "false")
+                        .caughtBy(TEST + "theFirstOfADecisionAndAnAbortIsFinal", "that test needs no seed"),
+                Mutant.of("decision-after-abort", "M11", "a late request decides a transaction that was aborted")
+                        .in("WaitingParts", "close(from, transaction, ABORTED);", "")
+                        .caughtBy(TEST + "theFirstOfADecisionAndAnAbortIsFinal", "that test needs no seed"),
+                Mutant.of("decision-not-kept", "M11", "a repeated request applies the last part again")
+                        .in("WaitingParts", "finalReplies.add(from, transaction, reply);", ""),
+                Mutant.of("finished-decided-again", "M11", "a late request applies a part whose reply is deleted")
+                        .in("WaitingParts", " || participant.isClosed(from, id.position())", "")
+                        .caughtBy(TEST + "aRequestBelowTheOldestOpenTransactionHasNoEffect", "that test needs no seed"),
+                Mutant.of("decided-before-lock", "M11", "the last group decides while the first part still waits")
+                        .in("OpenTransaction", "part == 1 && !isQueued()", "part == 1"),
+                Mutant.of("decision-passes-lock", "M11", "the last part changes a key that is locked")
+                        .in("WaitingParts", ": locks.oldestOn(part.hashSlots()) != null", ": false"),
+                Mutant.of("applied-at-later-time", "M11", "a part is applied with other times than its check has read")
+                        .in("Participant", "locks.timesOf(id)", "null"));
+    }
+
+    static List<Mutant> ofWaits() {
+        return List.of(
+                Mutant.of("waiter-overtakes", "V15", "a part takes a lock before an earlier waiter")
+                        .in("WaitingParts", " || queue.hasEarlier(part)", "")
+                        .caughtBy(TEST + "noPartTakesALockBeforeAnEarlierWaiter", "a retry hides the fault"),
+                Mutant.of("waits-downwards", "V15", "two transactions wait for each other")
+                        .in("ExchangeCommand", "parts.get(i - 1).group < parts.get(i).group", "parts.get(i).group > 0")
+                        .caughtBy(
+                                TEST + "aPartWaitsOnlyWhileItsTransactionHasNoLockInAHigherGroup",
+                                "a retry hides the fault"),
+                Mutant.of("wait-never-ends", "V15", "a waiter stays as long as an old lock")
+                        .in("WaitingParts", "nowMillis >= part.untilMillis()", "false")
+                        .caughtBy(TEST + "everyWaitEnds", "every lock ends after the faults"),
+                Mutant.of("queue-without-bound", "V15", "the lock queue grows without a limit")
+                        .in("WaitingParts", "if (queue.isFull()) {", "if (false) {")
+                        .caughtBy(TEST + "aFullQueueRefusesOnlyThePartsThatMustWait", "that test needs no seed"),
+                Mutant.of("waiter-ignores-cut", "M11", "a waiter locks a key that a split has taken")
+                        .in("Participant", "if (ofRange != null) {", "if (false) {")
+                        .caughtBy(
+                                TEST + "aSplitGoesBeforeTheWaitersAndRefusesThoseOfItsChild",
+                                "that test needs no seed"),
+                Mutant.of("delegation-without-bound", "V15", "a failed group keeps any number of locks in another")
+                        .in("Coordinator", "delegated < limits.delegatedMax()", "true")
+                        .caughtBy(TEST + "oneGroupDecidesAtMost64TransactionsOfAnother", "that test needs no seed"));
+    }
+}
