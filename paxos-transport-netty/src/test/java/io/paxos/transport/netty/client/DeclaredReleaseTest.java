@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class DeclaredReleaseTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final String IN_NEW = Accounts.nameIn("ann", KeyRanges.atFounding(1, 2));
+    private static final String IN_OLD = Accounts.nameIn("bob", KeyRanges.atFounding(2, 2));
 
     /** Adds an optional factor to {@code add}. {@link Accounts} reads leniently, and ignores that word. */
     private static final class NewAccounts extends Accounts {
@@ -57,6 +59,20 @@ class DeclaredReleaseTest {
         return TestCluster.builder(machines)
                 .voters(1)
                 .configure(node -> node.automaticReleaseMax(1))
+                .start();
+    }
+
+    private static TestHostCluster<Accounts> newAndOldGroup() {
+        return TestHostCluster.<Accounts>builder(group -> group == 1 ? new NewAccounts() : new Accounts())
+                .hosts(1)
+                .groups(2)
+                .configure(host -> host.replicas(1).eachReplica(replica -> replica.automaticReleaseMax(2)))
+                .start();
+    }
+
+    private static NettyClientEndpoint serve(TestHostCluster<?> cluster) throws IOException {
+        return NettyClientEndpoint.on("127.0.0.1", 0)
+                .gateways(cluster.host(1).clients())
                 .start();
     }
 
@@ -145,16 +161,8 @@ class DeclaredReleaseTest {
 
     @Test
     void eachGroupAndEachPartOfATransactionNeedsItsOwnRelease() throws Exception {
-        String inNew = Accounts.nameIn("ann", KeyRanges.atFounding(1, 2));
-        String inOld = Accounts.nameIn("bob", KeyRanges.atFounding(2, 2));
-        try (var cluster = TestHostCluster.<Accounts>builder(group -> group == 1 ? new NewAccounts() : new Accounts())
-                        .hosts(1)
-                        .groups(2)
-                        .configure(host -> host.replicas(1).eachReplica(replica -> replica.automaticReleaseMax(2)))
-                        .start();
-                var endpoint = NettyClientEndpoint.on("127.0.0.1", 0)
-                        .gateways(cluster.host(1).clients())
-                        .start();
+        try (var cluster = newAndOldGroup();
+                var endpoint = serve(cluster);
                 PaxosClient client =
                         clientOf(endpoint).keys(new Accounts()::keys).connect();
                 PaxosClient throwing = clientOf(endpoint)
@@ -162,22 +170,50 @@ class DeclaredReleaseTest {
                         .connect()) {
             assertTrue(client.group(1).awaitRelease(2, TIMEOUT));
             Transaction allowed =
-                    client.transaction().add(Accounts.add(inOld, 10)).add(addTwice(inNew));
+                    client.transaction().add(Accounts.add(IN_OLD, 10)).add(addTwice(IN_NEW));
             assertInstanceOf(
                     TransactionOutcome.Committed.class, allowed.commit().join());
 
-            assertLacksRelease(client.submit(addTwice(inOld)));
-            assertLacksRelease(client.forKey(inOld).submit(addTwice(inOld)));
-            assertLacksRelease(client.group(2).submit(addTwice(inOld)));
-            for (List<String> accounts : List.of(List.of(inNew, inOld), List.of(inOld, inNew), List.of(inOld))) {
+            assertLacksRelease(client.submit(addTwice(IN_OLD)));
+            assertLacksRelease(client.forKey(IN_OLD).submit(addTwice(IN_OLD)));
+            assertLacksRelease(client.group(2).submit(addTwice(IN_OLD)));
+            for (List<String> accounts : List.of(List.of(IN_NEW, IN_OLD), List.of(IN_OLD, IN_NEW), List.of(IN_OLD))) {
                 Transaction early = client.transaction();
                 accounts.forEach(account -> early.add(Accounts.add(account, 1)).add(addTwice(account)));
                 assertEquals(2, Objection.releaseIn(refusalOf(early)));
             }
-            assertTrue(refusalOf(throwing.transaction().add(1, addTwice(inNew))).contains("requiredRelease threw"));
+            assertTrue(
+                    refusalOf(throwing.transaction().add(1, addTwice(IN_NEW))).contains("requiredRelease threw"));
 
-            assertEquals(4, balanceAfter(client, addTwice(inNew)));
-            assertEquals(10, balanceAfter(client, Accounts.add(inOld, 0)));
+            assertEquals(4, balanceAfter(client, addTwice(IN_NEW)));
+            assertEquals(10, balanceAfter(client, Accounts.add(IN_OLD, 0)));
+        }
+    }
+
+    @Test
+    void aTransactionThatWaitsForAFailedGroupDelaysNoOtherCommand() throws Exception {
+        try (var cluster = newAndOldGroup();
+                var endpoint = serve(cluster);
+                PaxosClient client =
+                        clientOf(endpoint).keys(new Accounts()::keys).connect()) {
+            var unused = cluster.host(1).log(2).submit(("add " + IN_OLD + " much").getBytes(UTF_8));
+            cluster.await(
+                    "group 2 has failed", () -> !cluster.host(1).waitingGroups().isEmpty());
+            assertEquals(1, balanceAfter(client, Accounts.add(IN_NEW, 1)));
+            Transaction stuck =
+                    client.transaction().add(Accounts.add(IN_NEW, 10)).add(addTwice(IN_OLD));
+
+            var late = assertInstanceOf(
+                    TransactionOutcome.Refused.class,
+                    stuck.commit(Duration.ofMillis(50)).join());
+            assertEquals(TransactionOutcome.Reason.UNAVAILABLE, late.reason());
+
+            CompletableFuture<TransactionOutcome> waiting = stuck.commit(Duration.ofHours(1));
+            assertEquals(2, balanceAfter(client, Accounts.add(IN_NEW, 1)));
+            assertEquals(3, balanceAfter(client, Accounts.add(IN_NEW, 1)));
+            client.close(Duration.ZERO);
+            var closed = assertInstanceOf(TransactionOutcome.Refused.class, waiting.join());
+            assertEquals(TransactionOutcome.Reason.CLOSED, closed.reason());
         }
     }
 
