@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.facade.node.LogSubscription;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
@@ -49,18 +50,14 @@ public interface LogReader {
     CompletableFuture<FoundingId> logId();
 
     /** Fails with an {@link OtherLogException} unless {@link #logId} is the given one. Check once per reader. */
-    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles every outcome.
     default CompletableFuture<Void> requireLog(FoundingId expected) {
         Objects.requireNonNull(expected, "expected");
-        CompletableFuture<Void> checked = new CompletableFuture<>(); // A derived future would wrap the failure.
-        logId().whenComplete((actual, thrown) -> {
-            if (expected.equals(actual)) {
-                checked.complete(null);
-            } else {
-                checked.completeExceptionally(thrown == null ? new OtherLogException(expected, actual) : thrown);
+        return Futures.map(logId(), actual -> {
+            if (!expected.equals(actual)) {
+                throw new OtherLogException(expected, actual);
             }
+            return null;
         });
-        return checked;
     }
 
     /**

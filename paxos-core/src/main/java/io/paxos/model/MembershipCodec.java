@@ -6,6 +6,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Encodes a {@link Membership} or a {@link Founding} for the wire and for disk. The layout is fixed and big-endian,
@@ -63,15 +64,8 @@ public final class MembershipCodec {
      * @throws CorruptValueException if the bytes are malformed; the position is unchanged
      */
     public static Founding decodeFounding(ByteBuffer in) {
-        ByteBuffer slice = in.slice();
-        try {
-            FoundingId id = new FoundingId(slice.getLong(), slice.getLong());
-            Founding founding = new Founding(id, get(slice));
-            in.position(in.position() + slice.position());
-            return founding;
-        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
-            throw new CorruptValueException("founding: " + malformed);
-        }
+        return read(
+                "founding", in, slice -> new Founding(new FoundingId(slice.getLong(), slice.getLong()), get(slice)));
     }
 
     /** Bytes that {@link #encode(Membership, ByteBuffer)} writes. */
@@ -99,13 +93,17 @@ public final class MembershipCodec {
      * @throws CorruptValueException if the bytes are malformed; the position is unchanged
      */
     public static Membership decode(ByteBuffer in) {
+        return read("membership", in, MembershipCodec::get);
+    }
+
+    private static <T> T read(String name, ByteBuffer in, Function<ByteBuffer, T> reader) {
         ByteBuffer slice = in.slice();
         try {
-            Membership membership = get(slice);
+            T value = reader.apply(slice);
             in.position(in.position() + slice.position());
-            return membership;
+            return value;
         } catch (BufferUnderflowException | IllegalArgumentException malformed) {
-            throw new CorruptValueException("membership: " + malformed);
+            throw new CorruptValueException(name + ": " + malformed);
         }
     }
 

@@ -7,12 +7,12 @@ import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.ReplicatedLog;
 import io.paxos.Watch;
+import io.paxos.internal.base.jvm.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * A {@link ReplicatedLog} with the application's types. Each method has the contract of its counterpart there. Create
@@ -38,12 +38,12 @@ public final class TypedLog<C, R, Q, A> {
 
     /** See {@link ReplicatedLog#submit(byte[])}. */
     public CompletableFuture<R> submit(C command) {
-        return convert(log.submit(encode(command)), this::decodeResult);
+        return Futures.map(log.submit(encode(command)), this::decodeResult);
     }
 
     /** See {@link ReplicatedLog#submit(byte[], Duration)}. */
     public CompletableFuture<R> submit(C command, Duration timeout) {
-        return convert(log.submit(encode(command), timeout), this::decodeResult);
+        return Futures.map(log.submit(encode(command), timeout), this::decodeResult);
     }
 
     /** See {@link ReplicatedLog#submitAll(List)}. */
@@ -63,12 +63,12 @@ public final class TypedLog<C, R, Q, A> {
 
     /** See {@link ReplicatedLog#execute(byte[])}. */
     public CompletableFuture<TypedOutcome<R>> execute(C command) {
-        return convert(log.execute(encode(command)), this::typed);
+        return Futures.map(log.execute(encode(command)), this::typed);
     }
 
     /** See {@link ReplicatedLog#execute(byte[], Duration)}. */
     public CompletableFuture<TypedOutcome<R>> execute(C command, Duration timeout) {
-        return convert(log.execute(encode(command), timeout), this::typed);
+        return Futures.map(log.execute(encode(command), timeout), this::typed);
     }
 
     /** See {@link ReplicatedLog#executeAndWait}. */
@@ -78,17 +78,17 @@ public final class TypedLog<C, R, Q, A> {
 
     /** See {@link ReplicatedLog#ask}. */
     public CompletableFuture<TypedOutcome<R>> ask(CommandToken token, Duration timeout) {
-        return convert(log.ask(token, timeout), this::typed);
+        return Futures.map(log.ask(token, timeout), this::typed);
     }
 
     /** See {@link ReplicatedLog#query(ReadLevel, byte[])}. */
     public CompletableFuture<ReadResult<A>> query(ReadLevel level, Q query) {
-        return convert(log.query(level, codecs.queries().encode(query)), this::decodeAnswer);
+        return Futures.map(log.query(level, codecs.queries().encode(query)), this::decodeAnswer);
     }
 
     /** See {@link ReplicatedLog#query(ReadLevel, byte[], Duration)}. */
     public CompletableFuture<ReadResult<A>> query(ReadLevel level, Q query, Duration timeout) {
-        return convert(log.query(level, codecs.queries().encode(query), timeout), this::decodeAnswer);
+        return Futures.map(log.query(level, codecs.queries().encode(query), timeout), this::decodeAnswer);
     }
 
     /** See {@link ReplicatedLog#queryAndWait}. */
@@ -117,7 +117,7 @@ public final class TypedLog<C, R, Q, A> {
 
     private List<CompletableFuture<R>> decodeAll(List<CompletableFuture<byte[]>> results) {
         return results.stream()
-                .map(result -> convert(result, this::decodeResult))
+                .map(result -> Futures.map(result, this::decodeResult))
                 .toList();
     }
 
@@ -139,22 +139,5 @@ public final class TypedLog<C, R, Q, A> {
         } catch (IllegalArgumentException undecodable) {
             throw new UndecodableResultException(false, undecodable);
         }
-    }
-
-    /** Unlike {@code thenApply}, passes a failure to callbacks without a {@code CompletionException} around it. */
-    static <F, T> CompletableFuture<T> convert(CompletableFuture<F> source, Function<F, T> conversion) {
-        CompletableFuture<T> converted = new CompletableFuture<>();
-        var unused = source.whenComplete((value, failure) -> {
-            try {
-                if (failure == null) {
-                    converted.complete(conversion.apply(value));
-                } else {
-                    converted.completeExceptionally(failure);
-                }
-            } catch (Throwable thrown) {
-                converted.completeExceptionally(thrown);
-            }
-        });
-        return converted;
     }
 }

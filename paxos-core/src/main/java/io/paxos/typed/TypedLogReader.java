@@ -4,6 +4,7 @@ package io.paxos.typed;
 import io.paxos.HoldResult;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
@@ -45,7 +46,7 @@ public final class TypedLogReader<C> {
     /** See {@link LogReader#read}. */
     public CompletableFuture<TypedLogPage<C>> read(Position from, Duration wait) {
         CompletableFuture<LogPage> page = reader.read(from, wait);
-        CompletableFuture<TypedLogPage<C>> decoded = TypedLog.convert(page, this::decodePage);
+        CompletableFuture<TypedLogPage<C>> decoded = Futures.map(page, this::decodePage);
         var unused = decoded.whenComplete((result, thrown) -> page.cancel(false)); // ends an abandoned read
         return decoded;
     }

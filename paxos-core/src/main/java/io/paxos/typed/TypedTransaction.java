@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.typed;
 
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.transaction.Transaction;
 import io.paxos.transaction.TransactionOutcome;
 import java.time.Duration;
@@ -41,12 +42,12 @@ public final class TypedTransaction<C, R> {
 
     /** See {@link Transaction#commit()}. */
     public CompletableFuture<TypedTransactionOutcome<R>> commit() {
-        return TypedLog.convert(transaction.commit(), this::typed);
+        return Futures.map(transaction.commit(), this::typed);
     }
 
     /** See {@link Transaction#commit(Duration)}. */
     public CompletableFuture<TypedTransactionOutcome<R>> commit(Duration timeout) {
-        return TypedLog.convert(transaction.commit(timeout), this::typed);
+        return Futures.map(transaction.commit(timeout), this::typed);
     }
 
     private TypedTransactionOutcome<R> typed(TransactionOutcome outcome) {

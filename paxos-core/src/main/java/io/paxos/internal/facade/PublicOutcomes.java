@@ -3,7 +3,9 @@ package io.paxos.internal.facade;
 
 import io.paxos.CommandToken;
 import io.paxos.Outcome;
+import io.paxos.ReplicatedLog;
 import io.paxos.internal.node.client.CommandOutcome;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -41,5 +43,16 @@ public final class PublicOutcomes {
         }
         return new Outcome.Unknown(
                 Optional.empty(), Objects.requireNonNullElse(text, ((CommandOutcome.Failed) outcome).reason()));
+    }
+
+    /** Implements {@link ReplicatedLog#submitAndWait}. For an interrupted caller, the outcome is unknown. */
+    public static byte[] awaitResult(ReplicatedLog log, byte[] command, Duration timeout) {
+        try {
+            return log.executeAndWait(command, timeout).resultOrThrow();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return new Outcome.Unknown(Optional.empty(), "the caller was interrupted while it waited for the result")
+                    .resultOrThrow();
+        }
     }
 }

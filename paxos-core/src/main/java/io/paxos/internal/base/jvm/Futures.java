@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.base.jvm;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Handles the failures of futures. */
 public final class Futures {
@@ -12,5 +15,23 @@ public final class Futures {
     public static Throwable causeOf(Throwable thrown) {
         Throwable cause = thrown.getCause();
         return thrown instanceof CompletionException && cause != null ? cause : thrown;
+    }
+
+    /** Like {@code thenApply}, but does not wrap failures in a {@link CompletionException}. */
+    public static <F, T extends @Nullable Object> CompletableFuture<T> map(
+            CompletableFuture<F> source, Function<F, T> conversion) {
+        CompletableFuture<T> converted = new CompletableFuture<>();
+        var unused = source.whenComplete((value, failure) -> {
+            try {
+                if (failure == null) {
+                    converted.complete(conversion.apply(value));
+                } else {
+                    converted.completeExceptionally(failure);
+                }
+            } catch (Throwable thrown) {
+                converted.completeExceptionally(thrown);
+            }
+        });
+        return converted;
     }
 }

@@ -12,6 +12,7 @@ import io.paxos.LogTrimmedException;
 import io.paxos.MemberStatus;
 import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.facade.routed.CallValues;
 import io.paxos.internal.node.apply.LogRules;
 import io.paxos.internal.node.callback.CallbackDispatcher;
@@ -151,17 +152,8 @@ public final class NodeLogReader implements LogReader {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles every outcome.
     public CompletableFuture<Position> end() {
-        CompletableFuture<Position> end = new CompletableFuture<>(); // A derived future would wrap the failure.
-        node.catchUp().whenComplete((state, thrown) -> {
-            if (thrown == null) {
-                end.complete(new Position(state.slot() + 1, 0));
-            } else {
-                end.completeExceptionally(thrown);
-            }
-        });
-        return end;
+        return Futures.map(node.catchUp(), state -> new Position(state.slot() + 1, 0));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
 import io.paxos.ReplicatedGroups;
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.TransactionBuilder;
 import io.paxos.internal.facade.host.GroupSplits;
@@ -101,24 +102,17 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
      * @param answer gets the root of each group, in ascending order of the groups
      */
     public <T> CompletableFuture<T> listGroups(Function<Map<Integer, Integer>, T> answer) {
-        CompletableFuture<T> numbers = new CompletableFuture<>(); // A derived future would wrap failures.
-        var unused = host.placementNode
-                .read(ReadLevel.LINEARIZABLE, host::placement)
-                .whenComplete((read, thrown) -> {
-                    if (thrown != null) {
-                        numbers.completeExceptionally(thrown);
-                    } else if (read.value().settings() == null) {
-                        numbers.completeExceptionally(api().noLeader("the cluster has not planned its groups yet"));
-                    } else {
-                        Map<Integer, Integer> roots = new TreeMap<>();
-                        read.value().groups().values().stream()
-                                .filter(group -> !group.isUnborn())
-                                .map(GroupRecord::number)
-                                .forEach(group -> roots.put(group, GroupSplits.rootOf(group, read.value())));
-                        numbers.complete(answer.apply(roots));
-                    }
-                });
-        return numbers;
+        return Futures.map(host.placementNode.read(ReadLevel.LINEARIZABLE, host::placement), read -> {
+            if (read.value().settings() == null) {
+                throw api().noLeader("the cluster has not planned its groups yet");
+            }
+            Map<Integer, Integer> roots = new TreeMap<>();
+            read.value().groups().values().stream()
+                    .filter(group -> !group.isUnborn())
+                    .map(GroupRecord::number)
+                    .forEach(group -> roots.put(group, GroupSplits.rootOf(group, read.value())));
+            return answer.apply(roots);
+        });
     }
 
     public void execute(Runnable input) {

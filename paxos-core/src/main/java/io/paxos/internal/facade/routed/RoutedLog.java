@@ -5,11 +5,11 @@ import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.ReplicatedLog;
+import io.paxos.internal.facade.PublicOutcomes;
 import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A log that a host reaches through its relay. Derives the blocking calls, and those without a timeout. */
@@ -41,13 +41,7 @@ abstract class RoutedLog implements ReplicatedLog {
 
     @Override
     public byte[] submitAndWait(byte[] command, Duration timeout) {
-        try {
-            return executeAndWait(command, timeout).resultOrThrow();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return new Outcome.Unknown(Optional.empty(), "the caller was interrupted while it waited for the result")
-                    .resultOrThrow();
-        }
+        return PublicOutcomes.awaitResult(this, command, timeout);
     }
 
     @Override

@@ -13,6 +13,8 @@ import io.paxos.ReadResult;
 import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
 import io.paxos.UnknownOutcomeException;
+import io.paxos.internal.base.jvm.Futures;
+import io.paxos.internal.facade.PublicOutcomes;
 import io.paxos.internal.facade.ReleaseQuery;
 import io.paxos.internal.facade.TransactionBuilder;
 import io.paxos.internal.node.callback.CallbackDispatcher;
@@ -339,16 +341,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      */
     @Override
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
-        // thenApply would wrap the exception, and callbacks would see another type than with PaxosNode.
-        var unused = execute(command, timeout).thenAccept(outcome -> {
-            try {
-                result.complete(outcome.resultOrThrow());
-            } catch (PaxosException failure) {
-                result.completeExceptionally(failure);
-            }
-        });
-        return result;
+        return Futures.map(execute(command, timeout), Outcome::resultOrThrow);
     }
 
     /** Same as {@link #submitAll(List, Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
@@ -380,15 +373,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      */
     @Override
     public byte[] submitAndWait(byte[] command, Duration timeout) {
-        Outcome outcome;
-        try {
-            outcome = executeAndWait(command, timeout);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            outcome =
-                    new Outcome.Unknown(Optional.empty(), "the caller was interrupted while it waited for the result");
-        }
-        return outcome.resultOrThrow();
+        return PublicOutcomes.awaitResult(this, command, timeout);
     }
 
     /**

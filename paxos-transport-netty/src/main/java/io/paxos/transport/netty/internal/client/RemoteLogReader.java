@@ -6,6 +6,7 @@ import io.paxos.LogFollowers;
 import io.paxos.LogOrigin;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
@@ -66,15 +67,7 @@ public final class RemoteLogReader implements LogReader {
 
     @Override
     public CompletableFuture<Optional<LogOrigin>> origin() {
-        CompletableFuture<Optional<LogOrigin>> origin = new CompletableFuture<>(); // A derived one would wrap failures.
-        var unused = logId().whenComplete((id, thrown) -> {
-            if (thrown == null) {
-                origin.complete(loop.originOf(binding.group));
-            } else {
-                origin.completeExceptionally(thrown);
-            }
-        });
-        return origin;
+        return Futures.map(logId(), id -> loop.originOf(binding.group));
     }
 
     @Override

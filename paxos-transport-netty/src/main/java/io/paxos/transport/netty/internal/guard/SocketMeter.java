@@ -88,11 +88,7 @@ final class SocketMeter extends ChannelDuplexHandler {
 
     /** Returns whether the client has sent or read enough since this method last returned true. */
     boolean checkProgress() {
-        if (unsentBytes() > 0) {
-            flushNow();
-        }
-        ChannelOutboundBuffer output = channel.unsafe().outboundBuffer();
-        long bytes = receivedAndWrittenBytes - unsentBytes() + (output == null ? 0 : output.currentProgress());
+        long bytes = sentBytes() + receivedAndWrittenBytes - writtenBytes;
         if (bytes - bytesAtLastProgress < PROGRESS_BYTES_MIN) {
             return false;
         }
