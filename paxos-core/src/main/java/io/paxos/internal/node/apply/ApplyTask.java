@@ -8,6 +8,8 @@ import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
 import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.session.SessionTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -194,6 +196,46 @@ public sealed interface ApplyTask {
                 case LINEARIZABLE, LEASED -> 0;
                 case AT_LEAST, LOCAL -> each.freshAsOfMillis < 0 ? -1 : Math.max(0, nowMillis - each.freshAsOfMillis);
             };
+        }
+    }
+
+    /**
+     * The report that the driver receives after a group of reads has run.
+     *
+     * @param id the id of the {@link ApplyTask.Reads} task
+     * @param readsToRepeat the reads that must be repeated, because the leader lease or cached read index that they
+     *     relied on expired before they finished
+     * @param heldBack the reads that wait for the {@link LogRules}, or for proposals in flight
+     */
+    record ReadBatchResult(long id, List<ReadTask> readsToRepeat, List<HeldBack> heldBack) {
+        /**
+         * A read whose answer does not count.
+         *
+         * @param slot the slot after which it runs again
+         * @param delayed null if it waits for proposals
+         */
+        public record HeldBack(ReadTask read, long slot, LogRules.@Nullable DelayedRead delayed) {}
+    }
+
+    /**
+     * The status of an earlier command.
+     *
+     * @param fate whether the command took effect
+     * @param result its result if it took effect; otherwise null
+     */
+    record CommandStatus(SessionTable.Fate fate, @Nullable SessionResult result) {
+        static CommandStatus lookUp(SessionTable sessions, SessionId session, long boot, long sequence) {
+            SessionTable.Fate fate = sessions.fateOf(session, boot, sequence);
+            if (fate != SessionTable.Fate.TOOK_EFFECT) {
+                return new CommandStatus(fate, null);
+            }
+            for (SessionResult result : sessions.resultsOf(session, boot)) {
+                if (result.sequence() == sequence) {
+                    return new CommandStatus(fate, result);
+                }
+            }
+            return new CommandStatus(
+                    fate, new SessionResult(sequence, SessionResult.Status.RESULT_GONE, null, new byte[0]));
         }
     }
 }

@@ -267,8 +267,8 @@ public final class LogApplier {
     }
 
     /** Returns the status of a command as of the last applied slot. */
-    public CommandStatus statusOf(SessionId session, long boot, long sequence) {
-        return CommandStatus.lookUp(tables.sessions, session, boot, sequence);
+    public ApplyTask.CommandStatus statusOf(SessionId session, long boot, long sequence) {
+        return ApplyTask.CommandStatus.lookUp(tables.sessions, session, boot, sequence);
     }
 
     // ---- snapshots ------------------------------------------------------------------------------------------

@@ -3,8 +3,8 @@ package io.paxos.internal.node.work;
 
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.ApplyTask;
+import io.paxos.internal.node.apply.ApplyTask.ReadBatchResult;
 import io.paxos.internal.node.apply.LogApplier;
-import io.paxos.internal.node.apply.ReadBatchResult;
 import io.paxos.internal.node.apply.StateRebuild;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.failure.ApplyFailure;

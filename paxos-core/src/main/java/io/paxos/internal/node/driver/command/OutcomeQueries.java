@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.command;
 
-import io.paxos.internal.node.apply.CommandStatus;
+import io.paxos.internal.node.apply.ApplyTask.CommandStatus;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.session.SessionResult;
 import java.util.Iterator;

@@ -2,8 +2,8 @@
 package io.paxos.internal.node.driver.read;
 
 import io.paxos.internal.node.apply.ApplyTask;
+import io.paxos.internal.node.apply.ApplyTask.ReadBatchResult;
 import io.paxos.internal.node.apply.LogRules;
-import io.paxos.internal.node.apply.ReadBatchResult;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.driver.command.NodeOutcomes;

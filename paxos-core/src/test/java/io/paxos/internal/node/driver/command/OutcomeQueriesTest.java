@@ -3,7 +3,7 @@ package io.paxos.internal.node.driver.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.internal.node.apply.CommandStatus;
+import io.paxos.internal.node.apply.ApplyTask.CommandStatus;
 import io.paxos.session.SessionTable;
 import java.util.ArrayList;
 import java.util.List;

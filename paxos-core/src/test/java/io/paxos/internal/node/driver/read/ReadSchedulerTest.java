@@ -4,7 +4,7 @@ package io.paxos.internal.node.driver.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.node.apply.ApplyTask;
-import io.paxos.internal.node.apply.ReadBatchResult;
+import io.paxos.internal.node.apply.ApplyTask.ReadBatchResult;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.ReadTask;
 import java.util.ArrayList;
