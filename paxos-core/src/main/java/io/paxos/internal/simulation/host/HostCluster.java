@@ -25,6 +25,8 @@ import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.internal.simulation.world.WallClocks;
 import io.paxos.message.FrameCodec;
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
 import io.paxos.model.Entry;
 import io.paxos.model.Founding;
 import io.paxos.model.GroupName;
@@ -369,6 +371,16 @@ public final class HostCluster {
     /** Submits a command to group 0 through the host. The result states whether it is known to have been accepted. */
     public CompletableFuture<Boolean> submit(SimulatedHost host, PlacementCommand command) {
         byte[] encoded = PlacementCodec.encode(command);
+        int batchBytes = Batch.HEADER_BYTES + Command.OVERHEAD_BYTES + Long.BYTES + encoded.length;
+        // Real hosts give group 0 large batches. Here it shares the drawn limit, so the other reports must come later.
+        if (command instanceof PlacementCommand.Reports all
+                && all.reports().size() > 1
+                && batchBytes > placementGroup.driverOptions().limits().batchBytesMax()) {
+            return submit(
+                    host,
+                    new PlacementCommand.Reports(
+                            all.reports().subList(0, all.reports().size() / 2)));
+        }
         new GroupZero().validate(encoded);
         long operation = ++lastOperation;
         placementGroup.recorder().record(new TraceEvent.ClientInvoked(nowMicros(), operation, 1, host.id(), command));
