@@ -49,8 +49,7 @@ public final class CheckContext {
 
     private static CheckInputs inputs() {
         return RunningCheck.inputs()
-                .orElseThrow(
-                        () -> new IllegalStateException(
-                                "no check runs on this thread; in apply, use the entry, and in a test, use CheckContext.runAt"));
+                .orElseThrow(() -> new IllegalStateException(
+                        "no check runs on this thread; apply has its entry, and a test calls CheckContext.runAt"));
     }
 }

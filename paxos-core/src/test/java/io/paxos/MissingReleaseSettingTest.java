@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.ReleaseProbe;
 import io.paxos.model.Entry;
+import io.paxos.model.GroupMessage;
 import io.paxos.testing.TestCluster;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
@@ -69,6 +70,23 @@ class MissingReleaseSettingTest {
             cluster.stop(first);
 
             assertEquals(2, submit(cluster.start(1, withOldFormat(2), node -> node.automaticReleaseMax(2)), 2));
+        }
+    }
+
+    @Test
+    void aNodeStopsAtACheckThatHasAskedForTheRelease() throws Exception {
+        StateMachine machine = counter(2, entry -> {
+                    entry.send(GroupMessage.toGroup(1, Codec.LONG.encode(1L)));
+                    return 1;
+                })
+                .withTransactions(sum -> sum > 1 && CheckContext.agreedRelease() < 2);
+        try (TestCluster<StateMachine> cluster = loneNode()) {
+            PaxosNode node = cluster.start(1, machine, builder -> {});
+
+            var unused = node.submit(Codec.LONG.encode(1L));
+
+            assertTrue(node.awaitEnd().reason().contains(ADVICE));
+            cluster.kill(node);
         }
     }
 

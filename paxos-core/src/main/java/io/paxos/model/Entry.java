@@ -16,7 +16,8 @@ import java.util.List;
  * expired in the meantime. Use a command for any decision that depends on expiry.
  *
  * @param position the place in the log. Positions are unique and ordered, so they can serve as fencing tokens
- * @param agreedTimeMillis the leader's timestamp in milliseconds. It is the same on every replica and never decreases
+ * @param agreedTimeMillis the leader's timestamp in milliseconds. It is the same on every replica. It never decreases,
+ *     except between hash slots for the command of a transaction. See {@code CheckContext}
  * @param session the session that submitted the command
  * @param command the submitted bytes. The state machine owns the array
  * @param events for a reader, the events that {@code apply} has {@linkplain #emit emitted} for this command, in order.

@@ -19,7 +19,8 @@ import java.util.concurrent.CompletableFuture;
  *   <caption>What waits for a lock</caption>
  *   <tr><th>Request</th><th>Behaviour</th></tr>
  *   <tr><td>Another transaction</td>
- *       <td>Is aborted and repeated, so there is no deadlock. After three attempts, the oldest goes first</td></tr>
+ *       <td>Waits in a queue for up to 2 s, and is then repeated. There is no deadlock. With more than 16 groups, it is
+ *       repeated at once, and after three attempts the oldest goes first</td></tr>
  *   <tr><td>A command</td><td>Waits, and so do the later commands of its host or client for that group</td></tr>
  *   <tr><td>A command, at a lock older than 2 s</td>
  *       <td>Is refused as {@code OVERLOADED}, and the later ones continue</td></tr>

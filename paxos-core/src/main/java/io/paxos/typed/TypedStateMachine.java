@@ -95,7 +95,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
      * Implements {@link TransactionalTypedStateMachine#checkTogether} by trying the commands in order. Their events and
      * messages are discarded, and too many of them refuse the command.
      *
-     * <p>The entries have the times of {@link io.paxos.CheckContext}, which the commands also get when they are applied.
+     * <p>The entries have the times of {@link io.paxos.CheckContext}, and the commands are applied with the same ones.
      * So their success may depend on the time. It must not depend on the position or the session, which can change.
      *
      * <p>Until all members have run library 0.5.0, and outside a node, the commands are tried twice instead: at agreed

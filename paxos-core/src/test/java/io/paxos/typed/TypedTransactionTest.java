@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Accounts;
+import io.paxos.internal.base.jvm.RunningCheck;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import io.paxos.simulation.StateMachineCheck;
@@ -96,11 +97,11 @@ class TypedTransactionTest {
         }
     }
 
-    /** No trial has the position of a real command, so these commands pass their checks. */
+    /** These commands break the rules: they behave differently in their checks. */
     @Test
     void aCommandThatRefusesItselfAfterItsCheckBreaksItsTransactionAndReturnsItsMessage() {
         Step<Long, String, String> step = (balance, command, entry) ->
-                command.startsWith(BOB) && entry.position().slot() < 1_000
+                command.startsWith(BOB) && RunningCheck.inputs().isEmpty()
                         ? new Transition<>(balance, "no: not now")
                         : book(balance, command, entry);
         try (var hosts = TestHostCluster.of(1, 2, group -> ValueMachine.of(CODECS, 0L, Codec.LONG, step)
@@ -150,7 +151,7 @@ class TypedTransactionTest {
     }
 
     @Test
-    void aCommandMayStoreItsTimeButIsRefusedIfItsSuccessDependsOnIt() {
+    void withoutRealTimesACommandIsRefusedIfItsSuccessDependsOnTheTime() {
         assertEquals(
                 Optional.empty(),
                 verdictOf((state, command, entry) -> new Transition<>(entry.agreedTimeMillis(), "ok")));

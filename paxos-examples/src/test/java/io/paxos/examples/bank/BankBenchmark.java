@@ -28,11 +28,12 @@ import java.util.stream.Stream;
  * Each comparison runs in alternating pairs, after one pair for warming up, and prints medians.
  *
  * <p>The arguments are a directory, the milliseconds of one measurement, the number of pairs, and optionally the parts
- * to run: {@code latency}, {@code rate}, {@code hot}, {@code session}, {@code audit}, {@code joint} and
- * {@code backup}. It deletes its files.
+ * to run: {@code latency}, {@code rate}, {@code hot}, {@code crowd}, {@code session}, {@code audit}, {@code joint}
+ * and {@code backup}. It deletes its files.
  */
 public final class BankBenchmark {
-    private static final List<String> PARTS = List.of("latency", "rate", "hot", "session", "audit", "joint", "backup");
+    private static final List<String> PARTS =
+            List.of("latency", "rate", "hot", "crowd", "session", "audit", "joint", "backup");
     private static final int COMMANDS_IN_FLIGHT = 1_024;
     private static final int TRANSFERS_IN_FLIGHT = 256;
     private static final int HOT_ACCOUNTS = 10;
@@ -107,6 +108,7 @@ public final class BankBenchmark {
             case "latency" -> compareLatencies();
             case "rate" -> compareRates();
             case "hot" -> compareOtherKeys();
+            case "crowd" -> compareCrowds();
             case "session" -> compareSessions();
             case "backup" -> compareBackups();
             default -> timeAudits(part.equals("joint"));
@@ -142,10 +144,14 @@ public final class BankBenchmark {
     }
 
     private ClosedLoop hotTransfers() {
-        return new ClosedLoop(HOT_CLIENTS, lane -> {
+        return hotTransfers(HOT_CLIENTS);
+    }
+
+    private ClosedLoop hotTransfers(int inFlight) {
+        return new ClosedLoop(inFlight, lane -> {
             int from = random(HOT_ACCOUNTS);
             int to = (from + 1 + random(HOT_ACCOUNTS - 1)) % HOT_ACCOUNTS;
-            return BankCluster.transfer(hotClients.get(lane), from, to)
+            return BankCluster.transfer(hotClients.get(lane % HOT_CLIENTS), from, to)
                     .commit(HOT_TIMEOUT)
                     .thenApply(TransactionOutcome::isCommitted);
         });
@@ -183,6 +189,12 @@ public final class BankBenchmark {
                     all,
                     Figures::perSecond);
         }
+    }
+
+    private void compareCrowds() throws Exception {
+        List<Pair> all = alternate(() -> measure(hotTransfers()), () -> measure(hotTransfers(4 * HOT_CLIENTS)));
+        print("transfers per second on 10 accounts: 16 in flight, 64 in flight", all, Figures::perSecond);
+        print("  their p99 in ms", all, Figures::p99Millis);
     }
 
     private void compareOtherKeys() throws Exception {

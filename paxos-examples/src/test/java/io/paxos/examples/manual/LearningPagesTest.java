@@ -5,14 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.CheckContext;
 import io.paxos.HostBuilder;
 import io.paxos.NodeBuilder;
+import io.paxos.TransactionalStateMachine;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.typed.Codec;
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +49,31 @@ class LearningPagesTest {
 
                 final class Readme { void run() { %s } }
                 """.formatted(String.join("", readme.codeBlocks("java")))), project);
+    }
+
+    @Test
+    void theSeatOfTheTutorialCanBeSoldUntilItsDeadline(@TempDir Path project) throws Exception {
+        SnippetCompiler.compile(
+                tutorial.codeBlocks("java").stream()
+                        .filter(source -> source.contains("class Seat "))
+                        .toList(),
+                project);
+        try (var loader = new URLClassLoader(
+                new URL[] {project.toUri().toURL()}, getClass().getClassLoader())) {
+            var constructor = loader.loadClass("Seat").getDeclaredConstructor();
+            constructor.setAccessible(true);
+            var seat = (TransactionalStateMachine) constructor.newInstance();
+            Supplier<Optional<String>> check = () -> seat.check(List.of(Codec.STRING.encode("sell")));
+            seat.apply(entryAt(1, "hold"));
+
+            assertEquals(Optional.of("the seat is not held"), CheckContext.runAt(entryAt(600_001, ""), check));
+            assertEquals(Optional.empty(), CheckContext.runAt(entryAt(600_000, ""), check));
+            assertEquals("sold", Codec.STRING.decode(seat.apply(entryAt(600_000, "sell"))));
+        }
+    }
+
+    private static Entry entryAt(long millis, String command) {
+        return new Entry(new Position(millis, 0), millis, SessionId.NONE, Codec.STRING.encode(command));
     }
 
     @Test

@@ -122,7 +122,7 @@ public final class Coordinator {
 
     /** Chooses how a new transaction is decided. The choice is permanent, so that only one log can decide. */
     synchronized Step firstStepOf(Submission submission) {
-        if (!isUpgraded || !submission.locksInOrder()) {
+        if (!isUpgraded || !submission.locksInOrder(limits.orderedPartsMax())) {
             return Step.PREPARE;
         }
         List<Part> parts = submission.parts();

@@ -70,7 +70,7 @@ public final class ExchangeCodec {
         return payload[0] >= ADVANCE;
     }
 
-    /** @param asVersion2 whether the command switches the tables to version 2, even if its type does not need that */
+    /** With the flag, the command switches the tables to version 2, even if its type does not need that. */
     public static byte[] encode(ExchangeCommand command, boolean asVersion2) {
         byte[] payload = encode(command);
         payload[0] = (byte) (asVersion2 ? payload[0] | VERSION_2 : payload[0]);

@@ -78,9 +78,6 @@ public sealed interface ExchangeCommand {
      */
     record Submission(List<Part> parts, @Nullable Seniority seniority, boolean mayDelegate) implements ExchangeCommand {
 
-        /** More parts never lock one after another, because the first locks would become old. */
-        public static final int ORDERED_PARTS_MAX = 16;
-
         public Submission {
             parts = List.copyOf(parts);
             if (parts.isEmpty() || parts.stream().map(Part::group).distinct().count() < parts.size()) {
@@ -93,8 +90,8 @@ public sealed interface ExchangeCommand {
         }
 
         /** Two parts always lock one after another. More do so only after a conflict, because it takes more slots. */
-        boolean locksInOrder() {
-            return parts.size() <= (seniority == null ? 2 : ORDERED_PARTS_MAX)
+        boolean locksInOrder(int partsMax) {
+            return parts.size() <= (seniority == null ? 2 : Math.max(2, partsMax))
                     && IntStream.range(1, parts.size()).allMatch(i -> parts.get(i - 1).group < parts.get(i).group);
         }
 

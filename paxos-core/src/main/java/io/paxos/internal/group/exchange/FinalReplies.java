@@ -5,6 +5,7 @@ import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
 import io.paxos.model.Position;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ final class FinalReplies {
         this.bytesMax = bytesMax;
     }
 
-    private TreeMap<Position, TransactionReply> of(Sender coordinator) {
+    private SortedMap<Position, TransactionReply> of(Sender coordinator) {
         return replies.computeIfAbsent(coordinator, absent -> new TreeMap<>());
     }
 

@@ -5,6 +5,7 @@ import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.group.exchange.ExchangeCommand.Part;
 import io.paxos.internal.group.exchange.ExchangeCommand.Seniority;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
+import io.paxos.internal.group.exchange.ExchangeLimits;
 import io.paxos.internal.group.exchange.TransactionReply;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
 import io.paxos.internal.node.client.CommandOutcome;
@@ -123,7 +124,8 @@ public final class TransactionRun {
         coordinator = parts.get(0).group();
         beganMillis = port.nowMillis();
         // With a seniority, a few parts wait for their locks. Many parts claim them, which aborts other transactions.
-        boolean isSenior = attempts++ >= (parts.size() <= Submission.ORDERED_PARTS_MAX ? 1 : ATTEMPTS_BEFORE_CLAIM);
+        boolean isSenior =
+                attempts++ >= (parts.size() <= ExchangeLimits.STANDARD.orderedPartsMax() ? 1 : ATTEMPTS_BEFORE_CLAIM);
         token = isSenior && token == 0 ? 1 + port.random(Long.MAX_VALUE - 1) : token;
         Seniority seniority = isSenior ? new Seniority(token, (int) (beganMillis - startMillis)) : null;
         byte[] payload = port.encode(new Submission(parts, seniority, false));

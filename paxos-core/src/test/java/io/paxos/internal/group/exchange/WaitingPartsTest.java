@@ -297,7 +297,7 @@ final class WaitingPartsTest {
     @Test
     void aFullQueueRefusesOnlyThePartsThatMustWait() {
         group.tables = new ExchangeTables(
-                0, new ExchangeLimits(9, 999, 2, 9, 999, 9, 9, 999, 9, 999, 99, 99, 999, 999, 9, 2, 100, 9));
+                0, new ExchangeLimits(9, 999, 2, 9, 999, 9, 9, 999, 9, 999, 99, 99, 999, 999, 9, 2, 100, 9, 9));
         Position first = transfer("1 a");
         transfer("1 " + "b".repeat(100));
         assertEquals(Status.OVERLOADED, request(5, Step.DECIDE, "1 c"));
