@@ -223,7 +223,9 @@ public final class GroupRules implements LogRules {
     /** A pause would create the tables of the exchange, and a restore would then ask for force. */
     @Override
     public byte @Nullable [] pauseCommand(int millis, List<Integer> hashSlots) {
-        return exchange.tables() == null ? null : ExchangeCodec.encode(new ExchangeCommand.Pause(millis));
+        var current = exchange.tables();
+        List<Integer> paused = current != null && current.isUpgraded() ? hashSlots : List.of();
+        return current == null ? null : ExchangeCodec.encode(new ExchangeCommand.Pause(millis, paused));
     }
 
     // ---- snapshots and stores -------------------------------------------------------------------------------

@@ -8,6 +8,7 @@ import io.paxos.ReadAtTimeException;
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.ReadResult;
+import io.paxos.ReadTimedOutException;
 import io.paxos.ReplicatedGroups;
 import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.group.sender.JointReadRun;
@@ -63,6 +64,9 @@ public final class JointReadPort implements JointReadRun.Port, JointReadRun.Grou
 
     private static <T> JointReadRun.Reply<T> replyOf(Throwable thrown) {
         Throwable failure = Futures.causeOf(thrown);
+        if (failure instanceof ReadTimedOutException) { // The relay cannot tell a waiting replica from a silent one.
+            failure = api().readTimedOut(failure.getMessage() + ". If the group is healthy, check for a lock or split");
+        }
         ReadRefusal reason = failure instanceof ReadAtTimeException refused ? refused.reason() : null;
         if (reason == ReadRefusal.LOCKED_AT_TIME
                 || (failure instanceof KeyMovedException moved && moved.isTransient())) {

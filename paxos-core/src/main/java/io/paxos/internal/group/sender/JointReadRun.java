@@ -134,16 +134,15 @@ public final class JointReadRun<T> {
     private void repeat(boolean wasLocked, long elapsedMillis, Runnable nextAttempt) {
         // No pause outlasts so slow an attempt. It may have waited for a stuck lock, and then asked another replica.
         pausesLocks = wasLocked || (pausesLocks && elapsedMillis <= ReadTime.PAUSE_MILLIS_MAX);
-        leadMillis = wasLocked
-                ? Math.min(ReadTime.PAUSE_MILLIS_MAX, Math.max(2 * leadMillis, PAUSING_LEAD_MILLIS_MIN))
-                : Math.min(LEAD_MILLIS_MAX, Math.max(2 * leadMillis, elapsedMillis));
+        long leadMillisMin = wasLocked ? PAUSING_LEAD_MILLIS_MIN : Math.min(elapsedMillis, ReadTime.PAUSE_MILLIS_MAX);
+        long leadMillisMax = wasLocked ? ReadTime.PAUSE_MILLIS_MAX : LEAD_MILLIS_MAX;
+        leadMillis = Math.min(leadMillisMax, Math.max(2 * leadMillis, leadMillisMin));
         // An attempt that the deadline interrupts would hide the cause. The wait for a lock does not recur.
-        long expectedMillis = wasLocked ? Math.min(leadMillis, elapsedMillis) : elapsedMillis;
-        if (port.nowMillis() + 2 * expectedMillis >= deadlineMillis) {
-            onFailed.accept(port.newTimeout(
-                    wasLocked
-                            ? "a transaction or a split kept the keys locked until the deadline; see transaction list"
-                            : "the queries reached a replica too late in each attempt; send fewer, or try again"));
+        if (port.nowMillis() + 2 * Math.min(leadMillis, elapsedMillis) >= deadlineMillis) {
+            String cause = wasLocked
+                    ? "a transaction or a split kept the keys locked until the deadline; see transaction list"
+                    : "each attempt came too late, or waited for a lock; send fewer queries, or see transaction list";
+            onFailed.accept(port.newTimeout(cause));
         } else {
             nextAttempt.run();
         }
