@@ -25,7 +25,7 @@ final class AttachedSession {
     Admission.@Nullable Waits awaited;
 
     /** Whether the undelivered gap follows the end of a lock. */
-    private boolean isResumed;
+    boolean isResumed;
 
     /** @param receiver null for the node's own session, whose results go to the driver */
     AttachedSession(SessionId id, long boot, @Nullable SessionReceiver receiver) {
@@ -65,11 +65,6 @@ final class AttachedSession {
 
     void gap(long expectedSequence) {
         gap = expectedSequence;
-    }
-
-    void resume() {
-        awaited = null;
-        isResumed = true;
     }
 
     /** Returns whether a wait for a lock has ended since the last call. */

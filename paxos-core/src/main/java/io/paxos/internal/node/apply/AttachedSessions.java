@@ -113,7 +113,8 @@ final class AttachedSessions {
         }
         postponed.removeIf(session -> {
             if (session.awaited != null && session.awaited.isReleased()) {
-                session.resume();
+                session.awaited = null;
+                session.isResumed = true;
                 onGap(session, sessions.nextSequence(session.id(), session.boot()));
             }
             return session.awaited == null;

@@ -94,9 +94,8 @@ final class CrossSlotRead {
     static CompletableFuture<List<byte[]>> submitEach(ClusterRoutes routes, List<KvCommand> commands) {
         List<CompletableFuture<byte[]>> calls = new ArrayList<>();
         for (KvCommand each : commands) {
-            CompletableFuture<?> earlier = calls.size() < COMMANDS_MAX
-                    ? CompletableFuture.completedFuture(true)
-                    : calls.get(calls.size() - COMMANDS_MAX);
+            int awaited = calls.size() - COMMANDS_MAX;
+            CompletableFuture<?> earlier = awaited < 0 ? CompletableFuture.completedFuture(true) : calls.get(awaited);
             calls.add(earlier.thenCompose(
                     done -> routes.replicas().host.forKey(each.keys().get(0)).submit(each.encode())));
         }
