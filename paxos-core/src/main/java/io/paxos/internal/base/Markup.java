@@ -51,9 +51,26 @@ public final class Markup {
         return leaf("path", "class", cssClass, "d", commands);
     }
 
+    /** Writes a rectangle. The further attributes follow its position and size. */
+    public Markup rect(double x, double y, double width, double height, Object... attributes) {
+        begin("rect", "x", x, "y", y, "width", width, "height", height);
+        writeAttributes(attributes).append("/>");
+        return this;
+    }
+
     /** Writes a text of a picture. The anchor names its part that lies at x: start, middle or end. */
     public Markup label(String text, double x, double y, String anchor) {
         return element("text", text, "x", x, "y", y, "text-anchor", anchor);
+    }
+
+    /** Writes a label that has a class of its own. */
+    public Markup label(String text, String cssClass, double x, double y, String anchor) {
+        return element("text", text, "class", cssClass, "x", x, "y", y, "text-anchor", anchor);
+    }
+
+    /** Opens a group of shapes, with the key by which a report filters it, and its tooltip. */
+    public Markup openGroup(String cssClass, String filterKey, String tooltip) {
+        return open("g", "class", cssClass, "data-k", filterKey, "data-h", tooltip);
     }
 
     private StringBuilder begin(String tag, Object... attributes) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Draws each client operation as a vertical bar to the right of the nodes, coloured by outcome. Concurrent operations
@@ -25,11 +26,8 @@ final class ClientColumns {
     private int omittedCount;
 
     ClientColumns(List<EventTimeline.Request> requests, long lastMicros) {
-        Map<Integer, List<EventTimeline.Request>> byClient = new TreeMap<>();
-        for (EventTimeline.Request request : requests) {
-            byClient.computeIfAbsent(request.invoked().client(), client -> new ArrayList<>())
-                    .add(request);
-        }
+        Map<Integer, List<EventTimeline.Request>> byClient = requests.stream()
+                .collect(Collectors.groupingBy(each -> each.invoked().client(), TreeMap::new, Collectors.toList()));
         int nextColumn = 0;
         for (Map.Entry<Integer, List<EventTimeline.Request>> client : byClient.entrySet()) {
             if (nextColumn < COLUMNS_MAX) {
@@ -68,17 +66,8 @@ final class ClientColumns {
     }
 
     void drawHeader(PageLayout page, Markup head) {
-        firstColumns.forEach((client, column) -> head.element(
-                "text",
-                "c" + client,
-                "class",
-                "col",
-                "x",
-                page.columnX(column) + 5.5,
-                "y",
-                "17",
-                "text-anchor",
-                "middle"));
+        firstColumns.forEach(
+                (client, column) -> head.label("c" + client, "col", page.columnX(column) + 5.5, 17, "middle"));
     }
 
     void draw(PageLayout page, TimeScale scale, Markup out) {
@@ -107,15 +96,8 @@ final class ClientColumns {
                 };
         String eventClasses = "e-CLIENT_INVOKED" + (answered == null ? "" : " e-CLIENT_ANSWERED")
                 + (execution == null ? "" : " e-EXECUTED");
-        out.open(
-                "g",
-                "class",
-                "op " + outcome + " " + eventClasses,
-                "data-k",
-                "operations " + outcome,
-                "data-h",
-                Tooltips.of(request));
-        out.leaf("rect", "x", x, "y", top, "width", "11", "height", Math.max(2, bottom - top), "rx", "2");
+        out.openGroup("op " + outcome + " " + eventClasses, "operations " + outcome, Tooltips.of(request));
+        out.rect(x, top, 11, Math.max(2, bottom - top), "rx", "2");
         if (execution != null) {
             out.leaf("circle", "cx", x + 5.5, "cy", scale.y(execution.atMicros()), "r", "2.2");
         }

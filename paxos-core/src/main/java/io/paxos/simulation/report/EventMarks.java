@@ -108,16 +108,7 @@ record EventMarks(PageLayout page, TimeScale scale, LabelLayout labels, Markup o
         double top = scale.y(paused.atMicros());
         double bottom = scale.y(paused.untilMicros());
         openGroup(paused, "paused", "processes", Tooltips.of(paused));
-        out.leaf(
-                "rect",
-                "x",
-                page.laneX(paused.node()) - 8,
-                "y",
-                top,
-                "width",
-                "16",
-                "height",
-                Math.max(3, bottom - top));
+        out.rect(page.laneX(paused.node()) - 8, top, 16, Math.max(3, bottom - top));
         double right = page.laneX(paused.node()) - 11;
         double width = LabelLayout.widthOf("paused", FONT_SIZE);
         double baseline = labels.place(right - width, width, top + 8);
@@ -130,7 +121,7 @@ record EventMarks(PageLayout page, TimeScale scale, LabelLayout labels, Markup o
         double x = page.laneX(node);
         double y = labels.place(x - 7, 16 + LabelLayout.widthOf(text, FONT_SIZE), scale.y(event.atMicros()) + 4);
         openGroup(event, "sign " + severity, "processes", Tooltips.of(event));
-        out.element("text", symbol, "class", "glyph", "x", x, "y", y, "text-anchor", "middle");
+        out.label(symbol, "glyph", x, y, "middle");
         out.element("text", text, "x", x + 9, "y", y);
         out.close();
     }
@@ -145,6 +136,6 @@ record EventMarks(PageLayout page, TimeScale scale, LabelLayout labels, Markup o
     }
 
     private void openGroup(TraceEvent event, String cssClass, String filterKey, String tooltip) {
-        out.open("g", "class", cssClass + " e-" + event.kind(), "data-k", filterKey, "data-h", tooltip);
+        out.openGroup(cssClass + " e-" + event.kind(), filterKey, tooltip);
     }
 }

@@ -41,50 +41,7 @@ final class Legend {
     }
 
     static void drawFixedEntries(Markup out) {
-        out.raw("<span class=\"family\"><b>nodes</b>");
-        drawCheckbox(out, "leadership", "leads (wide) or follows (narrow), one colour per ballot", "#3d7edb");
-        drawCheckbox(out, "processes", "start, stop, crash (gap), pause, clock, disk", "#c01818");
-        drawCheckbox(out, "cut links", "cut links", "#f6c6c6");
-        drawCheckbox(out, "slots chosen", "slot chosen", "#0a7d32");
-        drawCheckbox(out, "slots applied", "applied (right of the lane)", "#39c06a");
-        drawCheckbox(out, "forced to disk", "forced to disk (left)", "#777777");
-        out.raw("</span><span class=\"family\"><b>clients</b>");
-        drawCheckbox(out, "operations done", "done", "#6db6ff");
-        drawCheckbox(out, "operations failed", "refused: no effect", "#ff8fb0");
-        drawCheckbox(out, "operations unknown", "unknown", "#ffb347");
-        drawCheckbox(out, "operations open", "open at the end", "#d8d8d8");
-        out.raw("<span class=\"key\">● took effect</span>");
-        out.raw("</span>");
-        drawSymbolMeanings(
-                out,
-                "arrows",
-                "slope: delay",
-                "dashed, × halfway: lost in the network",
-                "dashed, × at the lane: receiver down or full",
-                "thin: duplicate",
-                "short: sent much earlier",
-                "dotted: in flight at the end");
-        drawSymbolMeanings(
-                out,
-                "lanes",
-                "solid: running",
-                "dotted: down",
-                "hatched: paused",
-                "● start",
-                "◆ snapshot restored",
-                "✖ crash",
-                "■ stop",
-                "⊘ start refused",
-                "† lost permanently",
-                "↷ clock jump",
-                "▲ disk fault",
-                "± membership change");
-        drawSymbolMeanings(
-                out, "horizontal lines", "red: the violation", "dashed: a new phase of the run, or a new membership");
-    }
-
-    private static void drawSymbolMeanings(Markup out, String family, String... meanings) {
-        out.open("span", "class", "family").element("b", family);
-        out.element("span", String.join(" · ", meanings), "class", "key").close();
+        // White space between the elements would widen the gaps.
+        RunReport.resource("legend.html").lines().map(String::strip).forEach(out::raw);
     }
 }

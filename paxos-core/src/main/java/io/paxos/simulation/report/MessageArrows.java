@@ -85,16 +85,8 @@ record MessageArrows(PageLayout page, TimeScale scale, LabelLayout labels, Marku
 
     private void openGroup(EventTimeline.Flight flight, Message message, String state, NodeId from, NodeId to) {
         String kind = MessageStyle.of(message).title();
-        out.open(
-                "g",
-                "class",
-                "m k-" + kind + " " + state,
-                "data-k",
-                kind,
-                "data-n",
-                from + " " + to,
-                "data-h",
-                Tooltips.of(flight));
+        String cssClass = "m k-" + kind + " " + state;
+        out.open("g", "class", cssClass, "data-k", kind, "data-n", from + " " + to, "data-h", Tooltips.of(flight));
     }
 
     private void drawLine(double x1, double y1, double x2, double y2, boolean hasHead) {

@@ -4,8 +4,8 @@ package io.paxos.simulation.report;
 import io.paxos.message.Message;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The appearance of each message type. Each protocol phase has a hue, and requests are darker than replies. */
 enum MessageStyle {
@@ -76,12 +76,10 @@ enum MessageStyle {
     }
 
     static MessageStyle of(Message message) {
-        for (MessageStyle style : values()) {
-            if (style.type == message.getClass()) {
-                return style;
-            }
-        }
-        throw new IllegalArgumentException("no style for a message of " + message.getClass());
+        return Stream.of(values())
+                .filter(style -> style.type == message.getClass())
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no style for a message of " + message.getClass()));
     }
 
     Class<? extends Message> type() {
@@ -170,10 +168,6 @@ enum MessageStyle {
 
     /** Returns the slot and ballot of each proposal. */
     static List<String> summarize(List<Proposal> proposals) {
-        List<String> summaries = new ArrayList<>();
-        for (Proposal proposal : proposals) {
-            summaries.add(proposal.slot() + "@" + proposal.ballot());
-        }
-        return summaries;
+        return proposals.stream().map(each -> each.slot() + "@" + each.ballot()).toList();
     }
 }

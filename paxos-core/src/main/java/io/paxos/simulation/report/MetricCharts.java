@@ -42,32 +42,17 @@ final class MetricCharts {
                 out,
                 "consensus_latency_ms",
                 Double.NaN,
-                List.of(
-                        new Line("p99", "#d45f00", Figures::consensusLatencyMillisP99),
-                        new Line("p50", "#1452c8", Figures::consensusLatencyMillisP50)));
-        drawChart(
-                out,
-                "proposal_rejection_rate",
-                Double.NaN,
-                List.of(new Line("", "#d01030", Figures::proposalRejectionRate)));
-        drawChart(out, "throughput_rps", Double.NaN, List.of(new Line("", "#1e8e3e", Figures::throughputPerSecond)));
-        drawChart(out, "availability_pct", 100, List.of(new Line("", "#8e24aa", Figures::availabilityPercent)));
+                new Line("p99", "#d45f00", Figures::consensusLatencyMillisP99),
+                new Line("p50", "#1452c8", Figures::consensusLatencyMillisP50));
+        drawChart(out, "proposal_rejection_rate", Double.NaN, new Line("", "#d01030", Figures::proposalRejectionRate));
+        drawChart(out, "throughput_rps", Double.NaN, new Line("", "#1e8e3e", Figures::throughputPerSecond));
+        drawChart(out, "availability_pct", 100, new Line("", "#8e24aa", Figures::availabilityPercent));
         out.close().newLine();
     }
 
     /** @param fixedMax the top of the vertical axis, or NaN to derive it from the values */
-    private void drawChart(Markup out, String title, double fixedMax, List<Line> lines) {
-        double axisMax = fixedMax;
-        if (Double.isNaN(axisMax)) {
-            axisMax = 0;
-            for (Line line : lines) {
-                for (FigureCounters.Point point : points) {
-                    double value = line.value.applyAsDouble(point.figures());
-                    axisMax = Double.isNaN(value) ? axisMax : Math.max(axisMax, value);
-                }
-            }
-            axisMax = roundUp(axisMax);
-        }
+    private void drawChart(Markup out, String title, double fixedMax, Line... lines) {
+        double axisMax = Double.isNaN(fixedMax) ? roundUp(highestValue(List.of(lines))) : fixedMax;
         String box = "0 0 " + point(WIDTH, HEIGHT);
         out.openSvg("class", "curve", "width", WIDTH, "height", HEIGHT, "viewBox", box);
         out.element("text", title, "class", "title", "x", LEFT, "y", "13");
@@ -85,21 +70,18 @@ final class MetricCharts {
         out.close().newLine();
     }
 
+    private double highestValue(List<Line> lines) {
+        return lines.stream()
+                .flatMapToDouble(line ->
+                        points.stream().map(FigureCounters.Point::figures).mapToDouble(line.value))
+                .filter(value -> !Double.isNaN(value))
+                .reduce(0, Math::max);
+    }
+
     private void drawBackground(Markup out, double axisMax) {
         double from = x(timeline.firstMicros());
-        double until = x(timeline.lastMicros());
-        out.leaf(
-                "rect",
-                "class",
-                "drawn",
-                "x",
-                from,
-                "y",
-                TOP,
-                "width",
-                Math.max(1, until - from),
-                "height",
-                BOTTOM - TOP);
+        double width = Math.max(1, x(timeline.lastMicros()) - from);
+        out.leaf("rect", "class", "drawn", "x", from, "y", TOP, "width", width, "height", BOTTOM - TOP);
         for (int i = 0; i <= 2; i++) {
             double y = BOTTOM - i * (BOTTOM - TOP) / 2;
             out.path("grid", "M" + point(LEFT, y) + " H" + number(RIGHT));
@@ -156,10 +138,6 @@ final class MetricCharts {
     }
 
     private static String label(double value) {
-        String text = Figures.format(value, 4);
-        while (text.endsWith("0")) {
-            text = text.substring(0, text.length() - 1);
-        }
-        return text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
+        return Figures.format(value, 4).replaceFirst("\\.?0*$", "");
     }
 }

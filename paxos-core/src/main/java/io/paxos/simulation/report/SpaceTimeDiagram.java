@@ -60,20 +60,10 @@ final class SpaceTimeDiagram {
     String header() {
         Markup head = new Markup();
         head.openSvg("width", page.width(), "height", "26");
-        head.element("text", "virtual ms", "class", "col", "x", PageLayout.AXIS_X - 8, "y", "17", "text-anchor", "end");
-        head.element("text", "chosen", "class", "col", "x", page.chosenX(), "y", "17", "text-anchor", "middle");
+        head.label("virtual ms", "col", PageLayout.AXIS_X - 8, 17, "end");
+        head.label("chosen", "col", page.chosenX(), 17, "middle");
         for (NodeId node : timeline.nodes()) {
-            head.element(
-                    "text",
-                    node.toString(),
-                    "class",
-                    "node",
-                    "x",
-                    page.laneX(node),
-                    "y",
-                    "18",
-                    "text-anchor",
-                    "middle");
+            head.label(node.toString(), "node", page.laneX(node), 18, "middle");
         }
         clients.drawHeader(page, head);
         return head.close().toString();
@@ -163,17 +153,8 @@ final class SpaceTimeDiagram {
         String hover = partition.began().shape() + ", links cut " + Tooltips.timeOf(partition.began()) + " to "
                 + Markup.millis(partition.untilMicros()) + " ms\n"
                 + MessageStyle.truncate(partition.began().cut().toString());
-        out.open("g", "class", "band e-PARTITION_BEGAN e-PARTITION_ENDED", "data-k", "cut links", "data-h", hover);
-        out.leaf(
-                "rect",
-                "x",
-                left + 8,
-                "y",
-                top,
-                "width",
-                Math.max(4, right - left - 16),
-                "height",
-                Math.max(2, bottom - top));
+        out.openGroup("band e-PARTITION_BEGAN e-PARTITION_ENDED", "cut links", hover);
+        out.rect(left + 8, top, Math.max(4, right - left - 16), Math.max(2, bottom - top));
         String text = "✂ " + partition.began().shape();
         double width = LabelLayout.widthOf(text, 9);
         if (bottom - top > 12 && labels.tryPlace((left + right - width) / 2, width, top + 9)) {
@@ -209,19 +190,8 @@ final class SpaceTimeDiagram {
                 + leadership.ballot() + "\n" + Markup.millis(leadership.fromMicros()) + " to "
                 + Markup.millis(leadership.untilMicros()) + " ms";
         String name = leadership.leadsHere() ? "reign leads" : "reign";
-        out.open("g", "class", name + " e-LEADER_CHANGED", "data-k", "leadership", "data-h", hover);
-        out.leaf(
-                "rect",
-                "x",
-                x - half,
-                "y",
-                top,
-                "width",
-                2 * half,
-                "height",
-                Math.max(1.5, bottom - top),
-                "fill",
-                colour);
+        out.openGroup(name + " e-LEADER_CHANGED", "leadership", hover);
+        out.rect(x - half, top, 2 * half, Math.max(1.5, bottom - top), "fill", colour);
         out.close().newLine();
     }
 
