@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -107,24 +108,18 @@ public final class FaultPlan {
 
     /** Returns the classes that a run may have. */
     public Set<FaultClass> possible() {
-        Set<FaultClass> possible = EnumSet.noneOf(FaultClass.class);
-        choices.forEach((fault, choice) -> {
-            if (choice != Choice.OFF) {
-                possible.add(fault);
-            }
-        });
-        return possible;
+        return classesWhere(choice -> choice != Choice.OFF);
     }
 
     /** Returns the classes that every run has. */
     public Set<FaultClass> certain() {
-        Set<FaultClass> certain = EnumSet.noneOf(FaultClass.class);
-        choices.forEach((fault, choice) -> {
-            if (choice == Choice.ON) {
-                certain.add(fault);
-            }
-        });
-        return certain;
+        return classesWhere(choice -> choice == Choice.ON);
+    }
+
+    private Set<FaultClass> classesWhere(Predicate<Choice> condition) {
+        return choices.keySet().stream()
+                .filter(fault -> condition.test(choices.get(fault)))
+                .collect(Collectors.toCollection(() -> EnumSet.noneOf(FaultClass.class)));
     }
 
     /** Returns the fixed loss rate, in frames per thousand. */

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,11 +124,7 @@ public final class History<I, O> {
 
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder();
-        for (Operation<I, O> operation : operations) {
-            text.append(operation).append('\n');
-        }
-        return text.toString();
+        return operations.stream().map(operation -> operation + "\n").collect(Collectors.joining());
     }
 
     /** At equal times, invocations sort before responses, so that the operations overlap. */

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,14 +73,14 @@ final class SearchPruner<S, I, O> {
     }
 
     private List<I> inputs() {
-        List<I> inputs = new ArrayList<>();
-        for (int j = 0; j < timeline.answeredCount(); j++) {
-            inputs.add(timeline.answered(j).input());
-        }
-        for (int k = 0; k < timeline.openCount(); k++) {
-            inputs.add(timeline.open(k).input());
-        }
-        return inputs;
+        return operations().map(Operation::input).toList();
+    }
+
+    /** Returns the answered operations, and then the open ones. */
+    private Stream<Operation<I, O>> operations() {
+        return Stream.concat(
+                IntStream.range(0, timeline.answeredCount()).mapToObj(timeline::answered),
+                IntStream.range(0, timeline.openCount()).mapToObj(timeline::open));
     }
 
     private void indexDependents() {
@@ -100,17 +102,7 @@ final class SearchPruner<S, I, O> {
     /** Counts the operations that produce each state. Returns false if the model gives no hint for one of them. */
     private boolean countProducers() {
         producerCounts.put(model.initial(), 1);
-        for (int j = 0; j < timeline.answeredCount(); j++) {
-            if (!countProducer(timeline.answered(j))) {
-                return false;
-            }
-        }
-        for (int k = 0; k < timeline.openCount(); k++) {
-            if (!countProducer(timeline.open(k))) {
-                return false;
-            }
-        }
-        return true;
+        return operations().allMatch(this::countProducer);
     }
 
     private boolean countProducer(Operation<I, O> operation) {

@@ -3,7 +3,6 @@ package io.paxos.simulation.property;
 
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.BitSet;
-import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -21,9 +20,7 @@ final class AppliedOperations {
     /** Returns the operations up to and including the slot. */
     BitSet upTo(long slot) {
         BitSet all = new BitSet();
-        for (Map.Entry<Long, BitSet> each : bySlot.headMap(slot, true).entrySet()) {
-            all.or(each.getValue());
-        }
+        bySlot.headMap(slot, true).values().forEach(all::or);
         return all;
     }
 }

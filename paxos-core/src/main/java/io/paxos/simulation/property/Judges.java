@@ -2,7 +2,6 @@
 package io.paxos.simulation.property;
 
 import io.paxos.simulation.trace.TraceEvent;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +31,9 @@ public final class Judges {
     public Judges(List<Property> properties) {
         this.properties = List.copyOf(properties);
         for (TraceEvent.Kind kind : TraceEvent.Kind.values()) {
-            List<Property> watchers = new ArrayList<>();
-            for (Property property : properties) {
-                if (property.watches().contains(kind)) {
-                    watchers.add(property);
-                }
-            }
+            List<Property> watchers = properties.stream()
+                    .filter(property -> property.watches().contains(kind))
+                    .toList();
             byKind[kind.ordinal()] = watchers.toArray(Property[]::new);
         }
     }

@@ -49,7 +49,7 @@ public final class NothingBelowTheFloor implements Property {
         } else if (event instanceof TraceEvent.DiskFault fault) {
             onDiskFault(fault);
         } else if (event instanceof TraceEvent.Forced forced) {
-            return checkRecords(forced);
+            return ObservedMemberships.firstViolation(forced, this::checkRecord);
         } else if (event instanceof TraceEvent.Restored restored) {
             return check(restored.node(), restored.slot() + 1, "restores an older snapshot");
         } else if (event instanceof TraceEvent.Applied applied) {
@@ -68,17 +68,11 @@ public final class NothingBelowTheFloor implements Property {
         }
     }
 
-    private @Nullable String checkRecords(TraceEvent.Forced forced) {
-        for (DurableRecord record : forced.records()) {
-            if (record instanceof DurableRecord.Trimmed trim) {
-                floors.merge(forced.member(), trim.floor(), Math::max);
-            } else if (record instanceof DurableRecord.Accepted accepted) {
-                String violation =
-                        check(forced.member().node(), accepted.proposal().slot(), "votes for it");
-                if (violation != null) {
-                    return violation;
-                }
-            }
+    private @Nullable String checkRecord(MemberId member, DurableRecord record) {
+        if (record instanceof DurableRecord.Trimmed trim) {
+            floors.merge(member, trim.floor(), Math::max);
+        } else if (record instanceof DurableRecord.Accepted accepted) {
+            return check(member.node(), accepted.proposal().slot(), "votes for it");
         }
         return null;
     }

@@ -7,12 +7,12 @@ import io.paxos.model.DurableState;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,12 +135,7 @@ public final class NothingGoesBack implements Property {
     }
 
     private static boolean isUnknown(long slot, DurableState recovered) {
-        for (SlotRange range : recovered.unknown()) {
-            if (range.contains(slot)) {
-                return true;
-            }
-        }
-        return false;
+        return recovered.unknown().stream().anyMatch(range -> range.contains(slot));
     }
 
     /**
@@ -157,11 +152,7 @@ public final class NothingGoesBack implements Property {
             recovered.votes().forEach(vote -> intactSlots.add(vote.slot()));
             recovered.chosen().forEach(chosen -> intactSlots.add(chosen.slot()));
         }
-        for (long slot = recovered.knownChosen() + 1; slot <= lastSlot; slot++) {
-            if (!isUnknown(slot, recovered) && !intactSlots.contains(slot)) {
-                return false;
-            }
-        }
-        return true;
+        return LongStream.rangeClosed(recovered.knownChosen() + 1, lastSlot)
+                .allMatch(slot -> isUnknown(slot, recovered) || intactSlots.contains(slot));
     }
 }

@@ -98,13 +98,8 @@ final class ObservedMemberships {
     }
 
     static VoterSet votersWhere(Membership membership, Predicate<MemberId> condition) {
-        VoterSet set = VoterSet.EMPTY;
-        for (MemberId voter : membership.voters()) {
-            if (condition.test(voter)) {
-                set = membership.add(set, voter);
-            }
-        }
-        return set;
+        return membership.votersAmong(
+                membership.voters().stream().filter(condition).toList());
     }
 
     /** Checks the records in order, and returns the first violation, or null. */

@@ -4,6 +4,7 @@ package io.paxos.simulation.property;
 import io.paxos.message.Message;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
+import io.paxos.model.MemberId;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
@@ -50,7 +51,7 @@ final class ProposalsStayInScope implements Property {
         if (event instanceof TraceEvent.MessageSent sent) {
             return onSent(sent.from(), sent.message());
         } else if (event instanceof TraceEvent.Forced forced) {
-            return onForced(forced);
+            return ObservedMemberships.firstViolation(forced, this::checkRecord);
         } else if (event instanceof TraceEvent.Applied applied) {
             raiseKnownChosen(applied.node(), applied.proposal().slot());
         } else if (event instanceof TraceEvent.Started started) {
@@ -76,18 +77,13 @@ final class ProposalsStayInScope implements Property {
         return null;
     }
 
-    private @Nullable String onForced(TraceEvent.Forced forced) {
-        for (DurableRecord record : forced.records()) {
-            if (record instanceof DurableRecord.Accepted vote) {
-                String violation = checkVoters(vote.proposal());
-                if (violation != null) {
-                    return violation;
-                }
-            } else if (record instanceof DurableRecord.KnownChosen mark) {
-                raiseKnownChosen(forced.member().node(), mark.slot());
-            } else if (record instanceof DurableRecord.Trimmed trimmed) {
-                raiseKnownChosen(forced.member().node(), trimmed.floor());
-            }
+    private @Nullable String checkRecord(MemberId member, DurableRecord record) {
+        if (record instanceof DurableRecord.Accepted vote) {
+            return checkVoters(vote.proposal());
+        } else if (record instanceof DurableRecord.KnownChosen mark) {
+            raiseKnownChosen(member.node(), mark.slot());
+        } else if (record instanceof DurableRecord.Trimmed trimmed) {
+            raiseKnownChosen(member.node(), trimmed.floor());
         }
         return null;
     }

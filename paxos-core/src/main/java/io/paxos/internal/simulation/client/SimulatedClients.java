@@ -196,7 +196,7 @@ public final class SimulatedClients<I, O> {
         int historyIndex = history.invoke(client, input, scheduler.nowMicros());
         historyIndexes.put(operation, historyIndex);
         long invokedMicros = scheduler.nowMicros();
-        cluster.recorder().record(new TraceEvent.ClientInvoked(invokedMicros, operation, client, node.id(), input));
+        cluster.record(new TraceEvent.ClientInvoked(invokedMicros, operation, client, node.id(), input));
         openOperations++;
         counts.submitted++;
         long timeoutMillis = afterFaults
@@ -267,9 +267,8 @@ public final class SimulatedClients<I, O> {
             traceDetail = ((CommandOutcome.Refused) outcome).reason().name();
             counts.refused++;
         }
-        cluster.recorder()
-                .record(new TraceEvent.ClientAnswered(
-                        scheduler.nowMicros(), operation, client, node.id(), answer, traceDetail));
+        cluster.record(new TraceEvent.ClientAnswered(
+                scheduler.nowMicros(), operation, client, node.id(), answer, traceDetail));
     }
 
     /** Returns whether all operations have been submitted, and have their outcomes. */

@@ -94,8 +94,7 @@ public final class SimulatedLogReaders {
             relayed.readUpTo(slot);
         }
         if (!phase.await(waitMillis, this::areDone)) {
-            cluster.recorder()
-                    .reportViolation("ProgressAfterFaults", "the log ends at slot " + slot + ", but has " + this);
+            cluster.reportViolation("ProgressAfterFaults", "the log ends at slot " + slot + ", but has " + this);
         }
     }
 

@@ -86,7 +86,7 @@ final class SimulatedLookups {
     }
 
     private void report(String explanation) {
-        cluster.recorder().reportViolation(PROPERTY, explanation);
+        cluster.reportViolation(PROPERTY, explanation);
     }
 
     /** Returns the number of lookups that were answered with a result. */

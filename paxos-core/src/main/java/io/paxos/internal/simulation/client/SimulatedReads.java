@@ -283,12 +283,11 @@ public final class SimulatedReads<I, O> {
 
     private void checkLoaded(String read, long chosenAtStart, long slot) {
         if (slot == 0 || slot < chosenAtStart) {
-            cluster.recorder()
-                    .reportViolation(
-                            "ReadsAreNotOld",
-                            read + " saw slot " + slot
-                                    + " before the node had loaded its state; its log held slot "
-                                    + chosenAtStart);
+            cluster.reportViolation(
+                    "ReadsAreNotOld",
+                    read + " saw slot " + slot
+                            + " before the node had loaded its state; its log held slot "
+                            + chosenAtStart);
         }
     }
 
@@ -296,17 +295,15 @@ public final class SimulatedReads<I, O> {
         cluster.recorder().addToFingerprint(slot);
         cluster.recorder().addToFingerprint(OperationPayload.checksumOf(result));
         if (slot < slotMin) {
-            cluster.recorder()
-                    .reportViolation(
-                            "ReadsAreNotOld",
-                            read + " saw slot " + slot + ", but slot " + slotMin
-                                    + " was already acknowledged or was requested");
+            cluster.reportViolation(
+                    "ReadsAreNotOld",
+                    read + " saw slot " + slot + ", but slot " + slotMin
+                            + " was already acknowledged or was requested");
         }
         Integer earlierChecksum = answerChecksums.putIfAbsent(
                 new QueryAtSlot(slot, OperationPayload.checksumOf(query)), OperationPayload.checksumOf(result));
         if (earlierChecksum != null && earlierChecksum != OperationPayload.checksumOf(result)) {
-            cluster.recorder()
-                    .reportViolation("ReadsSeeOneState", read + " differs from an equal query at slot " + slot);
+            cluster.reportViolation("ReadsSeeOneState", read + " differs from an equal query at slot " + slot);
         }
     }
 }

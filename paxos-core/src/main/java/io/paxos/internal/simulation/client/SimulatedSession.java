@@ -206,12 +206,11 @@ final class SimulatedSession implements ClientSession.Port {
         if (command.kind() == Command.Kind.COMMAND
                 && command.sequence() > lastTracedSequences.getOrDefault(command.session(), 0L)) {
             lastTracedSequences.put(command.session(), command.sequence());
-            cluster.recorder()
-                    .record(new TraceEvent.SessionCommanded(
-                            scheduler.nowMicros(),
-                            command.session(),
-                            command.sequence(),
-                            OperationPayload.operationOf(command.payload())));
+            cluster.record(new TraceEvent.SessionCommanded(
+                    scheduler.nowMicros(),
+                    command.session(),
+                    command.sequence(),
+                    OperationPayload.operationOf(command.payload())));
             if (outagePlanned && random.nextInt(OUTAGES_ONE_IN) == 0) {
                 outagePlanned = false;
                 offlineUntilMillis = nowMillis() + random.nextLong(sessionTimeoutMillis, sessionTimeoutMillis * 3 / 2);

@@ -33,7 +33,7 @@ public final class WitnessChecks {
     /** Checks the witness after one of its iterations. */
     public static void check(SimulatedCluster cluster, SimulatedNode witness, Driver driver) {
         if (driver.isLeading()) {
-            cluster.recorder().reportViolation("WitnessNeverLeads", witness.id() + " leads");
+            cluster.reportViolation("WitnessNeverLeads", witness.id() + " leads");
         }
         Membership membership = cluster.history().current();
         if (cluster.history().allowsChanges()
@@ -48,10 +48,9 @@ public final class WitnessChecks {
         if (!areEnough(membership, hasSlot)) {
             List<MemberId> lagging =
                     membership.fullVoters().stream().filter(hasSlot.negate()).toList();
-            cluster.recorder()
-                    .reportViolation(
-                            "WitnessKeepsLog",
-                            witness.id() + " has deleted slot " + floor + ", but " + lagging + " have not forced it");
+            cluster.reportViolation(
+                    "WitnessKeepsLog",
+                    witness.id() + " has deleted slot " + floor + ", but " + lagging + " have not forced it");
         }
     }
 
@@ -70,10 +69,8 @@ public final class WitnessChecks {
     public static void checkRelayed(SimulatedCluster cluster, SimulatedNode replica, List<Command> commands) {
         for (Command command : commands) {
             if (beginsWork(command)) {
-                cluster.recorder()
-                        .reportViolation(
-                                "WitnessLimitHolds",
-                                replica.id() + " takes " + command + " although a witness is full");
+                cluster.reportViolation(
+                        "WitnessLimitHolds", replica.id() + " takes " + command + " although a witness is full");
             }
         }
     }

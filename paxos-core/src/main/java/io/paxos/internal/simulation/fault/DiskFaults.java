@@ -81,7 +81,7 @@ public final class DiskFaults implements FaultScheduler.Fault {
     }
 
     private void record(SimulatedNode node, Harm harm, String detail) {
-        cluster.recorder().record(new TraceEvent.DiskFault(cluster.nowMicros(), node.id(), harm, detail));
+        cluster.record(new TraceEvent.DiskFault(cluster.nowMicros(), node.id(), harm, detail));
     }
 
     private void slowDownDisk() {

@@ -75,12 +75,9 @@ public final class LossBudget {
     }
 
     private boolean survivesWithout(Membership membership, NodeId lost) {
-        VoterSet intact = VoterSet.EMPTY;
-        for (MemberId voter : membership.voters()) {
-            if (isIntact(voter) && !voter.node().equals(lost)) {
-                intact = membership.add(intact, voter);
-            }
-        }
+        VoterSet intact = membership.votersAmong(membership.voters().stream()
+                .filter(voter -> isIntact(voter) && !voter.node().equals(lost))
+                .toList());
         return membership.isPhase1Quorum(intact)
                 && membership.isPhase2Quorum(intact)
                 && canChange(membership, intact)
@@ -107,11 +104,6 @@ public final class LossBudget {
 
     /** Returns whether the membership lists the node as a voter, with its current data directory or another one. */
     public static boolean listsAsVoter(Membership membership, NodeId node) {
-        for (MemberId voter : membership.voters()) {
-            if (voter.node().equals(node)) {
-                return true;
-            }
-        }
-        return false;
+        return membership.voters().stream().anyMatch(voter -> voter.node().equals(node));
     }
 }

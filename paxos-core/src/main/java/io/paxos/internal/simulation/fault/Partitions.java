@@ -20,7 +20,7 @@ final class Partitions {
     void cut(long id, String shape, List<Link> links) {
         active.put(id, links);
         links.forEach(cluster.network()::cut);
-        cluster.recorder().record(new TraceEvent.PartitionBegan(cluster.nowMicros(), id, shape, links));
+        cluster.record(new TraceEvent.PartitionBegan(cluster.nowMicros(), id, shape, links));
     }
 
     /** Ends the partition, unless it has ended already. */
@@ -28,7 +28,7 @@ final class Partitions {
         List<Link> links = active.remove(id);
         if (links != null) {
             links.forEach(cluster.network()::restore);
-            cluster.recorder().record(new TraceEvent.PartitionEnded(cluster.nowMicros(), id));
+            cluster.record(new TraceEvent.PartitionEnded(cluster.nowMicros(), id));
         }
     }
 

@@ -65,7 +65,7 @@ record ProcessFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) im
         }
         long millis = faultScheduler.logUniform(1, 20_000);
         node.clock().jump(cluster.nowMicros(), millis);
-        cluster.recorder().record(new TraceEvent.ClockJumped(cluster.nowMicros(), node.id(), millis));
+        cluster.record(new TraceEvent.ClockJumped(cluster.nowMicros(), node.id(), millis));
     }
 
     private void restartSomeNodes() {

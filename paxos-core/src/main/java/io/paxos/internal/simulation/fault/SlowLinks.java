@@ -175,7 +175,7 @@ public final class SlowLinks {
 
     private void report(String explanation) {
         if (!cluster.recorder().hasViolation()) {
-            cluster.recorder().reportViolation("ProgressAfterFaults", explanation);
+            cluster.reportViolation("ProgressAfterFaults", explanation);
         }
     }
 }

@@ -56,9 +56,8 @@ final class SnapshotFaults implements FaultScheduler.Fault {
         String description = node.disk().damageSnapshots(faultScheduler.random());
         if (description != null) {
             node.markDamaged();
-            cluster.recorder()
-                    .record(new TraceEvent.DiskFault(
-                            cluster.nowMicros(), node.id(), Harm.SNAPSHOTS_DAMAGED, description));
+            cluster.record(
+                    new TraceEvent.DiskFault(cluster.nowMicros(), node.id(), Harm.SNAPSHOTS_DAMAGED, description));
         }
         node.tryToStart();
     }

@@ -66,9 +66,8 @@ final class StoreFaults implements FaultScheduler.Fault {
         stores.rollBack(older == null || isLost ? Map.of() : older);
         node.markDamaged();
         String description = isLost ? "the store is deleted" : "the store is an older copy";
-        cluster.recorder()
-                .record(new TraceEvent.DiskFault(
-                        cluster.nowMicros(), node.id(), TraceEvent.Harm.SNAPSHOTS_DAMAGED, description));
+        cluster.record(new TraceEvent.DiskFault(
+                cluster.nowMicros(), node.id(), TraceEvent.Harm.SNAPSHOTS_DAMAGED, description));
         node.tryToStart();
     }
 }

@@ -206,7 +206,7 @@ public final class RelayedClients {
     }
 
     private void reportCall(String result) {
-        cluster.recorder().reportViolation(CALLS, "a call to group " + group + " gets " + result);
+        cluster.reportViolation(CALLS, "a call to group " + group + " gets " + result);
     }
 
     /**
@@ -256,12 +256,11 @@ public final class RelayedClients {
                 && tracedSequences
                         .computeIfAbsent(command.session(), session -> new TreeSet<>())
                         .add(command.sequence())) {
-            cluster.recorder()
-                    .record(new TraceEvent.SessionCommanded(
-                            cluster.nowMicros(),
-                            command.session(),
-                            command.sequence(),
-                            OperationPayload.operationOf(command.payload())));
+            cluster.record(new TraceEvent.SessionCommanded(
+                    cluster.nowMicros(),
+                    command.session(),
+                    command.sequence(),
+                    OperationPayload.operationOf(command.payload())));
         }
     }
 }

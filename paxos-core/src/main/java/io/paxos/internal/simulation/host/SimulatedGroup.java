@@ -182,7 +182,7 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
 
     /** From now on, the clients must get answers. */
     void requireProgress() {
-        cluster.recorder().record(new TraceEvent.FaultsEnded(cluster.nowMicros()));
+        cluster.record(new TraceEvent.FaultsEnded(cluster.nowMicros()));
         setIdle(false);
         clients.endFaults();
         reads.stop();
@@ -217,7 +217,7 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
     void endRun(LongConsumer runUntil, long waitMillis) {
         List<NodeId> members =
                 cluster.liveMembers().stream().map(SimulatedNode::id).toList();
-        cluster.recorder().record(new TraceEvent.RunEnded(cluster.nowMicros(), members));
+        cluster.record(new TraceEvent.RunEnded(cluster.nowMicros(), members));
         logReaders.readUpTo(appliedSlot(), new ExtraPhase(cluster, runUntil), waitMillis);
     }
 
@@ -252,8 +252,8 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
         if (hosts.keyHistories() != null) {
             return new RestoredData(null, slots.firstNew()); // The oracle knows no keys, so their histories check it.
         }
-        var oracle = new RestoreOracle(workload.newStateMachine(), slots, text -> cluster.recorder()
-                .reportViolation("RestoreKeepsState", text));
+        var oracle = new RestoreOracle(
+                workload.newStateMachine(), slots, text -> cluster.reportViolation("RestoreKeepsState", text));
         oracle.applyOldLog(
                 cluster.recorder().historyAsOf(0).current(),
                 chosenLog.logUpTo(slots.certain()),

@@ -45,9 +45,8 @@ record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, Simulat
         if (base.version() == request.baseVersion()) {
             Membership wanted = resultOf(request, base);
             cluster.lossBudget().onRequested(wanted);
-            cluster.recorder()
-                    .record(new TraceEvent.ChangeRequested(
-                            cluster.nowMicros(), wanted.version(), node.id(), base, wanted, request.force()));
+            cluster.record(new TraceEvent.ChangeRequested(
+                    cluster.nowMicros(), wanted.version(), node.id(), base, wanted, request.force()));
         }
         CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
         process.changeMembership(request, timeoutMillis, outcome::complete);

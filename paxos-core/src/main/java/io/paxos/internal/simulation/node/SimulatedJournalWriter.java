@@ -161,7 +161,7 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
             }
         }
         if (!forced.isEmpty()) {
-            cluster.recorder().record(new TraceEvent.Forced(cluster.nowMicros(), node.member(), forced));
+            cluster.record(new TraceEvent.Forced(cluster.nowMicros(), node.member(), forced));
         }
     }
 

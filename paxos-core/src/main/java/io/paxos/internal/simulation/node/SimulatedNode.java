@@ -409,8 +409,7 @@ public final class SimulatedNode {
     /** Replaces the machine by one with an empty directory, and starts it. */
     public void reinstall() {
         crash(true);
-        cluster.recorder()
-                .record(new TraceEvent.DiskFault(cluster.nowMicros(), id, TraceEvent.Harm.WIPED, "reinstalled"));
+        cluster.record(new TraceEvent.DiskFault(cluster.nowMicros(), id, TraceEvent.Harm.WIPED, "reinstalled"));
         lostPermanently = false;
         wipe(false);
         tryToStart();
@@ -485,7 +484,7 @@ public final class SimulatedNode {
         refusal = null;
         try {
             Journal journal = openJournal(parts);
-            cluster.recorder().record(new TraceEvent.Started(cluster.nowMicros(), journal.recovered()));
+            cluster.record(new TraceEvent.Started(cluster.nowMicros(), journal.recovered()));
             joined = journal.recovered().activated();
             knownChosenAtStart = journal.recovered().knownChosen();
             configuredVoters = plan().voters();
@@ -495,18 +494,16 @@ public final class SimulatedNode {
             started.begin();
         } catch (AgreedReleaseException old) {
             disk.kill();
-            cluster.recorder().record(new TraceEvent.Stopped(cluster.nowMicros(), id, old.toString(), true));
+            cluster.record(new TraceEvent.Stopped(cluster.nowMicros(), id, old.toString(), true));
             cluster.upgrades().onTooOld(this);
         } catch (IOException refused) {
             refusal = refused;
             disk.kill();
             if (isReplica() && disk.hasFailed()) { // The trace of group 0 has the faults of the whole disk.
-                cluster.recorder()
-                        .record(new TraceEvent.DiskFault(
-                                cluster.nowMicros(), id, TraceEvent.Harm.WRITE_FAILS, "at a start"));
+                cluster.record(
+                        new TraceEvent.DiskFault(cluster.nowMicros(), id, TraceEvent.Harm.WRITE_FAILS, "at a start"));
             }
-            cluster.recorder()
-                    .record(new TraceEvent.StartRefused(cluster.nowMicros(), id, String.valueOf(refused.getMessage())));
+            cluster.record(new TraceEvent.StartRefused(cluster.nowMicros(), id, String.valueOf(refused.getMessage())));
         }
         return process;
     }
@@ -536,7 +533,7 @@ public final class SimulatedNode {
             // The power cut scheduled above interrupted the recovery, as intended, or a rollback did.
         }
         disk.powerLoss();
-        cluster.recorder().record(new TraceEvent.Crashed(cluster.nowMicros(), id, true));
+        cluster.record(new TraceEvent.Crashed(cluster.nowMicros(), id, true));
     }
 
     /** Kills the process, and interrupts an append in progress. */
@@ -552,7 +549,7 @@ public final class SimulatedNode {
         } else {
             disk.kill();
         }
-        cluster.recorder().record(new TraceEvent.Crashed(cluster.nowMicros(), id, powerLost));
+        cluster.record(new TraceEvent.Crashed(cluster.nowMicros(), id, powerLost));
         endListener.accept(powerLost);
     }
 
@@ -563,7 +560,7 @@ public final class SimulatedNode {
             process = null;
             closing.close();
             disk.kill();
-            cluster.recorder().record(new TraceEvent.Stopped(cluster.nowMicros(), id, "closed", true));
+            cluster.record(new TraceEvent.Stopped(cluster.nowMicros(), id, "closed", true));
             endListener.accept(false);
         }
     }
@@ -573,14 +570,14 @@ public final class SimulatedNode {
         if (process == stopping) {
             process = null;
             disk.kill();
-            cluster.recorder().record(new TraceEvent.Stopped(cluster.nowMicros(), id, reason, explainedByFault));
+            cluster.record(new TraceEvent.Stopped(cluster.nowMicros(), id, reason, explainedByFault));
             endListener.accept(false);
         }
     }
 
     public void pause(long micros) {
         pausedUntilMicros = cluster.nowMicros() + micros;
-        cluster.recorder().record(new TraceEvent.Paused(cluster.nowMicros(), id, pausedUntilMicros));
+        cluster.record(new TraceEvent.Paused(cluster.nowMicros(), id, pausedUntilMicros));
     }
 
     public void resume() {
@@ -594,7 +591,7 @@ public final class SimulatedNode {
     /** Removes the node from the run, until an operator {@linkplain #reinstall reinstalls} it. */
     public void losePermanently() {
         lostPermanently = true;
-        cluster.recorder().record(new TraceEvent.LostForGood(cluster.nowMicros(), id));
+        cluster.record(new TraceEvent.LostForGood(cluster.nowMicros(), id));
     }
 
     // ---- input from peers and clients ----------------------------------------------------------------------

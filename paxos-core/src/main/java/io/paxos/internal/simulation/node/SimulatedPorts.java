@@ -102,9 +102,8 @@ final class SimulatedPorts implements DriverPorts {
     @Override
     public void onNotice(Notice notice) {
         if (notice instanceof Notice.LeaderChanged changed) {
-            cluster.recorder()
-                    .record(new TraceEvent.LeaderChanged(
-                            cluster.nowMicros(), node.id(), changed.leader(), changed.leadsHere()));
+            cluster.record(new TraceEvent.LeaderChanged(
+                    cluster.nowMicros(), node.id(), changed.leader(), changed.leadsHere()));
         } else if (notice instanceof Notice.CommandsRefused refused) {
             process.onCommandsRefused(refused);
         }

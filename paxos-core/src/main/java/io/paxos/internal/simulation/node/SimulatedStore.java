@@ -170,11 +170,10 @@ public final class SimulatedStore implements DiskApplication {
     private void checkOrder(Entry entry) {
         Position previous = cluster.storeChecks().positionBefore(entry.position());
         if (lastPosition != null && previous != null && !previous.equals(lastPosition)) {
-            cluster.recorder()
-                    .reportViolation(
-                            "ExactlyOnce",
-                            "the store of " + node.id() + " includes " + lastPosition + " and gets " + entry.position()
-                                    + ", which follows " + previous);
+            cluster.reportViolation(
+                    "ExactlyOnce",
+                    "the store of " + node.id() + " includes " + lastPosition + " and gets " + entry.position()
+                            + ", which follows " + previous);
         }
         lastPosition = entry.position();
     }

@@ -3,8 +3,8 @@ package io.paxos.internal.simulation.synod;
 
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The writes and messages that result from one {@link Step}. The caller must execute them in this safe order:
@@ -44,13 +44,10 @@ public record Effects(List<Memory> writes, List<Envelope> sendNow, List<Envelope
 
     /** Addresses the message to each voter except the sender. */
     static List<Envelope> toOthers(Membership group, MemberId self, SynodMessage message) {
-        List<Envelope> envelopes = new ArrayList<>();
-        for (MemberId voter : group.voters()) {
-            if (!voter.equals(self)) {
-                envelopes.add(new Envelope(voter, message));
-            }
-        }
-        return envelopes;
+        return group.voters().stream()
+                .filter(voter -> !voter.equals(self))
+                .map(voter -> new Envelope(voter, message))
+                .toList();
     }
 
     Effects and(Effects later) {
@@ -61,9 +58,7 @@ public record Effects(List<Memory> writes, List<Envelope> sendNow, List<Envelope
     }
 
     private static <T> List<T> concatenate(List<T> first, List<T> second) {
-        List<T> both = new ArrayList<>(first);
-        both.addAll(second);
-        return both;
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 
     /**

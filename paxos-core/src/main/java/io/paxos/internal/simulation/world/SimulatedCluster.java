@@ -122,6 +122,14 @@ public final class SimulatedCluster {
         return recorder;
     }
 
+    public void record(TraceEvent event) {
+        recorder.record(event);
+    }
+
+    public void reportViolation(String property, String explanation) {
+        recorder.reportViolation(property, explanation);
+    }
+
     public EnvironmentConditions conditions() {
         return conditions;
     }

@@ -15,6 +15,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -288,12 +289,9 @@ public final class SimulatedDisk implements Storage {
             return null;
         }
         boolean all = faultRandom.nextInt(3) == 0;
-        StringBuilder description = new StringBuilder();
+        StringJoiner description = new StringJoiner(", ");
         for (String file : all ? found : found.subList(found.size() - 1, found.size())) {
-            description
-                    .append(description.length() == 0 ? "" : ", ")
-                    .append(file)
-                    .append(damage(file, faultRandom));
+            description.add(file + damage(file, faultRandom));
         }
         return description.toString();
     }

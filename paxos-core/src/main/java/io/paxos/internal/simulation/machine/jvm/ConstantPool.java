@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and replaces the names that a class file refers to (JVM specification, section 4.4). */
@@ -87,13 +88,10 @@ final class ConstantPool {
 
     /** Returns the targets of the method handles, which include all lambdas and method references of the class. */
     List<MethodName> methodHandles() {
-        List<MethodName> methods = new ArrayList<>();
-        for (int i = 1; i < tags.length; i++) {
-            if (tags[i] == METHOD_HANDLE) {
-                methods.add(methodName(firstIndexes[i]));
-            }
-        }
-        return methods;
+        return IntStream.range(1, tags.length)
+                .filter(i -> tags[i] == METHOD_HANDLE)
+                .mapToObj(i -> methodName(firstIndexes[i]))
+                .toList();
     }
 
     /**
