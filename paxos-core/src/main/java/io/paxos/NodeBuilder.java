@@ -17,7 +17,6 @@ import io.paxos.model.QuorumSystem;
 import io.paxos.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -194,11 +193,7 @@ public final class NodeBuilder {
     }
 
     private static List<NodeId> parseNodeIds(String... nodes) {
-        List<NodeId> parsed = new ArrayList<>();
-        for (String node : nodes) {
-            parsed.add(NodeId.parse(node));
-        }
-        return parsed;
+        return Stream.of(nodes).map(NodeId::parse).toList();
     }
 
     /**

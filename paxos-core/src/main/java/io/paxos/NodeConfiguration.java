@@ -208,12 +208,9 @@ public final class NodeConfiguration {
 
     /** Checks the rules of {@link Timing} first, so that the messages name the methods of the builder. */
     private static Timing timing(NodeBuilder builder) {
-        long heartbeat = Timeouts.requireInRange("heartbeat", builder.heartbeat, INTERVAL_MAX)
-                .toMillis();
-        long min = Timeouts.requireInRange("electionTimeout", builder.electionTimeoutMin, INTERVAL_MAX)
-                .toMillis();
-        long max = Timeouts.requireInRange("electionTimeout", builder.electionTimeoutMax, INTERVAL_MAX)
-                .toMillis();
+        long heartbeat = intervalMillis("heartbeat", builder.heartbeat);
+        long min = intervalMillis("electionTimeout", builder.electionTimeoutMin);
+        long max = intervalMillis("electionTimeout", builder.electionTimeoutMax);
         if (min < 3 * heartbeat) {
             throw new IllegalArgumentException(
                     min == Timing.DEFAULT.electionTimeoutMinMillis()
@@ -227,12 +224,7 @@ public final class NodeConfiguration {
             throw new IllegalArgumentException(
                     "electionTimeout: the maximum of " + max + " ms must exceed the minimum of " + min + " ms");
         }
-        return new Timing(
-                heartbeat,
-                min,
-                max,
-                Timeouts.requireInRange("retransmit", builder.retransmit, INTERVAL_MAX)
-                        .toMillis());
+        return new Timing(heartbeat, min, max, intervalMillis("retransmit", builder.retransmit));
     }
 
     /** Checks the limits that depend on each other first, so that the messages name both settings. */
@@ -281,6 +273,10 @@ public final class NodeConfiguration {
             throw new IllegalArgumentException(
                     field + ": " + value + " must be at least " + otherField + ", which is " + otherValue);
         }
+    }
+
+    private static long intervalMillis(String field, Duration value) {
+        return Timeouts.requireInRange(field, value, INTERVAL_MAX).toMillis();
     }
 
     /** Checks that a page fits into a frame. Otherwise a large batch would never arrive, and would block the log. */

@@ -102,9 +102,7 @@ public record ReadLevel(Kind kind, long slot, long ageMillisMax, long timeMicros
      * @param age 0 to 1 day, rounded down to milliseconds. An age of 0 gives {@link #LINEARIZABLE}
      */
     public static ReadLevel notOlderThan(Duration age) {
-        if (age.isNegative() || age.compareTo(Duration.ofDays(1)) > 0) {
-            throw new IllegalArgumentException("age: " + age + " is outside the allowed range PT0S..PT24H");
-        }
+        AllowedRange.require("age", age, Duration.ZERO, Duration.ofDays(1));
         return new ReadLevel(Kind.LINEARIZABLE, 0, age.toMillis());
     }
 

@@ -8,7 +8,6 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -147,12 +146,8 @@ final class DurableStateBuilder {
      * the surviving older vote for this node's latest.
      */
     private List<Proposal> withoutUnknown(Map<Long, Proposal> proposals) {
-        List<Proposal> certain = new ArrayList<>();
-        for (Proposal proposal : proposals.values()) {
-            if (!unknownSlots.contains(proposal.slot())) {
-                certain.add(proposal);
-            }
-        }
-        return certain;
+        return proposals.values().stream()
+                .filter(proposal -> !unknownSlots.contains(proposal.slot()))
+                .toList();
     }
 }

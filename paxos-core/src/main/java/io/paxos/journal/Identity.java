@@ -103,31 +103,18 @@ record Identity(
     }
 
     Identity withBoot(long newBoot, DurableWatermark watermark) {
-        return new Identity(
-                cluster,
-                self,
-                newBoot,
-                lastSegment,
-                keptFrom,
-                watermark,
-                founding,
-                activated,
-                voteless,
-                history,
-                needsHostLog);
+        return withProgress(newBoot, lastSegment, keptFrom, watermark, needsHostLog);
     }
 
     Identity withSegment(long newest, DurableWatermark watermark) {
-        return new Identity(
-                cluster, self, boot, newest, keptFrom, watermark, founding, activated, voteless, history, needsHostLog);
+        return withProgress(boot, newest, keptFrom, watermark, needsHostLog);
     }
 
     /** Returns a copy that also proves the records up to this one as forced. */
     Identity withHostLog(boolean isNeeded, long forcedRecord) {
         var proof =
                 new DurableWatermark(Math.max(forcedRecord, forced.record()), forced.promised(), forced.highestSlot());
-        return new Identity(
-                cluster, self, boot, lastSegment, keptFrom, proof, founding, activated, voteless, history, isNeeded);
+        return withProgress(boot, lastSegment, keptFrom, proof, isNeeded);
     }
 
     /** Throws if the directory alone may lack acknowledged records. */
@@ -142,23 +129,11 @@ record Identity(
     }
 
     Identity withKeptFrom(long record) {
-        return new Identity(
-                cluster, self, boot, lastSegment, record, forced, founding, activated, voteless, history, needsHostLog);
+        return withProgress(boot, lastSegment, record, forced, needsHostLog);
     }
 
     Identity withFounding(Founding adopted) {
-        return new Identity(
-                cluster,
-                self,
-                boot,
-                lastSegment,
-                keptFrom,
-                forced,
-                adopted,
-                activated,
-                voteless,
-                history,
-                needsHostLog);
+        return withMembership(adopted, voteless, history);
     }
 
     Identity withActivation(long segment) {
@@ -171,18 +146,17 @@ record Identity(
      */
     Identity withHistory(MembershipHistory updated) {
         boolean staysVoteless = voteless && !updated.hasVoter(self);
+        return withMembership(founding, staysVoteless, updated);
+    }
+
+    private Identity withProgress(long newBoot, long segment, long kept, DurableWatermark proof, boolean needsLog) {
         return new Identity(
-                cluster,
-                self,
-                boot,
-                lastSegment,
-                keptFrom,
-                forced,
-                founding,
-                activated,
-                staysVoteless,
-                updated,
-                needsHostLog);
+                cluster, self, newBoot, segment, kept, proof, founding, activated, voteless, history, needsLog);
+    }
+
+    private Identity withMembership(@Nullable Founding adopted, boolean lacksVote, @Nullable MembershipHistory known) {
+        return new Identity(
+                cluster, self, boot, lastSegment, keptFrom, forced, adopted, activated, lacksVote, known, needsHostLog);
     }
 
     /** Returns whether this directory joined after the founding, in a cluster that has changed its members. */
@@ -329,14 +303,12 @@ record Identity(
         byte kind = in.get();
         int phase1 = in.getInt();
         int phase2 = in.getInt();
-        QuorumSystem quorums;
-        if (kind == QUORUM_MAJORITY) {
-            quorums = new QuorumSystem.Majority();
-        } else if (kind == QUORUM_FLEXIBLE) {
-            quorums = new QuorumSystem.FlexibleSizes(phase1, phase2);
-        } else {
-            throw new IllegalArgumentException("quorum kind " + kind);
-        }
+        QuorumSystem quorums =
+                switch (kind) {
+                    case QUORUM_MAJORITY -> new QuorumSystem.Majority();
+                    case QUORUM_FLEXIBLE -> new QuorumSystem.FlexibleSizes(phase1, phase2);
+                    default -> throw new IllegalArgumentException("quorum kind " + kind);
+                };
         int alpha = in.getInt();
         List<MemberId> voters = decodeVoters(in);
         List<NodeId> learners = decodeLearners(in);

@@ -343,18 +343,15 @@ final class JournalDirectory implements Closeable {
      * stays open on success.
      */
     <T> T publish(String name, StorageFile file, Content<T> content) throws IOException {
-        boolean published = false;
         try {
             T result = content.write(file);
             file.force();
             storage.rename(name + TEMPORARY_SUFFIX, name);
             storage.force();
-            published = true;
             return result;
-        } finally {
-            if (!published) {
-                file.close();
-            }
+        } catch (Throwable failed) {
+            file.close();
+            throw failed;
         }
     }
 

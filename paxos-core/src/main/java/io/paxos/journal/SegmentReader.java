@@ -80,19 +80,14 @@ final class SegmentReader implements Closeable {
             throws IOException {
         String name = SegmentHeader.fileName(sequence);
         StorageFile file = storage.open(name);
-        boolean opened = false;
         try {
             long size = Math.min(file.size(), offsetEnd);
             ByteBuffer window =
                     reusedWindow == null ? ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, size)) : reusedWindow;
-            SegmentReader reader =
-                    new SegmentReader(file, name, SegmentHeader.salt(incarnation, sequence), size, window);
-            opened = true;
-            return reader;
-        } finally {
-            if (!opened) {
-                file.close();
-            }
+            return new SegmentReader(file, name, SegmentHeader.salt(incarnation, sequence), size, window);
+        } catch (Throwable failed) {
+            file.close();
+            throw failed;
         }
     }
 

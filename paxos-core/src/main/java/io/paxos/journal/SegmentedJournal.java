@@ -172,15 +172,11 @@ public final class SegmentedJournal implements Journal {
             Storage storage, ClusterId cluster, NodeId node, JournalOptions options, long coveredSlot)
             throws IOException {
         JournalDirectory directory = JournalDirectory.open(storage, cluster, node);
-        boolean opened = false;
         try {
-            SegmentedJournal journal = new SegmentedJournal(directory, options, coveredSlot);
-            opened = true;
-            return journal;
-        } finally {
-            if (!opened) {
-                directory.close();
-            }
+            return new SegmentedJournal(directory, options, coveredSlot);
+        } catch (Throwable failed) {
+            directory.close();
+            throw failed;
         }
     }
 

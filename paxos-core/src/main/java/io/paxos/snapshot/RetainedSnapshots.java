@@ -130,12 +130,10 @@ final class RetainedSnapshots {
     }
 
     private @Nullable SnapshotId oldestHeld(List<SnapshotId> ascending) {
-        for (SnapshotId each : ascending) {
-            if (holdCountsBySlot.containsKey(each.slot())) {
-                return each;
-            }
-        }
-        return null;
+        return ascending.stream()
+                .filter(each -> holdCountsBySlot.containsKey(each.slot()))
+                .findFirst()
+                .orElse(null);
     }
 
     @Override

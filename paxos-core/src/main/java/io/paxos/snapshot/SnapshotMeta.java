@@ -70,32 +70,12 @@ public record SnapshotMeta(
 
     /** Returns a copy with this pending membership. */
     public SnapshotMeta withPending(@Nullable Membership next) {
-        return new SnapshotMeta(
-                founding,
-                membership,
-                slot,
-                agreedTimeMillis,
-                chain,
-                next,
-                cluster,
-                stateSlot,
-                backupEpochMillis,
-                storeFounding);
+        return with(next, cluster, storeFounding);
     }
 
     /** Returns a copy that names its cluster. */
     public SnapshotMeta withCluster(ClusterId name) {
-        return new SnapshotMeta(
-                founding,
-                membership,
-                slot,
-                agreedTimeMillis,
-                chain,
-                pending,
-                name,
-                stateSlot,
-                backupEpochMillis,
-                storeFounding);
+        return with(pending, name, storeFounding);
     }
 
     /** Returns whether the state consists of the files of a store. */
@@ -105,17 +85,12 @@ public record SnapshotMeta(
 
     /** Returns a copy whose state is the store of that cluster. */
     public SnapshotMeta withArchiveOf(FoundingId owner) {
+        return with(pending, cluster, owner);
+    }
+
+    private SnapshotMeta with(@Nullable Membership next, @Nullable ClusterId name, FoundingId owner) {
         return new SnapshotMeta(
-                founding,
-                membership,
-                slot,
-                agreedTimeMillis,
-                chain,
-                pending,
-                cluster,
-                stateSlot,
-                backupEpochMillis,
-                owner);
+                founding, membership, slot, agreedTimeMillis, chain, next, name, stateSlot, backupEpochMillis, owner);
     }
 
     /**

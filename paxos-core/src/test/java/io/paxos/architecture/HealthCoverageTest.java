@@ -38,7 +38,7 @@ class HealthCoverageTest {
             "new (\\w*(Thread|ThreadPoolExecutor|EventLoopGroup)|WorkerPool|Lanes|TakeoverPool)\\(",
             "Executors\\.new|EventLoops\\.newGroup\\(|\\.newThread\\(|BackgroundCall\\.\\w+\\(|new IdleWork\\(",
             "\\.schedule(AtFixedRate|WithFixedDelay)\\(|RetryTimer\\.schedule\\(|\\.(run|supply)Async\\(",
-            "threads\\.add\\("));
+            "threads\\.add\\(|EventLoops\\.daemonPool\\("));
 
     private static final Path MAIN = Path.of("src", "main", "java");
 

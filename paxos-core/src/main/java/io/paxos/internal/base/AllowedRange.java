@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.base;
 
+import java.time.Duration;
+
 /** Checks the range of a number. The {@link IllegalArgumentException} names the field, its value and the range. */
 public final class AllowedRange {
 
@@ -16,6 +18,15 @@ public final class AllowedRange {
         if (value < min || value > max) {
             throw new IllegalArgumentException(field + ": " + value + (unit.isEmpty() ? "" : " " + unit)
                     + " is outside the allowed range " + min + ".." + max);
+        }
+        return value;
+    }
+
+    /** Checks that a duration is between both bounds, inclusive, and returns it. */
+    public static Duration require(String field, Duration value, Duration min, Duration max) {
+        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+            throw new IllegalArgumentException(
+                    field + ": " + value + " is outside the allowed range " + min + ".." + max);
         }
         return value;
     }

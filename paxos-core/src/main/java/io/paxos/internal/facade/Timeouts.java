@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade;
 
+import io.paxos.internal.base.AllowedRange;
 import java.time.Duration;
 
 /** Checks the durations that an application passes. */
@@ -21,10 +22,6 @@ public final class Timeouts {
     }
 
     public static Duration requireInRange(String field, Duration value, Duration max) {
-        if (value.compareTo(DURATION_MIN) < 0 || value.compareTo(max) > 0) {
-            throw new IllegalArgumentException(
-                    field + ": " + value + " is outside the allowed range " + DURATION_MIN + ".." + max);
-        }
-        return value;
+        return AllowedRange.require(field, value, DURATION_MIN, max);
     }
 }

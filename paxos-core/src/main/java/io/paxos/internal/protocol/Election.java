@@ -81,27 +81,17 @@ final class Election {
     /** Until this time, a candidate counts as still collecting the pages of this member's promise. */
     private long pagingUntilMillis = Long.MIN_VALUE;
 
-    Election(
-            Timing timing,
-            Memberships memberships,
-            Learner learner,
-            Acceptor acceptor,
-            FollowedLeader followed,
-            Proposer proposer,
-            MemberHealth health,
-            LeaseGrants grants,
-            PeerClaims peers,
-            SplittableRandom random) {
-        this.peers = peers;
-        this.timing = timing;
-        this.memberships = memberships;
-        this.learner = learner;
-        this.acceptor = acceptor;
-        this.followed = followed;
+    Election(SharedState shared, Proposer proposer) {
+        this.peers = shared.peers;
+        this.timing = shared.timing;
+        this.memberships = shared.memberships;
+        this.learner = shared.learner;
+        this.acceptor = shared.acceptor;
+        this.followed = shared.followed;
+        this.health = shared.health;
+        this.grants = shared.grants;
         this.proposer = proposer;
-        this.health = health;
-        this.grants = grants;
-        this.random = random;
+        this.random = shared.random.split();
         this.backoff = new ElectionBackoff(random);
     }
 

@@ -118,17 +118,7 @@ final class VotingReplica {
         proposer = new Proposer(shared, pending, replication);
         readRounds = new ReadRounds(shared, proposer);
         sleep = new Sleep(shared, proposer, readRounds);
-        election = new Election(
-                timing,
-                memberships,
-                learner,
-                acceptor,
-                followed,
-                proposer,
-                health,
-                grants,
-                shared.peers,
-                shared.random.split());
+        election = new Election(shared, proposer);
         transfer = new LeadershipTransfer(shared, proposer, readRounds);
         forwarder = new CommandForwarder(shared, proposer, pending);
         repair = new LostValueRepair(shared);

@@ -172,10 +172,8 @@ final class Cluster implements AutoCloseable {
 
     /** Samples the resource usage of all processes and of the machine. */
     Costs.Sample sample() {
-        List<ProcessUsage> nodeUsages = new ArrayList<>();
-        for (NodeProcess node : nodes) {
-            nodeUsages.add(ProcessUsage.of(node.handle()));
-        }
+        List<ProcessUsage> nodeUsages =
+                nodes.stream().map(node -> ProcessUsage.of(node.handle())).toList();
         return new Costs.Sample(
                 System.nanoTime(), nodeUsages, ProcessUsage.of(ProcessHandle.current()), MachineUsage.of(home));
     }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 
 /**
  * The cumulative resource usage of a process. NaN marks an unavailable value.
@@ -34,13 +33,12 @@ record ProcessUsage(double cpuMicros, double writtenBytes, double residentBytes)
 
     private static double readField(Path file, String name) {
         try {
-            List<String> lines = Files.readAllLines(file);
-            for (String line : lines) {
-                if (line.startsWith(name)) {
-                    return Double.parseDouble(line.substring(name.length()).replaceAll("[^0-9]", ""));
-                }
-            }
-            return Double.NaN;
+            return Files.readAllLines(file).stream()
+                    .filter(line -> line.startsWith(name))
+                    .findFirst()
+                    .map(line ->
+                            Double.parseDouble(line.substring(name.length()).replaceAll("[^0-9]", "")))
+                    .orElse(Double.NaN);
         } catch (IOException | NumberFormatException e) {
             return Double.NaN;
         }

@@ -7,13 +7,13 @@ import io.paxos.PaxosException;
 import io.paxos.consumer.ConsumerPosition;
 import io.paxos.consumer.LogConsumer;
 import io.paxos.consumer.PageStore;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,8 +87,8 @@ public final class LogCopier {
 
     /** A consumer begins at its stored position. A restart must not choose a later one, and so miss entries. */
     private void storeStart(Position start) throws IOException, InterruptedException {
-        await(reader.hold(name, start)); // fails if the position is trimmed or beyond the end
-        file.begin(await(reader.logId()), start);
+        Futures.awaitIo(reader.hold(name, start)); // fails if the position is trimmed or beyond the end
+        file.begin(Futures.awaitIo(reader.logId()), start);
     }
 
     @SuppressWarnings("try") // A failed write closes the consumer early.
@@ -97,18 +97,7 @@ public final class LogCopier {
         try (LogConsumer consumer = LogConsumer.ofLog(name, reader, pages)) {
             var outcome = CompletableFuture.anyOf(pages.failure, consumer.ended(), consumer.reached(0, end));
             var unused = pages.failure.whenComplete((never, thrown) -> consumer.close()); // before it retries
-            await(outcome);
-        }
-    }
-
-    private static <T> T await(CompletableFuture<T> future) throws IOException, InterruptedException {
-        try {
-            return future.get();
-        } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof IOException cause) {
-                throw cause;
-            }
-            throw failed.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failed);
+            Futures.awaitIo(outcome);
         }
     }
 

@@ -197,20 +197,11 @@ public final class DemoCommand implements Callable<Integer> {
             home.requireNodes(ids);
         }
         nodes = ids.size();
+        int firstPortMax = DemoPorts.PORT_MAX - ids.get(nodes - 1).number() + 1;
         if (adminPort != null) {
-            OptionRange.require(
-                    spec.commandLine(),
-                    "--admin-port",
-                    adminPort,
-                    0,
-                    DemoPorts.PORT_MAX - ids.get(nodes - 1).number() + 1);
+            OptionRange.require(spec.commandLine(), "--admin-port", adminPort, 0, firstPortMax);
         }
-        OptionRange.require(
-                spec.commandLine(),
-                "--base-port",
-                basePort,
-                1,
-                DemoPorts.PORT_MAX - PEER_PORT_OFFSET - ids.get(nodes - 1).number() + 1);
+        OptionRange.require(spec.commandLine(), "--base-port", basePort, 1, firstPortMax - PEER_PORT_OFFSET);
         UsageErrors.check(spec.commandLine(), () -> protocol.validate(nodes));
         return ids;
     }

@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.cli.UsageErrors;
 import io.paxos.examples.kv.cluster.HostCapacity;
 import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.model.ClusterId;
@@ -152,20 +153,16 @@ public final class GroupOptions {
         if (redisAddress != null && isWildcard(redisAddress.host())) {
             throw new ParameterException(command, "--advertise-redis: clients cannot connect to " + redisAddress);
         }
-        try {
-            return new Settings(
-                    groups,
-                    founding.replicas(),
-                    founding.zonesOf(hosts),
-                    founding.isRestoring(),
-                    (groups * founding.replicas() + hostCount - 1) / hostCount,
-                    Objects.requireNonNullElse(redisAddress, reached),
-                    listsAllGroups,
-                    isCrossSlot,
-                    meteredGroupsMax);
-        } catch (IllegalArgumentException invalid) {
-            throw new ParameterException(command, invalid.getMessage());
-        }
+        return new Settings(
+                groups,
+                founding.replicas(),
+                UsageErrors.read(command, () -> founding.zonesOf(hosts)),
+                founding.isRestoring(),
+                (groups * founding.replicas() + hostCount - 1) / hostCount,
+                Objects.requireNonNullElse(redisAddress, reached),
+                listsAllGroups,
+                isCrossSlot,
+                meteredGroupsMax);
     }
 
     private static boolean isWildcard(String host) {

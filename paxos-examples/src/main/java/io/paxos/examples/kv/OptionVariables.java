@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,11 +122,7 @@ public final class OptionVariables {
                 .forEach(option -> notes.add(variableOf(option) + " is not set"));
         if (notes.isEmpty() && !added.isEmpty()) {
             notes.add("with options from "
-                    + String.join(
-                            ", ",
-                            added.keySet().stream()
-                                    .map(OptionVariables::variableOf)
-                                    .toList()));
+                    + added.keySet().stream().map(OptionVariables::variableOf).collect(Collectors.joining(", ")));
         }
         unknown.forEach(name -> notes.add(name + " matches no option"));
         return suffix(notes);

@@ -2,9 +2,9 @@
 package io.paxos.examples.kv;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.paxos.internal.base.jvm.Futures;
 import java.io.IOException;
 import java.util.concurrent.CompletionService;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -39,14 +39,7 @@ public final class ParallelTasks implements AutoCloseable {
     /** Returns when all tasks have ended, or throws the first failure. */
     public void awaitAll() throws IOException, InterruptedException {
         for (; open.get() > 0; open.decrementAndGet()) {
-            try {
-                var unused = ended.take().get();
-            } catch (ExecutionException failed) {
-                if (failed.getCause() instanceof IOException cause) {
-                    throw cause;
-                }
-                throw failed.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failed);
-            }
+            var unused = Futures.awaitIo(ended.take());
         }
     }
 

@@ -6,6 +6,7 @@ import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
+import io.paxos.examples.cli.UsageErrors;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.examples.kv.cluster.HostCapacity;
 import io.paxos.examples.kv.redis.MemberAccess;
@@ -319,26 +320,27 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     private void checkRanges() {
-        groups.validate(spec.commandLine(), name, singleLogOptions());
-        tls.validate(spec.commandLine());
-        security.validate(spec.commandLine(), host, tls);
-        log.validate(spec.commandLine(), clientPort != 0);
-        time.validate(spec.commandLine(), protocol);
-        localReads.validate(spec.commandLine(), id);
-        OptionRange.require(spec.commandLine(), "--port", port, 1, 65_535);
-        OptionRange.require(spec.commandLine(), "--client-port", clientPort, 0, 65_535);
+        CommandLine command = spec.commandLine();
+        groups.validate(command, name, singleLogOptions());
+        tls.validate(command);
+        security.validate(command, host, tls);
+        log.validate(command, clientPort != 0);
+        time.validate(command, protocol);
+        localReads.validate(command, id);
+        OptionRange.require(command, "--port", port, 1, 65_535);
+        OptionRange.require(command, "--client-port", clientPort, 0, 65_535);
         OptionRange.require(
-                spec.commandLine(),
+                command,
                 "--once-timeout-millis",
                 onceTimeoutMillis,
                 SessionOpening.TIMEOUT_MILLIS_MIN,
                 SessionOpening.TIMEOUT_MILLIS_MAX);
-        OptionRange.require(spec.commandLine(), "--timeout-millis", timeoutMillis, 1, 86_400_000);
-        OptionRange.require(spec.commandLine(), "--value-bytes-max", valueBytesMax, 1, VALUE_BYTES_LIMIT);
+        OptionRange.require(command, "--timeout-millis", timeoutMillis, 1, 86_400_000);
+        OptionRange.require(command, "--value-bytes-max", valueBytesMax, 1, VALUE_BYTES_LIMIT);
         if (clientBufferBytes != null) {
-            OptionRange.require(spec.commandLine(), "--client-buffer-bytes", clientBufferBytes, 1 << 20, 1L << 40);
+            OptionRange.require(command, "--client-buffer-bytes", clientBufferBytes, 1 << 20, 1L << 40);
         }
-        snapshots.validate(spec.commandLine());
+        snapshots.validate(command);
     }
 
     private List<String> singleLogOptions() {
@@ -351,19 +353,15 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     private void checkProtocol(ClusterOption members, boolean founding) {
-        try {
-            if (!groups.isEnabled()) {
-                members.requireSizeOfOneLog(founding);
-            } else if (founding) {
-                groups.founding().requireFits(members);
-            }
-            if (join || groups.isEnabled()) {
-                protocol.validateForJoin();
-            } else {
-                protocol.validate(members.voters().size());
-            }
-        } catch (IllegalArgumentException invalid) {
-            throw new ParameterException(spec.commandLine(), invalid.getMessage());
+        if (!groups.isEnabled()) {
+            members.requireSizeOfOneLog(founding);
+        } else if (founding) {
+            groups.founding().requireFits(members);
+        }
+        if (join || groups.isEnabled()) {
+            protocol.validateForJoin();
+        } else {
+            protocol.validate(members.voters().size());
         }
     }
 
@@ -372,7 +370,7 @@ public final class ServerCommand implements Callable<Integer> {
         boolean isFirstStart = deployment.checkDirectory(data, groups.isEnabled());
         join |= groups.founding().mustJoin(members, isFirstStart);
         boolean mustBeListed = !join && isFirstStart;
-        checkProtocol(members, mustBeListed && !rejoin);
+        UsageErrors.check(spec.commandLine(), () -> checkProtocol(members, mustBeListed && !rejoin));
         Address ownAddress = members.addresses().getOrDefault(id, mustBeListed ? null : advertise);
         if (ownAddress == null) {
             throw invalidOption(

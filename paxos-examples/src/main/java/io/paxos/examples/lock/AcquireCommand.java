@@ -5,6 +5,7 @@ import io.paxos.examples.cli.OptionRange;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -56,29 +57,25 @@ final class AcquireCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        CommandLine command = spec.commandLine();
         OptionRange.require(
-                spec.commandLine(),
-                "--lease-millis",
-                leaseMillis,
-                LockCommand.LEASE_MILLIS_MIN,
-                LockCommand.LEASE_MILLIS_MAX);
+                command, "--lease-millis", leaseMillis, LockCommand.LEASE_MILLIS_MIN, LockCommand.LEASE_MILLIS_MAX);
         try (LockClient client = servers.connect(owner)) {
             Optional<Lease> lease =
                     client.acquire(name, Duration.ofMillis(leaseMillis), Duration.ofMillis(Math.max(0, waitMillis)));
             if (lease.isEmpty()) {
                 String holder = client.holder(name).owner();
-                spec.commandLine()
-                        .getErr()
+                command.getErr()
                         .println(TerminalText.printable("lock " + name
                                 + (holder.isEmpty() ? " was held until the wait ended" : " is held by " + holder)));
                 return HELD_BY_ANOTHER;
             }
-            spec.commandLine().getOut().println(lease.get().token());
+            command.getOut().println(lease.get().token());
             return 0;
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), TerminalText.printable(String.valueOf(e.getMessage())), e);
+            throw new ParameterException(command, TerminalText.printable(String.valueOf(e.getMessage())), e);
         } catch (LockClient.LockException e) {
-            spec.commandLine().getErr().println(TerminalText.printable("lock " + name + ": " + e.getMessage()));
+            command.getErr().println(TerminalText.printable("lock " + name + ": " + e.getMessage()));
             return FAILED;
         }
     }

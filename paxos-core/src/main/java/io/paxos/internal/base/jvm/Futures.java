@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.base.jvm;
 
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,5 +36,17 @@ public final class Futures {
             }
         });
         return converted;
+    }
+
+    /** Waits for a task that does I/O, and throws its {@link IOException} or unchecked exception unwrapped. */
+    public static <T> T awaitIo(Future<T> task) throws IOException, InterruptedException {
+        try {
+            return task.get();
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof IOException cause) {
+                throw cause;
+            }
+            throw failed.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failed);
+        }
     }
 }

@@ -18,6 +18,7 @@ import io.paxos.internal.facade.node.ScopedMetric.Scope;
 import io.paxos.internal.node.driver.DropReason;
 import io.paxos.internal.node.driver.read.LogStatus;
 import io.paxos.internal.node.figures.FigureValues;
+import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.internal.node.runtime.WallClock;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
@@ -88,6 +89,7 @@ public final class NodeMetricSet {
 
     private List<ScopedMetric> build(Subjects subjects) {
         return Stream.of(
+                        inScope(Scope.SINGLE_NODE, processMetrics()),
                         healthMetrics(),
                         taskMetrics(task -> node.runtime().tasks().isFailing(task) ? 1 : 0),
                         logMetrics(),
@@ -95,15 +97,15 @@ public final class NodeMetricSet {
                         commandMetrics(),
                         storageMetrics(),
                         memberMetrics(subjects.members),
-                        ofHost(networkMetrics(subjects.transportCounters)),
-                        ofHost(latencyMetrics()),
-                        ofHost(figures()))
+                        inScope(Scope.HOST, networkMetrics(subjects.transportCounters)),
+                        inScope(Scope.HOST, latencyMetrics()),
+                        inScope(Scope.HOST, figures()))
                 .flatMap(List::stream)
                 .toList();
     }
 
-    private static List<ScopedMetric> ofHost(List<ScopedMetric> metrics) {
-        return metrics.stream().map(metric -> metric.withScope(Scope.HOST)).toList();
+    private static List<ScopedMetric> inScope(Scope scope, List<ScopedMetric> metrics) {
+        return metrics.stream().map(metric -> metric.withScope(scope)).toList();
     }
 
     public List<ScopedMetric> figures() {
@@ -137,26 +139,24 @@ public final class NodeMetricSet {
                         .withTag("percentile", "p99"));
     }
 
+    private List<ScopedMetric> processMetrics() {
+        NodeRuntime runtime = node.runtime();
+        return List.of(
+                flag("paxos.live", "1 if the node runs", () -> node.health().isLive()),
+                flag("paxos.ready", "1 if a command is likely to succeed", () -> node.health()
+                        .isReady()),
+                gauge("paxos.health.reasons", HEALTH_REASONS, () -> node.health()
+                        .reasons()
+                        .size()),
+                flag("paxos.clock.problem", CLOCK_PROBLEM, () -> !runtime.commitClock()
+                        .problems()
+                        .isEmpty()),
+                flag("paxos.witness.problem", WITNESS_PROBLEM, () -> !runtime.witnessProblems()
+                        .isEmpty()));
+    }
+
     private List<ScopedMetric> healthMetrics() {
         return List.of(
-                flag("paxos.live", "1 if the node runs", () -> node.health().isLive())
-                        .withScope(Scope.SINGLE_NODE),
-                flag("paxos.ready", "1 if a command is likely to succeed", () -> node.health()
-                                .isReady())
-                        .withScope(Scope.SINGLE_NODE),
-                gauge("paxos.health.reasons", HEALTH_REASONS, () -> node.health()
-                                .reasons()
-                                .size())
-                        .withScope(Scope.SINGLE_NODE),
-                flag(
-                                "paxos.clock.problem",
-                                CLOCK_PROBLEM,
-                                () -> !node.runtime().commitClock().problems().isEmpty())
-                        .withScope(Scope.SINGLE_NODE),
-                flag("paxos.witness.problem", WITNESS_PROBLEM, () -> !node.runtime()
-                                .witnessProblems()
-                                .isEmpty())
-                        .withScope(Scope.SINGLE_NODE),
                 flag(
                         "paxos.reader.lease",
                         "1 if the node holds a local reader's lease",

@@ -3,6 +3,7 @@ package io.paxos.internal.facade.node;
 
 import io.paxos.LogPage;
 import io.paxos.LogReader;
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.Position;
 import java.time.Duration;
 import java.util.Objects;
@@ -18,9 +19,7 @@ public final class PageReads {
     /** Checks the arguments of {@link LogReader#read}. */
     public static void requireValid(Position from, Duration wait) {
         Objects.requireNonNull(from, "from");
-        if (wait.isNegative() || wait.compareTo(WAIT_MAX) > 0) {
-            throw new IllegalArgumentException("wait: " + wait + " is outside the allowed range PT0S.." + WAIT_MAX);
-        }
+        AllowedRange.require("wait", wait, Duration.ZERO, WAIT_MAX);
     }
 
     /** Waits for the page. An interrupt ends the read. */

@@ -43,25 +43,22 @@ final class ChosenValueDispatcher {
     private long feedReadId;
 
     ChosenValueDispatcher(
+            DriverParts parts,
             DriverOptions options,
-            WorkerPorts ports,
-            PauseAwareClock clock,
-            ApplyFeed feed,
             CommitTimeline timeline,
             SnapshotCoordinator snapshots,
             LogReads logReads,
             LostSlotProbe lostSlot,
-            FailureRecovery failures,
-            FrameSender outbox) {
-        this.feed = feed;
+            FailureRecovery failures) {
+        this.feed = parts.feed;
         this.timeline = timeline;
         this.snapshots = snapshots;
         this.logReads = logReads;
         this.lostSlot = lostSlot;
         this.failures = failures;
-        this.outbox = outbox;
-        this.ports = ports;
-        this.clock = clock;
+        this.outbox = parts.outbox;
+        this.ports = parts.workers;
+        this.clock = parts.clock;
         this.retryMillis = options.timing().heartbeatMillis();
         this.pageBytesMax = options.limits().pageBytesMax();
         this.pageSlotsMax = options.limits().pageSlotsMax();

@@ -158,8 +158,8 @@ public final class Driver {
         this.duties =
                 new MemberDuties(parts, recovered, restored, release, options, snapshots, divergenceDetector, reads);
         this.failures = new FailureRecovery(parts, duties, boot, options, snapshots::floor);
-        this.chosenDispatcher = new ChosenValueDispatcher(
-                options, workers, clock, feed, timeline, snapshots, logReads, lostSlot, failures, parts.outbox);
+        this.chosenDispatcher =
+                new ChosenValueDispatcher(parts, options, timeline, snapshots, logReads, lostSlot, failures);
         this.messages =
                 new MessageRouter(parts, snapshots, divergenceDetector, duties, failures.skips(), options.timing());
         this.progress = new AppliedProgress(parts, snapshots, log, load, duties, divergenceDetector);

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv.node;
 
 import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.internal.base.AllowedRange;
 
 /**
  * A write that takes effect at most once, even if the client repeats it: {@code ONCE client sequence command}.
@@ -24,10 +25,7 @@ public record OnceCommand(String user, String client, long sequence, KvCommand c
             throw new IllegalArgumentException("client: a name of " + client.length()
                     + " bytes is outside the allowed range 1.." + CLIENT_CHARS_MAX);
         }
-        if (sequence < 1 || sequence > SEQUENCE_MAX) {
-            throw new IllegalArgumentException(
-                    "sequence: " + sequence + " is outside the allowed range 1.." + SEQUENCE_MAX);
-        }
+        AllowedRange.require("sequence", sequence, 1, SEQUENCE_MAX);
         if (command.operation().isRead()) {
             throw new IllegalArgumentException("command: " + command.operation() + " only reads");
         }

@@ -10,8 +10,10 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -35,6 +37,19 @@ public final class EventLoops {
             thread.setDaemon(true);
             return thread;
         };
+    }
+
+    /** Creates a pool whose daemon threads end when they are idle. The caller must bound the queued tasks. */
+    public static ThreadPoolExecutor daemonPool(String name, int threads, long idleSeconds) {
+        var pool = new ThreadPoolExecutor(
+                threads,
+                threads,
+                idleSeconds,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                daemonThreadFactory(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /** Queues a task, or drops it if the event loop is shut down. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.connect;
 
+import io.paxos.internal.base.AllowedRange;
 import java.time.Duration;
 
 /** Checks the range of a setting. The {@link IllegalArgumentException} names the setting, its value and the range. */
@@ -9,10 +10,6 @@ public final class SettingRange {
 
     /** Checks that a duration is between both bounds, inclusive, and returns it in milliseconds. */
     public static int requireMillis(String setting, Duration value, Duration min, Duration max) {
-        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-            throw new IllegalArgumentException(
-                    setting + ": " + value + " is outside the allowed range " + min + ".." + max);
-        }
-        return Math.toIntExact(value.toMillis());
+        return Math.toIntExact(AllowedRange.require(setting, value, min, max).toMillis());
     }
 }

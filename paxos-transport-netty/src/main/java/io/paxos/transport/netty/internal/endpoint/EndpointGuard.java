@@ -17,10 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,14 +43,7 @@ public final class EndpointGuard implements EndpointStatus {
         this.groupGuard = groupGuard;
         this.userSessionsMax = userSessionsMax;
         // A connection queues at most two tasks, and closing it removes them. That bounds the queue.
-        this.pool = new ThreadPoolExecutor(
-                THREADS_MAX,
-                THREADS_MAX,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                EventLoops.daemonThreadFactory("paxos-" + gateway.node() + "-clients-guard"));
-        pool.allowCoreThreadTimeOut(true);
+        this.pool = EventLoops.daemonPool("paxos-" + gateway.node() + "-clients-guard", THREADS_MAX, IDLE_SECONDS);
     }
 
     int userSessionsMax() {

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.internal.member;
 
 import io.paxos.transport.CopyRefusal;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,12 +95,10 @@ public sealed interface ControlFrame {
         }
 
         public static Reason ofCode(int code) {
-            for (Reason reason : values()) {
-                if (reason.code == code) {
-                    return reason;
-                }
-            }
-            return UNKNOWN;
+            return Stream.of(values())
+                    .filter(reason -> reason.code == code)
+                    .findFirst()
+                    .orElse(UNKNOWN);
         }
     }
 }

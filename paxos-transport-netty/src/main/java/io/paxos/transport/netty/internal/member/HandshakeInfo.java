@@ -62,8 +62,7 @@ public record HandshakeInfo(
     }
 
     public HandshakeInfo addressedTo(NodeId node, Announcement announced) {
-        return new HandshakeInfo(
-                cluster, self, boot, run, node, group, wireVersionMin, wireVersionMax, frameBytesMax, announced);
+        return with(node, group, announced);
     }
 
     /** Returns the highest frame version that both ends read. The two ranges must overlap. */
@@ -78,17 +77,12 @@ public record HandshakeInfo(
 
     /** Returns a copy that introduces a host with many groups. */
     public HandshakeInfo asHost() {
+        return with(other, ALL_GROUPS, announcement);
+    }
+
+    private HandshakeInfo with(NodeId node, int newGroup, Announcement announced) {
         return new HandshakeInfo(
-                cluster,
-                self,
-                boot,
-                run,
-                other,
-                ALL_GROUPS,
-                wireVersionMin,
-                wireVersionMax,
-                frameBytesMax,
-                announcement);
+                cluster, self, boot, run, node, newGroup, wireVersionMin, wireVersionMax, frameBytesMax, announced);
     }
 
     /** Returns whether this process may have sent the frame. Each replica of a host has its own directory and boot. */

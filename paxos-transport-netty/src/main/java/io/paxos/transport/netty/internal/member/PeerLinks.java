@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,14 +36,7 @@ public final class PeerLinks implements InboundConnection.PeerListener {
     public PeerLinks(TransportContext local, EventLoopGroup group) {
         this.local = local;
         this.group = group;
-        this.resolver = new ThreadPoolExecutor(
-                1,
-                1,
-                RESOLVER_IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                EventLoops.daemonThreadFactory("paxos-" + local.nodeName() + "-resolve"));
-        resolver.allowCoreThreadTimeOut(true);
+        this.resolver = EventLoops.daemonPool("paxos-" + local.nodeName() + "-resolve", 1, RESOLVER_IDLE_SECONDS);
     }
 
     public @Nullable OutboundLink get(NodeId peer) {

@@ -6,9 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.guard.TlsHandshakeLimit;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +25,7 @@ public final class HandshakeExecutor {
     public HandshakeExecutor(String name) {
         int threads = Math.max(1, Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors() / 2));
         // A connection queues one task at a time, and closing it removes the task. That bounds the queue.
-        pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                EventLoops.daemonThreadFactory(name + "-tls"));
-        pool.allowCoreThreadTimeOut(true);
+        pool = EventLoops.daemonPool(name + "-tls", threads, IDLE_SECONDS);
     }
 
     /** Appends TLS to the channel's pipeline. The caller must limit the duration of the handshake. */
