@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.node.failure.ApplyFailure;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.internal.node.failure.FailureFile;
@@ -48,9 +50,7 @@ public final class FailedCommand {
      */
     public static Optional<FailedCommand> readFrom(Path directory) throws IOException {
         var storage = new FileStorage(directory);
-        if (!SegmentedJournal.isFormatted(storage)) {
-            throw new IOException("directory " + directory + " holds no log of a node");
-        }
+        checkIo(SegmentedJournal.isFormatted(storage), "directory " + directory + " holds no log of a node");
         return Optional.ofNullable(FailureFile.readFrom(storage).failure()).map(FailedCommand::new);
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.hostlog.HostLogOptions;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.facade.Timeouts;
@@ -163,12 +165,9 @@ final class HostSetup implements HostConfiguration.Nodes {
 
     private static List<PlannedHost> plannedHosts(List<NodeId> nodes, Map<NodeId, String> zones) {
         AllowedRange.require("hosts", nodes.size(), 1, Membership.MEMBERS_MAX);
-        if (new TreeSet<>(nodes).size() < nodes.size()) {
-            throw new IllegalArgumentException("hosts: " + nodes + " names a host twice");
-        }
-        if (!nodes.containsAll(zones.keySet())) {
-            throw new IllegalArgumentException("zone: " + zones.keySet() + " are not all among the hosts " + nodes);
-        }
+        checkArgument(new TreeSet<>(nodes).size() == nodes.size(), "hosts: " + nodes + " names a host twice");
+        checkArgument(
+                nodes.containsAll(zones.keySet()), "zone: " + zones.keySet() + " are not all among the hosts " + nodes);
         return nodes.stream()
                 .map(host -> new PlannedHost(host, zones.getOrDefault(host, ""), "", PlannedHost.Goal.SERVE))
                 .toList();
@@ -199,10 +198,7 @@ final class HostSetup implements HostConfiguration.Nodes {
             throw new IllegalArgumentException("eachReplica: the host sets the cluster, node, members, quorums, leader,"
                     + " directory, transport and state machine of each replica. Use moveGroup to choose a leader");
         }
-        if (replica.witness) {
-            throw new IllegalArgumentException(
-                    "eachReplica: only a whole host is a witness; call witness on its builder");
-        }
+        checkArgument(!replica.witness, "eachReplica: only a whole host is a witness; call witness on its builder");
         if (replica.time.isSet()) {
             throw new IllegalArgumentException("eachReplica: all groups share one clock; call commitTime and"
                     + " clockErrorMax on the host's builder");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.routed.JointReadPort;
 import io.paxos.internal.group.sender.JointReadRun;
@@ -72,9 +74,7 @@ public final class JointRead {
      * @throws IllegalStateException if no query was added
      */
     public CompletableFuture<Answers> run(Duration timeout) {
-        if (parts.isEmpty()) {
-            throw new IllegalStateException("the read has no query; call add first");
-        }
+        checkState(!parts.isEmpty(), "the read has no query; call add first");
         var queries = JointReadPort.queriesOf(List.copyOf(parts), ReadResult::value);
         return start(new JointReadPort(groups), timeout, run -> run.read(queries));
     }

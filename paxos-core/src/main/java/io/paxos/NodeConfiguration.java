@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.node.CheckedConfiguration;
@@ -220,10 +222,8 @@ public final class NodeConfiguration {
                             : "electionTimeout: the minimum of " + min + " ms is less than three heartbeats of "
                                     + heartbeat + " ms; raise it, or call heartbeat(interval) with a shorter interval");
         }
-        if (max <= min) {
-            throw new IllegalArgumentException(
-                    "electionTimeout: the maximum of " + max + " ms must exceed the minimum of " + min + " ms");
-        }
+        checkArgument(
+                max > min, "electionTimeout: the maximum of " + max + " ms must exceed the minimum of " + min + " ms");
         return new Timing(heartbeat, min, max, intervalMillis("retransmit", builder.retransmit));
     }
 
@@ -269,10 +269,9 @@ public final class NodeConfiguration {
     }
 
     private static void requireAtLeast(String field, long value, String otherField, long otherValue) {
-        if (value < otherValue) {
-            throw new IllegalArgumentException(
-                    field + ": " + value + " must be at least " + otherField + ", which is " + otherValue);
-        }
+        checkArgument(
+                value >= otherValue,
+                field + ": " + value + " must be at least " + otherField + ", which is " + otherValue);
     }
 
     private static long intervalMillis(String field, Duration value) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.consumer;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import java.util.Objects;
@@ -16,9 +18,7 @@ public record ConsumerPosition(FoundingId log, Position next) {
 
     public ConsumerPosition {
         Objects.requireNonNull(next, "next");
-        if (log.isNone()) {
-            throw new IllegalArgumentException("consumer position: the id of the log is zero; use LogReader.logId()");
-        }
+        checkArgument(!log.isNone(), "consumer position: the id of the log is zero; use LogReader.logId()");
     }
 
     /**
@@ -28,9 +28,7 @@ public record ConsumerPosition(FoundingId log, Position next) {
      */
     public static ConsumerPosition parse(String text) {
         int separator = text.indexOf('@');
-        if (separator < 0) {
-            throw new IllegalArgumentException("consumer position: \"" + text + "\" is not SLOT:INDEX@LOG");
-        }
+        checkArgument(separator >= 0, "consumer position: \"" + text + "\" is not SLOT:INDEX@LOG");
         return new ConsumerPosition(
                 FoundingId.parse(text.substring(separator + 1)), Position.parse(text.substring(0, separator)));
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.consumer;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Set;
@@ -12,10 +14,9 @@ final class RunningConsumers {
     private RunningConsumers() {}
 
     static synchronized void claim(Object source, String name) {
-        if (!NAMES_BY_SOURCE.computeIfAbsent(source, each -> new HashSet<>()).add(name)) {
-            throw new IllegalStateException(
-                    "a consumer named " + name + " already runs here; close it first, or choose another name");
-        }
+        checkState(
+                NAMES_BY_SOURCE.computeIfAbsent(source, each -> new HashSet<>()).add(name),
+                "a consumer named " + name + " already runs here; close it first, or choose another name");
     }
 
     static synchronized void release(Object source, String name) {

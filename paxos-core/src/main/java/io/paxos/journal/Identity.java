@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.ClusterId;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.Founding;
@@ -80,9 +82,7 @@ record Identity(
     private static final byte QUORUM_FLEXIBLE = 2;
 
     Identity {
-        if (history != null && !activated) {
-            throw new IllegalArgumentException("identity: a membership history before the activation");
-        }
+        checkArgument(history == null || activated, "identity: a membership history before the activation");
         if (self.isNone() || boot < 0 || lastSegment < 0 || keptFrom < 1 || (activated && founding == null)) {
             throw new IllegalArgumentException("identity: self " + self + ", boot " + boot + ", last segment "
                     + lastSegment + ", kept from " + keptFrom + " or activated " + activated + " is out of range");
@@ -271,9 +271,7 @@ record Identity(
             DurableWatermark forced = DurableWatermark.decode(in);
             Founding founding = (flags & FLAG_ADOPTED) == 0 ? null : decodeFounding(in);
             MembershipHistory history = (flags & FLAG_HISTORY) == 0 ? null : decodeHistory(in);
-            if (in.remaining() != Integer.BYTES) {
-                throw new IllegalArgumentException(in.remaining() + " bytes left over");
-            }
+            checkArgument(in.remaining() == Integer.BYTES, in.remaining() + " bytes left over");
             return new Identity(
                     cluster,
                     self,
@@ -329,9 +327,7 @@ record Identity(
         List<NodeId> learners = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             NodeId learner = new NodeId(in.getInt());
-            if (in.getLong() != Incarnation.NONE.bits()) {
-                throw new IllegalArgumentException("learner " + learner + " with an incarnation");
-            }
+            checkArgument(in.getLong() == Incarnation.NONE.bits(), "learner " + learner + " with an incarnation");
             learners.add(learner);
         }
         return learners;
@@ -343,9 +339,7 @@ record Identity(
     }
 
     private static int requireCountInRange(int count, int max) {
-        if (count < 0 || count > max) {
-            throw new IllegalArgumentException("count " + count + " is outside 0.." + max);
-        }
+        checkArgument(count >= 0 && count <= max, "count " + count + " is outside 0.." + max);
         return count;
     }
 }

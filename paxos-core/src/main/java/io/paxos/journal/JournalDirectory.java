@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.storage.DirectoryLockedException;
@@ -232,10 +234,10 @@ final class JournalDirectory implements Closeable {
         }
         // The attributes have changed, but a tool may only have updated the timestamp. Compare the content as well as
         // the inode number, because a replacement file can reuse that number.
-        if (!FileStatus.isSameFile(currentStatus, identityStatus)
-                || !readIdentity(storage).equals(identity)) {
-            throw new IOException("its identity file was deleted or replaced");
-        }
+        checkIo(
+                FileStatus.isSameFile(currentStatus, identityStatus)
+                        && readIdentity(storage).equals(identity),
+                "its identity file was deleted or replaced");
         identityStatus = currentStatus;
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.ClusterId;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
@@ -122,9 +124,7 @@ public final class SegmentedJournal implements Journal {
 
     private static MemberId selfOf(NodeId node, Incarnation incarnation) {
         MemberId self = new MemberId(node, incarnation);
-        if (self.isNone()) {
-            throw new IllegalArgumentException("format: a node id and an incarnation are required");
-        }
+        checkArgument(!self.isNone(), "format: a node id and an incarnation are required");
         return self;
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.message;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.Ballot;
 import io.paxos.model.Command;
@@ -456,9 +458,7 @@ public sealed interface Message {
         public ChosenValues {
             Slots.requirePrefix(knownChosen);
             chosen = List.copyOf(chosen);
-            if (chosen.isEmpty()) {
-                throw new IllegalArgumentException("chosen values: none");
-            }
+            checkArgument(!chosen.isEmpty(), "chosen values: none");
             for (int i = 1; i < chosen.size(); i++) {
                 if (chosen.get(i).slot() <= chosen.get(i - 1).slot()) {
                     throw new IllegalArgumentException(
@@ -544,9 +544,7 @@ public sealed interface Message {
         public Forward {
             AllowedRange.require("forward relays", relays, 0, 1);
             commands = List.copyOf(commands);
-            if (commands.isEmpty()) {
-                throw new IllegalArgumentException("forward: no commands");
-            }
+            checkArgument(!commands.isEmpty(), "forward: no commands");
         }
     }
 
@@ -663,16 +661,12 @@ public sealed interface Message {
     // ---- validation ----------------------------------------------------------------------------------------
 
     private static void requireFounding(FoundingId id) {
-        if (id.isNone()) {
-            throw new IllegalArgumentException("founding id: none, where a founding must be named");
-        }
+        checkArgument(!id.isNone(), "founding id: none, where a founding must be named");
     }
 
     /** No member prepares, votes or leads at {@link Ballot#NONE}. */
     private static void requireBallot(Ballot ballot) {
-        if (ballot.isNone()) {
-            throw new IllegalArgumentException("ballot: none, where the ballot of an attempt is required");
-        }
+        checkArgument(!ballot.isNone(), "ballot: none, where the ballot of an attempt is required");
     }
 
     private static void requireAscending(String field, List<Proposal> proposals, SlotRange covered) {

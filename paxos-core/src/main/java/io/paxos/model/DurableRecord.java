@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 /** A state change that must survive a crash. The journal stores the records in the order that the core emits them. */
 public sealed interface DurableRecord {
 
@@ -54,9 +56,7 @@ public sealed interface DurableRecord {
      */
     record Booted(long boot) implements DurableRecord {
         public Booted {
-            if (boot < 1) {
-                throw new IllegalArgumentException("boot: " + boot + " is below 1");
-            }
+            checkArgument(boot >= 1, "boot: " + boot + " is below 1");
         }
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 /**
  * The result of bootstrapping a cluster: its unique id and its initial membership. It never changes.
  *
@@ -10,8 +12,6 @@ package io.paxos.model;
 public record Founding(FoundingId id, Membership membership) {
 
     public Founding {
-        if (id.isNone()) {
-            throw new IllegalArgumentException("founding: the id is none");
-        }
+        checkArgument(!id.isNone(), "founding: the id is none");
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import java.util.HexFormat;
 
 /**
@@ -21,9 +23,7 @@ public record FoundingId(long high, long low) {
      * @throws IllegalArgumentException if the text has another format
      */
     public static FoundingId parse(String text) {
-        if (!text.matches("[0-9a-fA-F]{32}")) {
-            throw new IllegalArgumentException("founding id: \"" + text + "\" is not 32 hexadecimal digits");
-        }
+        checkArgument(text.matches("[0-9a-fA-F]{32}"), "founding id: \"" + text + "\" is not 32 hexadecimal digits");
         return new FoundingId(HexFormat.fromHexDigitsToLong(text, 0, 16), HexFormat.fromHexDigitsToLong(text, 16, 32));
     }
 

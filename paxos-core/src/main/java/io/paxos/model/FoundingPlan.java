@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.base.AllowedRange;
 import java.util.List;
 
@@ -22,10 +24,9 @@ public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSys
         AllowedRange.require("founding learners", learners.size(), 0, Membership.MEMBERS_MAX - voters.size());
         requireDistinct("founding learners", learners);
         for (NodeId learner : learners) {
-            if (voters.contains(learner)) {
-                throw new IllegalArgumentException(
-                        "founding learners: " + learner + " is one of the founding voters " + voters);
-            }
+            checkArgument(
+                    !voters.contains(learner),
+                    "founding learners: " + learner + " is one of the founding voters " + voters);
         }
         AllowedRange.require("founding alpha", alpha, "slots", 1, Membership.ALPHA_MAX);
         quorums.requireFits(voters.size());

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import java.util.regex.Pattern;
 
 /**
@@ -12,10 +14,9 @@ public record HoldName(String text) implements Comparable<HoldName> {
     private static final Pattern FORMAT = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     public HoldName {
-        if (!FORMAT.matcher(text).matches()) {
-            throw new IllegalArgumentException(
-                    "hold name: use 1 to 64 ASCII letters, digits, dots, hyphens and underscores");
-        }
+        checkArgument(
+                FORMAT.matcher(text).matches(),
+                "hold name: use 1 to 64 ASCII letters, digits, dots, hyphens and underscores");
     }
 
     @Override

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,15 +33,11 @@ public record NodeId(int number) implements Comparable<NodeId> {
      */
     public static NodeId parse(String text) {
         String digits = text.startsWith("n") ? text.substring(1) : text;
-        if (digits.isEmpty() || digits.length() > 7 || !digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
-            throw new IllegalArgumentException(
-                    "node id: '" + text + "' is not of the form n1, n2, … with a number in 1.." + NUMBER_MAX);
-        }
+        checkArgument(
+                !digits.isEmpty() && digits.length() <= 7 && digits.chars().allMatch(c -> c >= '0' && c <= '9'),
+                "node id: '" + text + "' is not of the form n1, n2, … with a number in 1.." + NUMBER_MAX);
         NodeId id = new NodeId(Integer.parseInt(digits));
-        if (id.isNone()) {
-            throw new IllegalArgumentException(
-                    "node id: '" + text + "' is outside the allowed range n1..n" + NUMBER_MAX);
-        }
+        checkArgument(!id.isNone(), "node id: '" + text + "' is outside the allowed range n1..n" + NUMBER_MAX);
         return id;
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 /**
  * The place of a command in the log. Positions are unique and totally ordered.
  *
@@ -25,9 +27,7 @@ public record Position(long slot, int index) implements Comparable<Position> {
      * @throws IllegalArgumentException if the text has another format, or a number is out of range
      */
     public static Position parse(String text) {
-        if (!text.matches("[0-9]+:[0-9]+")) {
-            throw new IllegalArgumentException("position: \"" + text + "\" is not SLOT:INDEX, such as 42:0");
-        }
+        checkArgument(text.matches("[0-9]+:[0-9]+"), "position: \"" + text + "\" is not SLOT:INDEX, such as 42:0");
         int colon = text.indexOf(':');
         try {
             return new Position(Long.parseLong(text.substring(0, colon)), Integer.parseInt(text.substring(colon + 1)));

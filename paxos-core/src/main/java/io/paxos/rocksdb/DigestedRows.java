@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.rocksdb;
 
+import static io.paxos.internal.base.Checks.checkPresent;
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.internal.store.RowHash;
 import io.paxos.internal.store.UnusableMark;
 import io.paxos.internal.store.rocksdb.HashSlotSums;
@@ -91,9 +94,7 @@ final class DigestedRows {
     }
 
     synchronized void open(Path newDirectory, boolean verifiesRows) throws IOException {
-        if (opened != null) {
-            throw new IllegalStateException("the store is already open; create one state machine for each replica");
-        }
+        checkState(opened == null, "the store is already open; create one state machine for each replica");
         requireUsablePath(newDirectory);
         UnusableMark.requireNone(newDirectory);
         RocksNative.load();
@@ -338,9 +339,6 @@ final class DigestedRows {
         if (cause != null) {
             throw new IllegalStateException("the store has failed: " + cause.getMessage(), cause);
         }
-        if (open == null) {
-            throw new IllegalStateException("the store is closed; its node opens it at the start");
-        }
-        return open;
+        return checkPresent(open, "the store is closed; its node opens it at the start");
     }
 }

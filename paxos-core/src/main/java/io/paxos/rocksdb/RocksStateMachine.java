@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.rocksdb;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.DiskStateMachine;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.EmittedEvents;
@@ -107,9 +109,7 @@ public abstract class RocksStateMachine<C, R, Q, A> extends TypedStateMachine<C,
     protected final <K, V> RocksTable<K, V> table(String name, Codec<K> keys, Codec<V> values) {
         byte[] encoded = Codec.STRING.encode(name);
         AllowedRange.require("bytes of a table's name", encoded.length, 1, 32);
-        if (!tableNames.add(name)) {
-            throw new IllegalArgumentException("the table '" + name + "' is declared twice; keep it in a field");
-        }
+        checkArgument(tableNames.add(name), "the table '" + name + "' is declared twice; keep it in a field");
         return new RocksTable<>(rows, running, encoded, keys, values);
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.rocksdb;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.store.RunningCommand;
@@ -112,9 +114,7 @@ public final class RocksTable<K, V> {
     }
 
     private boolean write(byte[] row, byte @Nullable [] value) {
-        if (!command.isOnThisThread()) {
-            throw new IllegalStateException("only a command may change a table; write within transact");
-        }
+        checkState(command.isOnThisThread(), "only a command may change a table; write within transact");
         if (!access(() -> rows.admits(row) || (value == null && rows.get(row) == null))) {
             int hashSlot = HashSlots.of(Arrays.copyOfRange(row, prefix.length, row.length));
             throw new EmittedEvents.LimitException(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.node.figures.FigureWindows;
 import io.paxos.internal.simulation.comparison.ComparisonRun;
@@ -59,9 +61,7 @@ public record ProtocolComparison(
         if (!(ratePerSecond >= 0)) {
             throw new IllegalArgumentException("rate: " + ratePerSecond + " must be at least 0");
         }
-        if (options.safetyMillis() == 0) {
-            throw new IllegalArgumentException("duration: a comparison needs at least 1ms");
-        }
+        checkArgument(options.safetyMillis() != 0, "duration: a comparison needs at least 1ms");
         // A client that never pauses completes about one command per millisecond at best.
         double commandsPerMilli = ratePerSecond > 0 ? ratePerSecond / 1_000 : clients;
         if (Math.round(commandsPerMilli * options.safetyMillis()) > COMMANDS_MAX) {

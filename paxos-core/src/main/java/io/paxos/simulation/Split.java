@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.TreeSet;
@@ -24,15 +26,11 @@ public record Split(long fromMillis, long untilMillis, List<List<NodeId>> parts)
                     + " ms must start at 0 or later, and end after its start");
         }
         parts = parts.stream().map(List::copyOf).toList();
-        if (parts.size() < 2) {
-            throw new IllegalArgumentException("split parts: " + parts + " are fewer than two");
-        }
+        checkArgument(parts.size() >= 2, "split parts: " + parts + " are fewer than two");
         TreeSet<NodeId> seen = new TreeSet<>();
         for (List<NodeId> part : parts) {
             for (NodeId node : part) {
-                if (!seen.add(node)) {
-                    throw new IllegalArgumentException("split parts: " + node + " is listed twice");
-                }
+                checkArgument(seen.add(node), "split parts: " + node + " is listed twice");
             }
         }
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.DiskStateMachine;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.AllowedRange;
@@ -178,9 +180,7 @@ public final class StateMachineCheck<M extends StateMachine> {
      */
     public StateMachineCheck<M> withSearchTimeMax(Duration limit) {
         long millis = TimeUnit.MILLISECONDS.convert(limit);
-        if (millis < 1) {
-            throw new IllegalArgumentException("searchTimeMax: " + limit + " is less than 1 ms");
-        }
+        checkArgument(millis >= 1, "searchTimeMax: " + limit + " is less than 1 ms");
         return change(copy -> copy.searchMillisMax = millis);
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.model.CommitTimes;
 import io.paxos.model.Internal;
 import java.io.DataOutput;
@@ -21,9 +23,7 @@ public final class CommitTimeSection {
             return 0;
         }
         long micros = in.position(in.position() + Integer.BYTES).getLong();
-        if (micros < 1 || micros > CommitTimes.MICROS_MAX) {
-            throw new IOException("the tables claim the commit time " + micros);
-        }
+        checkIo(micros >= 1 && micros <= CommitTimes.MICROS_MAX, "the tables claim the commit time " + micros);
         return micros;
     }
 

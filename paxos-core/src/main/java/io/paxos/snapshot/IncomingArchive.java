@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.model.SnapshotId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -161,9 +163,7 @@ final class IncomingArchive {
         try {
             unpacker.finish();
             SnapshotId stored = readBack();
-            if (!stored.equals(id)) {
-                throw new IOException("the files read back as " + stored + ", not " + id);
-            }
+            checkIo(stored.equals(id), "the files read back as " + stored + ", not " + id);
             stores.completeTransfer(id, meta);
         } catch (IOException failed) {
             throw failure(failed);

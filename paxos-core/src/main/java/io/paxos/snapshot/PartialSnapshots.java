@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.model.SnapshotId;
 import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
@@ -33,9 +35,7 @@ final class PartialSnapshots {
 
     /** See {@link SnapshotStore#receive}. */
     IncomingSnapshot receive(SnapshotId id) throws SnapshotException {
-        if (isReceiving()) {
-            throw new IllegalStateException("snapshot store " + storage + ": a snapshot is being received");
-        }
+        checkState(!isReceiving(), "snapshot store " + storage + ": a snapshot is being received");
         String part = SnapshotFileNames.part(id);
         store.requireNewer(id.slot(), part);
         deleteExcept(id);

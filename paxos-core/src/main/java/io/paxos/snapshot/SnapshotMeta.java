@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
@@ -43,9 +45,7 @@ public record SnapshotMeta(
     public static final long WITNESS_CHAIN = 0x5749544E45535321L;
 
     public SnapshotMeta {
-        if (founding.isNone()) {
-            throw new IllegalArgumentException("snapshot founding: a founding id is required");
-        }
+        checkArgument(!founding.isNone(), "snapshot founding: a founding id is required");
         AllowedRange.require("snapshot slot", slot, 1, Slots.MAX);
         AllowedRange.require("snapshot state slot", stateSlot, 0, slot);
     }

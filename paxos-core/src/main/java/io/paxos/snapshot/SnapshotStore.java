@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.Internal;
 import io.paxos.model.SnapshotId;
@@ -224,9 +226,7 @@ public final class SnapshotStore {
             throw new IllegalArgumentException("snapshot sessions: " + sessions.length
                     + " bytes are outside the allowed range 0.." + SESSIONS_BYTES_MAX);
         }
-        if (writer != null && writer.isOpen()) {
-            throw new IllegalStateException("snapshot store " + storage + ": a snapshot is being written");
-        }
+        checkState(writer == null || !writer.isOpen(), "snapshot store " + storage + ": a snapshot is being written");
         String temporaryName = SnapshotFileNames.temporary(meta.slot());
         requireNewer(meta.slot(), temporaryName);
         if (list().contains(temporaryName)) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.store.RowHash;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -10,9 +12,7 @@ final class Schema {
     private final List<List<SqlText>> scripts;
 
     Schema(String... texts) {
-        if (texts.length == 0) {
-            throw new IllegalArgumentException("the schema needs a script that creates the tables");
-        }
+        checkArgument(texts.length > 0, "the schema needs a script that creates the tables");
         try {
             scripts = List.of(texts).stream()
                     .map(text -> SqlText.split(text).stream()

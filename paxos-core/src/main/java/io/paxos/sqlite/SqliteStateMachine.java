@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
+import static io.paxos.internal.base.Checks.checkPresent;
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.DiskStateMachine;
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.store.RunningCommand;
@@ -146,9 +149,7 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
 
     /** Runs one statement of a command. Returns the number of rows that it has changed, without cascades. */
     protected final long update(String statement, @Nullable Object... arguments) {
-        if (!running.isOnThisThread()) {
-            throw new IllegalStateException("only a command may change a table; call update within transact");
-        }
+        checkState(running.isOnThisThread(), "only a command may change a table; call update within transact");
         SqlText checked = checkedForCommand(statement);
         long count = database().write(checked.text(), ignored -> {}, arguments);
         return checked.changesRows() ? count : 0;
@@ -328,9 +329,7 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
 
     @Override
     public final void open(Path directory) throws IOException {
-        if (database != null) {
-            throw new IllegalStateException("the database is already open; create one state machine for each replica");
-        }
+        checkState(database == null, "the database is already open; create one state machine for each replica");
         try {
             database = SqliteDatabase.open(directory, schema, keyColumns(), verifiesAtStart());
         } catch (SQLException failed) {
@@ -384,10 +383,6 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
     }
 
     SqliteDatabase database() {
-        SqliteDatabase open = database;
-        if (open == null) {
-            throw new IllegalStateException("the database is closed; its node opens it at the start");
-        }
-        return open;
+        return checkPresent(database, "the database is closed; its node opens it at the start");
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.testing;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.MembershipChange;
 import io.paxos.MembershipOutcome;
 import io.paxos.MembershipStatus;
@@ -156,9 +158,7 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
     /** Like {@link #start(int)}, with a state machine and further settings for this start only. */
     public PaxosNode start(int number, M machine, Consumer<NodeBuilder> more) {
         NodeId id = new NodeId(number);
-        if (runs(id)) {
-            throw new IllegalStateException(id + " is running; stop it first");
-        }
+        checkState(!runs(id), id + " is running; stop it first");
         boolean isFounder = voters.contains(id) || learners.contains(id);
         NodeBuilder builder = PaxosNode.builder()
                 .cluster("test")

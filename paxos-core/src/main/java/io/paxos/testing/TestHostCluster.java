@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.testing;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.HostBuilder;
@@ -185,12 +188,8 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
     /** Like {@link #start(int)}, with state machines and further settings for this start only. */
     public PaxosHost<M> start(int number, IntFunction<? extends M> factory, Consumer<HostBuilder<M>> more) {
         NodeId id = new NodeId(number);
-        if (isClosed) {
-            throw new IllegalStateException("the cluster is closed; create a new one");
-        }
-        if (runs(id)) {
-            throw new IllegalStateException(id + " is running; stop it first");
-        }
+        checkState(!isClosed, "the cluster is closed; create a new one");
+        checkState(!runs(id), id + " is running; stop it first");
         if (started.containsKey(id)) {
             stop(host(number)); // A host that has failed may still hold its directory.
         }
@@ -440,9 +439,7 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
     }
 
     private Stream<HostedGroup<M>> connectedReplicas(int group) {
-        if (group < 1) {
-            throw new IllegalArgumentException("group: " + group + ", but groups count from 1");
-        }
+        checkArgument(group >= 1, "group: " + group + ", but groups count from 1");
         return connectedHosts().flatMap(host -> host.group(group).stream());
     }
 

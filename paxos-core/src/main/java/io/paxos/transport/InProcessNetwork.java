@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.NodeId;
 import java.util.Map;
@@ -52,9 +54,7 @@ public final class InProcessNetwork {
 
     /** Creates a transport for the node. Each start of a node needs a new one. */
     public InProcessTransport transport(NodeId node) {
-        if (node.isNone()) {
-            throw new IllegalArgumentException("node: none has no transport");
-        }
+        checkArgument(!node.isNone(), "node: none has no transport");
         return new InProcessTransport(this, node, linkBytesMax);
     }
 

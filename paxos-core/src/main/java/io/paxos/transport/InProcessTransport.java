@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.model.MemberAddress;
@@ -74,10 +76,9 @@ public final class InProcessTransport implements Transport {
 
     @Override
     public void start(Introduction self, Receiver receiver) throws IOException {
-        if (!self.self().node().equals(node)) {
-            throw new IllegalArgumentException(
-                    "self: " + self.self() + " starts a transport that was made for " + node);
-        }
+        checkArgument(
+                self.self().node().equals(node),
+                "self: " + self.self() + " starts a transport that was made for " + node);
         Member local = new Member(new BootRegistry.TransportStart(self, network.nextStartId()), receiver);
         if (closed || !member.compareAndSet(null, local)) {
             throw new IllegalStateException("the in-process transport of " + node + " was started or closed before");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import java.util.Objects;
@@ -20,8 +22,6 @@ public record Peer(NodeId node, Incarnation incarnation, String address, boolean
     public Peer {
         Objects.requireNonNull(incarnation, "incarnation");
         Objects.requireNonNull(address, "address");
-        if (node.isNone()) {
-            throw new IllegalArgumentException("peer: NodeId.NONE is not allowed");
-        }
+        checkArgument(!node.isNone(), "peer: NodeId.NONE is not allowed");
     }
 }

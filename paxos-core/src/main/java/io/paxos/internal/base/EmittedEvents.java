@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.base;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.model.GroupMessage;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -222,9 +224,7 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
     }
 
     private void requireUnsealed() {
-        if (isSealed) {
-            throw new IllegalStateException("the events of an entry can change only while apply handles that entry");
-        }
+        checkState(!isSealed, "the events of an entry can change only while apply handles that entry");
     }
 
     @Override

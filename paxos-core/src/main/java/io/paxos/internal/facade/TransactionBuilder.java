@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.group.sender.TransactionItem;
@@ -80,9 +82,7 @@ public final class TransactionBuilder implements Transaction {
     }
 
     private synchronized Transaction add(TransactionItem item) {
-        if (run != null) {
-            throw new IllegalStateException("commit was called already; begin another transaction");
-        }
+        checkState(run == null, "commit was called already; begin another transaction");
         items.add(item);
         bytes += item.command().length;
         return this;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.hostlog.HostLog;
 import io.paxos.internal.host.agent.HostStorage;
 import io.paxos.internal.node.work.NodeStart;
@@ -77,9 +79,7 @@ public final class HostJournals {
      * @throws IOException if the log is still open
      */
     public void release(Storage directory) throws IOException {
-        if (SurvivingLog.isInUse(directory)) {
-            throw new IOException(directory + " is still in use");
-        }
+        checkIo(!SurvivingLog.isInUse(directory), directory + " is still in use");
         try {
             journals.settle(directory);
         } catch (IOException unusable) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.message.Message;
 import io.paxos.model.Command;
 import io.paxos.model.MemberId;
@@ -90,9 +92,7 @@ public sealed interface Event {
     record CommandsSubmitted(List<Command> commands) implements Event {
         public CommandsSubmitted {
             commands = List.copyOf(commands);
-            if (commands.isEmpty()) {
-                throw new IllegalArgumentException("commands submitted: none");
-            }
+            checkArgument(!commands.isEmpty(), "commands submitted: none");
         }
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.internal.protocol.Event.ChangeRequested;
 import io.paxos.internal.protocol.Event.CommandsSubmitted;
 import io.paxos.internal.protocol.Event.HealthChanged;
@@ -105,9 +107,7 @@ public final class Replica {
      * @throws IllegalStateException if this step or an earlier one violated an invariant
      */
     public Effects step(Event event) {
-        if (failed) {
-            throw new IllegalStateException("this replica is dead: an earlier step failed");
-        }
+        checkState(!failed, "this replica is dead: an earlier step failed");
         if (event instanceof Event.ClockAdvanced clock) {
             nowMillis = Math.max(nowMillis, clock.nowMillis());
             shared.catchUp.onClockAdvanced(nowMillis);

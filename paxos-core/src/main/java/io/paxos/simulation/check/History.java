@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.check;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.Position;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -156,9 +158,8 @@ public final class History<I, O> {
         private int nextEventIndex;
 
         private Builder(int inFlightPerClientMax) {
-            if (inFlightPerClientMax < 1) {
-                throw new IllegalArgumentException("inFlightPerClientMax: " + inFlightPerClientMax + " is less than 1");
-            }
+            checkArgument(
+                    inFlightPerClientMax >= 1, "inFlightPerClientMax: " + inFlightPerClientMax + " is less than 1");
             this.inFlightPerClientMax = inFlightPerClientMax;
         }
 

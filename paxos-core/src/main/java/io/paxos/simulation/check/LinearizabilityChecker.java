@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.check;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,9 +73,7 @@ public final class LinearizabilityChecker<S, I, O> {
      * @throws IllegalArgumentException if the limit is below 1
      */
     public LinearizabilityChecker<S, I, O> stepsMax(long stepsMaxPerKey) {
-        if (stepsMaxPerKey < 1) {
-            throw new IllegalArgumentException("stepsMax: " + stepsMaxPerKey + " is less than 1");
-        }
+        checkArgument(stepsMaxPerKey >= 1, "stepsMax: " + stepsMaxPerKey + " is less than 1");
         return new LinearizabilityChecker<>(
                 model, stepsMaxPerKey, limits.configurationsMax(), limits.memoryBytesMax(), limits.cancelled());
     }
@@ -84,9 +84,8 @@ public final class LinearizabilityChecker<S, I, O> {
      * @throws IllegalArgumentException if the limit is below 1
      */
     public LinearizabilityChecker<S, I, O> configurationsMax(int configurationsMaxAtOnce) {
-        if (configurationsMaxAtOnce < 1) {
-            throw new IllegalArgumentException("configurationsMax: " + configurationsMaxAtOnce + " is less than 1");
-        }
+        checkArgument(
+                configurationsMaxAtOnce >= 1, "configurationsMax: " + configurationsMaxAtOnce + " is less than 1");
         return new LinearizabilityChecker<>(
                 model, limits.stepsMax(), configurationsMaxAtOnce, limits.memoryBytesMax(), limits.cancelled());
     }
@@ -98,9 +97,7 @@ public final class LinearizabilityChecker<S, I, O> {
      * @throws IllegalArgumentException if the limit is below 1
      */
     public LinearizabilityChecker<S, I, O> memoryBytesMax(long bytesMax) {
-        if (bytesMax < 1) {
-            throw new IllegalArgumentException("memoryBytesMax: " + bytesMax + " is less than 1");
-        }
+        checkArgument(bytesMax >= 1, "memoryBytesMax: " + bytesMax + " is less than 1");
         return new LinearizabilityChecker<>(
                 model, limits.stepsMax(), limits.configurationsMax(), bytesMax, limits.cancelled());
     }

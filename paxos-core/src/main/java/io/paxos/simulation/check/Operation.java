@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.check;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +55,7 @@ public record Operation<I, O>(
 
     /** Creates an operation that took effect and has no output. */
     public static <I, O> Operation<I, O> acknowledged(long client, I input, long invokedAt, long respondedAt) {
-        if (respondedAt == OPEN) {
-            throw new IllegalArgumentException("operation respondedAt: " + OPEN + " is the mark of an open operation");
-        }
+        checkArgument(respondedAt != OPEN, "operation respondedAt: " + OPEN + " is the mark of an open operation");
         return new Operation<>(client, input, null, invokedAt, respondedAt);
     }
 

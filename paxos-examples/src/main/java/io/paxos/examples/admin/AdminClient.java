@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.examples.cli.UsageErrors;
@@ -103,9 +104,7 @@ public record AdminClient(ServerAddress server, int timeoutMillis) {
         }
         try (body) {
             byte[] bytes = body.readNBytes(bytesMax);
-            if (bytes.length != connection.getContentLength()) {
-                throw new IOException("the reply is incomplete");
-            }
+            checkIo(bytes.length == connection.getContentLength(), "the reply is incomplete");
             String text = new String(bytes, UTF_8).replace("\r\n", "\n");
             return new AdminReply(
                     isSuccess, text.replaceAll("[\\p{Cc}&&[^\n]]", "?").strip());

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.examples.cli.UsageErrors.checkUsage;
+
 import ch.qos.logback.classic.LoggerContext;
 import io.paxos.examples.cli.OptionHost;
 import io.paxos.examples.cli.OptionRange;
@@ -60,9 +62,7 @@ public final class AdminOptions {
             throw new ParameterException(
                     command, "--admin-port: " + port + " is already a port for members or clients");
         }
-        if (host.isBlank()) {
-            throw new ParameterException(command, "--admin-host: the address is empty");
-        }
+        checkUsage(command, !host.isBlank(), "--admin-host: the address is empty");
         if (port != 0) {
             OptionHost.require(command, "--admin-host", host);
         }

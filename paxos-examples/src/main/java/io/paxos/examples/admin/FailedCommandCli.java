@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.FailedCommand;
 import io.paxos.examples.admin.AdminClient.AdminReply;
 import io.paxos.examples.admin.ChangeClient.ChangeEnd;
@@ -106,9 +108,7 @@ public final class FailedCommandCli {
         } else {
             throw new IOException("--group: " + data + " is not the directory of a host");
         }
-        if (text.length() == 0) {
-            throw new IOException(data + " holds no failed command" + (group == null ? "" : " of group " + group));
-        }
+        checkIo(text.length() != 0, data + " holds no failed command" + (group == null ? "" : " of group " + group));
         return text.toString();
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.examples.login.ServerLogin;
@@ -59,9 +60,7 @@ record InfoAnswer(ServerAddress address, InfoFields info, String failure) {
 
     private static InfoFields askAdminPort(ServerAddress address, int timeoutMillis) throws IOException {
         AdminClient.AdminReply reply = new AdminClient(address, timeoutMillis).get("/info");
-        if (!reply.isSuccess()) {
-            throw new IOException(reply.text());
-        }
+        checkIo(reply.isSuccess(), reply.text());
         return InfoFields.parse(reply.text());
     }
 
@@ -69,9 +68,7 @@ record InfoAnswer(ServerAddress address, InfoFields info, String failure) {
             throws IOException {
         try (Socket socket = sendInfo(address.address(), login, timeoutMillis)) {
             InfoFields info = InfoFields.parse(readReply(new BufferedInputStream(socket.getInputStream())));
-            if (!info.has("paxos_kv_version")) {
-                throw new IOException(WRONG_PORT_MESSAGE);
-            }
+            checkIo(info.has("paxos_kv_version"), WRONG_PORT_MESSAGE);
             return info;
         }
     }

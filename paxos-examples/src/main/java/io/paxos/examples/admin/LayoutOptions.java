@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.examples.admin.ChangeClient.ChangeEnd;
 import io.paxos.examples.admin.ChangeClient.ChangeKind;
 import io.paxos.examples.admin.ChangeClient.ChangeReport;
@@ -84,9 +86,7 @@ final class LayoutOptions {
         var unused =
                 UsageErrors.read(spec.commandLine(), () -> LayoutRequest.parseGroup(List.of("split", group.strip())));
         MemberListing listing = ports().list();
-        if (!listing.isConfirmed()) {
-            throw new IOException("not sent: group 0, which stores the placement, has no quorum");
-        }
+        checkIo(listing.isConfirmed(), "not sent: group 0, which stores the placement, has no quorum");
         long number = Long.parseLong(group.strip());
         boolean exists =
                 listing.members().stream().anyMatch(row -> Long.toString(number).equals(row.get("group")));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.examples.cli.UsageErrors.checkUsage;
+
 import io.paxos.examples.admin.ChangeClient.ChangeEnd;
 import io.paxos.examples.admin.ChangeClient.ChangeKind;
 import io.paxos.examples.admin.ChangeClient.ChangeReport;
@@ -91,9 +93,7 @@ public final class MemberCommand implements Runnable {
             @Option(names = "--witness", description = "It runs 'paxos-kv witness'.") boolean witness,
             @Mixin ChangeOptions options)
             throws IOException, InterruptedException {
-        if (learner && witness) {
-            throw new ParameterException(spec.commandLine(), "--witness: a witness votes, so omit --learner");
-        }
+        checkUsage(spec.commandLine(), !learner || !witness, "--witness: a witness votes, so omit --learner");
         String role = learner ? "LEARNER" : "WITNESS";
         return change(
                 learner || witness ? List.of("add", node, address, role) : List.of("add", node, address), options);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.examples.login.SecretText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,9 +34,7 @@ public final class SecretOption {
     public String value() {
         String text = file != null ? read(file) : Objects.requireNonNullElse(System.getenv(VARIABLE), "");
         String secret = text.replace("\ufeff", "").strip();
-        if (!secret.matches("[!-~]*+")) {
-            throw new IllegalArgumentException("the secret must be one word of printable ASCII characters");
-        }
+        checkArgument(secret.matches("[!-~]*+"), "the secret must be one word of printable ASCII characters");
         return secret;
     }
 

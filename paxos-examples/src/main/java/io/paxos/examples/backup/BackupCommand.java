@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
+import static io.paxos.examples.cli.UsageErrors.checkUsage;
+
 import io.paxos.Backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupOption;
@@ -167,9 +169,7 @@ public final class BackupCommand implements Callable<Integer> {
 
     private void writeGroups(HostFiles host, Path directory, BackupConsole console)
             throws IOException, InterruptedException {
-        if (directory.toString().equals("-")) {
-            throw new ParameterException(spec.commandLine(), "--to: a host with groups needs a directory");
-        }
+        checkUsage(spec.commandLine(), !directory.toString().equals("-"), "--to: a host with groups needs a directory");
         GroupSnapshots snapshots = null;
         if (server != null) {
             ServerAddress address = addressOf(server);
@@ -191,9 +191,7 @@ public final class BackupCommand implements Callable<Integer> {
         } catch (IllegalArgumentException malformed) {
             addresses = List.of();
         }
-        if (addresses.size() != 1) {
-            throw new ParameterException(spec.commandLine(), "--server: '" + text + "' is not HOST:PORT of one node");
-        }
+        checkUsage(spec.commandLine(), addresses.size() == 1, "--server: '" + text + "' is not HOST:PORT of one node");
         return addresses.get(0);
     }
 }

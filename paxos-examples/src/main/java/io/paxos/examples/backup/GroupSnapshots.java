@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.examples.admin.CommandPorts;
 import io.paxos.examples.admin.PortReply;
 import io.paxos.examples.admin.PortReply.Code;
@@ -52,15 +54,11 @@ final class GroupSnapshots {
         PortReply reply = await("SNAPSHOT " + group, console);
         if (reply.is(Code.STALE)) {
             String doubt = port.current() + " cannot confirm that it is up to date (" + reply.text() + ")";
-            if (!allowsStale) {
-                throw new IOException(doubt + "; back up another host, or use --allow-stale if the majority is lost");
-            }
+            checkIo(allowsStale, doubt + "; back up another host, or use --allow-stale if the majority is lost");
             console.warning(doubt + "; the backup may lack recent writes");
             reply = await("SNAPSHOT " + group + " STALE", console);
         }
-        if (reply.is(Code.FAILED)) {
-            throw new IOException(reply.text());
-        }
+        checkIo(!reply.is(Code.FAILED), reply.text());
         if (reply.is(Code.NOTVOTER)) {
             return false;
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+
 import io.paxos.examples.bench.load.LoadPlace;
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionRange;
@@ -181,10 +183,9 @@ final class BenchFlags {
         requireEachInRange("--prefill", prefills, 1_000_000_000);
         requireWithinByteLimit(concurrencies, bytes);
         for (int i = 1; i < prefills.size(); i++) {
-            if (prefills.get(i) <= prefills.get(i - 1)) {
-                throw new BadFlagException(
-                        "--prefill: " + prefills.get(i) + " is not above " + prefills.get(i - 1) + " before it");
-            }
+            checkFlag(
+                    prefills.get(i) > prefills.get(i - 1),
+                    "--prefill: " + prefills.get(i) + " is not above " + prefills.get(i - 1) + " before it");
         }
         if (singleLoad && (concurrencies.size() > 1 || bytes.size() > 1 || rates.size() > 1)) {
             throw new BadFlagException(

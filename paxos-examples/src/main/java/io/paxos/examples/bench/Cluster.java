@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.cli.ThisProgram;
 import io.paxos.model.ClusterId;
@@ -202,13 +204,13 @@ final class Cluster implements AutoCloseable {
                             .distinct()
                             .count()
                     == 1) {
-                if (statuses.stream()
-                                .mapToLong(NodeProcess.Status::digest)
-                                .distinct()
-                                .count()
-                        > 1) {
-                    throw new IOException("the nodes applied different commands: " + statuses);
-                }
+                checkIo(
+                        statuses.stream()
+                                        .mapToLong(NodeProcess.Status::digest)
+                                        .distinct()
+                                        .count()
+                                <= 1,
+                        "the nodes applied different commands: " + statuses);
                 return statuses.get(0).appliedCommands();
             }
             pause();

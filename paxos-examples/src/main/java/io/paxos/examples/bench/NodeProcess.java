@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+import static io.paxos.internal.base.Checks.checkPresent;
+
 import io.paxos.examples.bench.load.LoadResult;
 import io.paxos.examples.bench.load.LoadSpec;
 import io.paxos.examples.bench.load.LoadWatcher;
@@ -42,9 +45,7 @@ final class NodeProcess {
 
         static Status parse(String words) {
             String[] fields = words.split(" ", -1);
-            if (fields.length != 4) {
-                throw new IllegalArgumentException("status: '" + words + "' does not have four fields");
-            }
+            checkArgument(fields.length == 4, "status: '" + words + "' does not have four fields");
             return new Status(
                     Boolean.parseBoolean(fields[0]),
                     Boolean.parseBoolean(fields[1]),
@@ -192,11 +193,7 @@ final class NodeProcess {
     }
 
     private Process requireProcess() {
-        Process current = process;
-        if (current == null) {
-            throw new IllegalStateException(id + " is not started");
-        }
-        return current;
+        return checkPresent(process, id + " is not started");
     }
 
     String id() {

@@ -10,4 +10,11 @@ public final class BadFlagException extends Exception {
     public BadFlagException(@Nullable String message) {
         super(message);
     }
+
+    /** Throws this exception unless the condition holds. */
+    public static void checkFlag(boolean condition, String otherwise) throws BadFlagException {
+        if (!condition) {
+            throw new BadFlagException(otherwise);
+        }
+    }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.cli;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.Address;
@@ -61,9 +63,7 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
         }
         Map<NodeId, Address> all = new TreeMap<>(addresses);
         added.addresses.forEach((id, address) -> {
-            if (all.put(id, address) != null) {
-                throw new IllegalArgumentException("learners: " + id + " is one of the cluster's " + voters());
-            }
+            checkArgument(all.put(id, address) == null, "learners: " + id + " is one of the cluster's " + voters());
         });
         return new ClusterOption(all, added.addresses.keySet());
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.cli;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Map;
@@ -41,10 +43,7 @@ public final class OptionTime {
      */
     public static long parseMillis(String option, String text) {
         Matcher time = TIME.matcher(text);
-        if (!time.matches()) {
-            throw new IllegalArgumentException(
-                    option + ": '" + text + "' is not a time such as 500ms, 2s, 30m, 12h or 7d");
-        }
+        checkArgument(time.matches(), option + ": '" + text + "' is not a time such as 500ms, 2s, 30m, 12h or 7d");
         return Long.parseLong(time.group(1)) * UNIT_MILLIS.getOrDefault(time.group(2), 0L);
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.cli;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.NodeBuilder;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.model.QuorumSystem;
@@ -112,10 +114,8 @@ public final class ProtocolOptions {
                     + ": the election timeout of " + min + "ms must be at least three heartbeats of " + interval
                     + "ms; raise --election-timeout or lower --heartbeat");
         }
-        if (max <= min) {
-            throw new IllegalArgumentException(
-                    "--election-timeout: the maximum of " + max + "ms must exceed the minimum of " + min + "ms");
-        }
+        checkArgument(
+                max > min, "--election-timeout: the maximum of " + max + "ms must exceed the minimum of " + min + "ms");
         long retransmit = Math.max(defaults.retransmitMillis(), heartbeat == null ? 0 : 2 * interval);
         return new Timing(interval, min, max, retransmit, defaults.noticeMillis());
     }
@@ -151,9 +151,8 @@ public final class ProtocolOptions {
 
     private static long parseMillis(String option, String text) {
         long millis = OptionTime.parseMillis(option, text);
-        if (millis < 1 || millis > MILLIS_MAX) {
-            throw new IllegalArgumentException(option + ": " + text + " is outside the allowed range 1ms..1h");
-        }
+        checkArgument(
+                millis >= 1 && millis <= MILLIS_MAX, option + ": " + text + " is outside the allowed range 1ms..1h");
         return millis;
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.cli;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -29,9 +31,7 @@ public final class ThisProgram {
         command.addAll(jvmOptions);
         String classPath = System.getProperty("java.class.path", "");
         Path code = codeSource();
-        if (!Files.isReadable(code)) {
-            throw new IOException("cannot read " + code + ", from which this program was started");
-        }
+        checkIo(Files.isReadable(code), "cannot read " + code + ", from which this program was started");
         boolean isJar = !classPath.contains(File.pathSeparator) && Files.isRegularFile(code);
         command.addAll(isJar ? List.of("-jar", code.toString()) : List.of("-cp", classPath, MAIN_CLASS));
         return command;

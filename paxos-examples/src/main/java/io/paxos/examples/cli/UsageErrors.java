@@ -27,4 +27,11 @@ public final class UsageErrors {
             throw new ParameterException(command, String.valueOf(invalid.getMessage()));
         }
     }
+
+    /** Reports a usage error unless the condition holds. */
+    public static void checkUsage(CommandLine command, boolean condition, String otherwise) {
+        if (!condition) {
+            throw new ParameterException(command, otherwise);
+        }
+    }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.consumer;
 
+import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
@@ -173,9 +174,7 @@ public final class CopyFile implements Closeable {
         }
         InputStream in = new BufferedInputStream(Channels.newInputStream(channel));
         String header = new String(in.readNBytes(HEADER.length()), ISO_8859_1);
-        if (!HEADER.startsWith(header)) {
-            throw new IOException(path + " is not a copy of a log; choose a new file");
-        }
+        checkIo(HEADER.startsWith(header), path + " is not a copy of a log; choose a new file");
         if (header.equals(HEADER)) {
             long intactBytes = readBlocks(in);
             channel.truncate(intactBytes).position(intactBytes);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.consumer;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
 import io.paxos.PaxosException;
@@ -41,9 +43,7 @@ public final class LogCopier {
         @Override
         public void store(int group, List<Entry> entries, Optional<ConsumerPosition> previous, ConsumerPosition next)
                 throws IOException {
-            if (failure.isDone()) {
-                throw new IOException("an earlier write has failed");
-            }
+            checkIo(!failure.isDone(), "an earlier write has failed");
             try {
                 file.append(entries, next.next()); // atomic and durable, so each entry counts once
             } catch (IOException | RuntimeException thrown) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.consumer;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.LogReader;
 import io.paxos.examples.kv.ServerCommand;
 import io.paxos.model.Position;
@@ -22,9 +24,7 @@ interface LogStart {
             if (text.equalsIgnoreCase("end")) {
                 return END;
             }
-            if (!text.contains(":")) {
-                throw new IllegalArgumentException("'" + text + "' is not first, end or a position such as 42:0");
-            }
+            checkArgument(text.contains(":"), "'" + text + "' is not first, end or a position such as 42:0");
             Position position = Position.parse(text);
             return reader -> position;
         }

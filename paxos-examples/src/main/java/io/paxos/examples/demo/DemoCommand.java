@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.demo;
 
+import static io.paxos.examples.cli.UsageErrors.checkUsage;
+
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
@@ -36,7 +38,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
@@ -133,9 +134,7 @@ public final class DemoCommand implements Callable<Integer> {
         if (groups != null) {
             OptionRange.require(spec.commandLine(), "--groups", groups, 1, PlacementSettings.GROUPS_MAX);
             nodes = spec.commandLine().getParseResult().hasMatchedOption("--nodes") ? nodes : HOSTS_DEFAULT;
-            if (protocol.hasQuorums()) {
-                throw new ParameterException(spec.commandLine(), "--quorums is for one log; omit it with --groups");
-            }
+            checkUsage(spec.commandLine(), !protocol.hasQuorums(), "--quorums is for one log; omit it with --groups");
         }
         DemoDirectory home = DemoDirectory.open(dir);
         try {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.demo;
 
+import static io.paxos.internal.base.Checks.checkPresent;
+
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.ThisProgram;
 import io.paxos.examples.kv.OptionVariables;
@@ -126,11 +128,7 @@ final class DemoNode {
     }
 
     private Process requireProcess() {
-        Process current = process;
-        if (current == null) {
-            throw new IllegalStateException(id + " is not started");
-        }
-        return current;
+        return checkPresent(process, id + " is not started");
     }
 
     /** Queries the node. Returns true if the node either serves reads or was removed from the cluster. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.io.InputStream;
@@ -101,9 +103,7 @@ final class ArgumentFiles {
         try (InputStream in = Files.newInputStream(Path.of(name))) {
             byte[] content = in.readNBytes(bytesLeft + 1);
             bytesLeft -= content.length;
-            if (bytesLeft < 0) {
-                throw new IllegalArgumentException("the arguments exceed " + BYTES_MAX + " bytes");
-            }
+            checkArgument(bytesLeft >= 0, "the arguments exceed " + BYTES_MAX + " bytes");
             List<String> fileWords = ArgumentText.wordsOf(content);
             FormerDataOption.requireSameNode(content, fileWords);
             return fileWords;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.examples.cli.UsageErrors.checkUsage;
+
 import io.paxos.examples.cli.OptionHost;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.OptionSwitch;
@@ -70,9 +72,7 @@ final class ClientSecurityOptions {
     private String protectedMode = "no";
 
     void validate(CommandLine command, String host, TlsOptions memberTls) {
-        if (host.isBlank()) {
-            throw new ParameterException(command, "--host: is empty; set an address, such as 127.0.0.1 or 0.0.0.0");
-        }
+        checkUsage(command, !host.isBlank(), "--host: is empty; set an address, such as 127.0.0.1 or 0.0.0.0");
         OptionHost.require(command, "--host", host);
         OptionRange.require(command, "--user-sessions", userSessions, 1, SessionTable.CLIENT_SESSIONS_MAX);
         if (OptionSwitch.parse(protectedMode).isEmpty()) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.examples.cli.UsageErrors.checkUsage;
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.internal.host.placement.PlacementSettings;
@@ -80,14 +83,11 @@ final class FoundingOptions {
             return;
         }
         OptionRange.require(command, "--groups", groups, 1, PlacementSettings.GROUPS_MAX);
-        if (!List.of(1, 3, 5).contains(replicas())) {
-            throw new ParameterException(command, "--replicas: " + replicas + " is not 1, 3 or 5");
-        }
-        if (name.name().length() > GroupName.CLUSTER_LENGTH_MAX) {
-            throw new ParameterException(
-                    command,
-                    "--cluster-name: use at most " + GroupName.CLUSTER_LENGTH_MAX + " characters with --groups");
-        }
+        checkUsage(command, List.of(1, 3, 5).contains(replicas()), "--replicas: " + replicas + " is not 1, 3 or 5");
+        checkUsage(
+                command,
+                name.name().length() <= GroupName.CLUSTER_LENGTH_MAX,
+                "--cluster-name: use at most " + GroupName.CLUSTER_LENGTH_MAX + " characters with --groups");
     }
 
     /** After the first start, the list of hosts may be too short to found a cluster. */
@@ -121,9 +121,7 @@ final class FoundingOptions {
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException(
                             "--zones: '" + FailureText.printable(parts[0]) + "' is not among the cluster's " + hosts));
-            if (parsed.put(host, parts[1]) != null) {
-                throw new IllegalArgumentException("--zones: " + host + " appears twice");
-            }
+            checkArgument(parsed.put(host, parts[1]) == null, "--zones: " + host + " appears twice");
         }
         return parsed;
     }

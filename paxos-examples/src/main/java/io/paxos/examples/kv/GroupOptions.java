@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.examples.cli.UsageErrors.checkUsage;
+
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.UsageErrors;
@@ -110,15 +112,9 @@ public final class GroupOptions {
     void validate(CommandLine command, ClusterId name, List<String> singleLogOptions) {
         founding.validate(command, name);
         if (!isEnabled()) {
-            if (redisAddress != null) {
-                throw new ParameterException(command, "--advertise-redis needs --groups");
-            }
-            if (meteredGroupsMax != null) {
-                throw new ParameterException(command, "--metered-groups-max needs --groups");
-            }
-            if (listsAllGroups) {
-                throw new ParameterException(command, "--list-all-groups needs --groups");
-            }
+            checkUsage(command, redisAddress == null, "--advertise-redis needs --groups");
+            checkUsage(command, meteredGroupsMax == null, "--metered-groups-max needs --groups");
+            checkUsage(command, !listsAllGroups, "--list-all-groups needs --groups");
             return;
         }
         if (meteredGroupsMax != null) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.internal.base.Checks.checkPresent;
+
 import io.paxos.FailedCommand;
 import io.paxos.NodeBuilder;
 import io.paxos.examples.admin.AdminOptions;
@@ -252,11 +254,7 @@ public final class KvServer implements AutoCloseable {
 
     /** Returns the address of the Redis port. */
     InetSocketAddress address() {
-        KvListener current = listener;
-        if (current == null) {
-            throw new IllegalStateException("not listening");
-        }
-        return current.address();
+        return checkPresent(listener, "not listening").address();
     }
 
     /** Waits for {@link #stop} or a failure of the node. Returns the failure's reason, or an empty string. */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.examples.cli.UsageErrors.checkUsage;
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.NodeBuilder;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.OptionTime;
@@ -9,7 +12,6 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** The options of {@code server} for readers of the log. */
 final class LogOptions {
@@ -47,9 +49,7 @@ final class LogOptions {
 
     /** Checks the ranges, and that readers have a port. */
     void validate(CommandLine command, boolean hasClientPort) {
-        if (allowsReads && !hasClientPort) {
-            throw new ParameterException(command, "--log-reads: readers connect to --client-port; set it too");
-        }
+        checkUsage(command, !allowsReads || hasClientPort, "--log-reads: readers connect to --client-port; set it too");
         long bytesMin = retainedBytes == null ? 0 : retainedBytes;
         OptionRange.require(command, "--log-retained-bytes", bytesMin, 0, BYTES_LIMIT);
         if (retainedBytesMax != null) {
@@ -73,10 +73,9 @@ final class LogOptions {
 
     private Duration parseAge() {
         Duration age = Duration.ofMillis(OptionTime.parseMillis("--log-retained-age", retainedAge));
-        if (age.compareTo(AGE_LIMIT) > 0) {
-            throw new IllegalArgumentException("--log-retained-age: " + retainedAge
-                    + " is outside the allowed range 0s.." + AGE_LIMIT.toDays() + "d");
-        }
+        checkArgument(
+                age.compareTo(AGE_LIMIT) <= 0,
+                "--log-retained-age: " + retainedAge + " is outside the allowed range 0s.." + AGE_LIMIT.toDays() + "d");
         return age;
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.login;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.internal.tls.CaTrust;
 import io.paxos.transport.netty.internal.tls.PemFile;
@@ -45,10 +47,8 @@ public final class LoginOptions {
 
     /** Refuses addresses of the form {@code user:password@host}, before another message can repeat them. */
     public static void requireNoLogin(String field, String addresses) {
-        if (addresses.contains("@")) {
-            throw new IllegalArgumentException(
-                    field + ": an address cannot hold a login; use --user and --password-file");
-        }
+        checkArgument(
+                !addresses.contains("@"), field + ": an address cannot hold a login; use --user and --password-file");
     }
 
     /**

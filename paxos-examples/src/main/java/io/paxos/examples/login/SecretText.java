@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.login;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.transport.netty.internal.connect.FailureText;
@@ -32,9 +34,7 @@ public final class SecretText {
         } catch (IOException failed) {
             throw new IOException(file + ": " + FailureText.of(failed), failed);
         }
-        if (content.length > BYTES_MAX) {
-            throw new IOException(file + ": is larger than " + BYTES_MAX + " bytes");
-        }
+        checkIo(content.length <= BYTES_MAX, file + ": is larger than " + BYTES_MAX + " bytes");
         return content;
     }
 
@@ -66,16 +66,13 @@ public final class SecretText {
 
     static String passwordOf(byte[] content) {
         String password = decode(content).strip();
-        if (password.isEmpty() || password.lines().count() > 1) {
-            throw new IllegalArgumentException("expected one line with the password");
-        }
+        checkArgument(!password.isEmpty() && password.lines().count() <= 1, "expected one line with the password");
         if (password.indexOf(0xfffd) >= 0 || password.indexOf(0) >= 0) {
             throw new IllegalArgumentException("the text is not UTF-8; save the file as UTF-8");
         }
-        if (password.getBytes(UTF_8).length > ClientMessage.Login.PASSWORD_BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "the password is longer than " + ClientMessage.Login.PASSWORD_BYTES_MAX + " bytes");
-        }
+        checkArgument(
+                password.getBytes(UTF_8).length <= ClientMessage.Login.PASSWORD_BYTES_MAX,
+                "the password is longer than " + ClientMessage.Login.PASSWORD_BYTES_MAX + " bytes");
         return password;
     }
 }

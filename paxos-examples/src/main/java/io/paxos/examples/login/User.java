@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.login;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.session.SessionUser;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -20,16 +22,13 @@ record User(String name, UserRight right, List<PasswordHash> passwords) {
 
     User {
         passwords = List.copyOf(passwords);
-        if (!isName(name)) {
-            throw new IllegalArgumentException(
-                    "a name needs 1 to 64 ASCII letters, digits or . _ @ -, and begins with a letter or digit");
-        }
+        checkArgument(
+                isName(name),
+                "a name needs 1 to 64 ASCII letters, digits or . _ @ -, and begins with a letter or digit");
         if (passwords.isEmpty() && !name.equals(SessionUser.DEFAULT_NAME)) {
             throw new IllegalArgumentException("only the user default, in lower case, may have the password none");
         }
-        if (passwords.contains(PasswordHash.EMPTY)) {
-            throw new IllegalArgumentException("this is the hash of an empty password");
-        }
+        checkArgument(!passwords.contains(PasswordHash.EMPTY), "this is the hash of an empty password");
     }
 
     static boolean isName(String text) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.login;
 
+import static io.paxos.examples.cli.UsageErrors.checkUsage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.examples.cli.HelpOption;
@@ -99,10 +100,10 @@ public final class UserCommand implements Runnable {
             throw new ParameterException(command, "--users and --new-password-file must be different files");
         }
         String password = passwordFile == null ? newPassword() : SecretText.readPassword(passwordFile);
-        if (password.length() < PASSWORD_CHARS_MIN) {
-            throw new ParameterException(
-                    command, "--password-file: the password needs at least " + PASSWORD_CHARS_MIN + " characters");
-        }
+        checkUsage(
+                command,
+                password.length() >= PASSWORD_CHARS_MIN,
+                "--password-file: the password needs at least " + PASSWORD_CHARS_MIN + " characters");
         User user = UsageErrors.read(
                 command,
                 () -> new User(name, UserRight.parse(right), List.of(PasswordHash.of(password.getBytes(UTF_8)))));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.login;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.session.SessionUser;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -63,9 +65,7 @@ record UserList(Map<String, User> byName) {
         if (words.stream().anyMatch(word -> word.chars().anyMatch(Character::isISOControl))) {
             throw new IllegalArgumentException("has a control character; save the file as plain text in UTF-8");
         }
-        if (words.size() < 3) {
-            throw new IllegalArgumentException("expected a name, a right and a password hash, separated by spaces");
-        }
+        checkArgument(words.size() >= 3, "expected a name, a right and a password hash, separated by spaces");
         UserRight right = UserRight.parse(words.get(1));
         if (words.size() == 3 && words.get(2).equalsIgnoreCase(User.NO_PASSWORD)) {
             return new User(words.get(0), right, List.of());

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.login;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.internal.host.placement.PlacementSettings;
@@ -30,9 +32,7 @@ public record UserRight(ClientRight level, List<GroupRange> groups) {
     /** Consecutive groups, including both ends. */
     public record GroupRange(int first, int last) {
         public GroupRange {
-            if (first < 1 || last < first || last > PlacementSettings.GROUP_NUMBER_MAX) {
-                throw new IllegalArgumentException(WRONG_GROUPS);
-            }
+            checkArgument(first >= 1 && last >= first && last <= PlacementSettings.GROUP_NUMBER_MAX, WRONG_GROUPS);
         }
 
         @Override
@@ -78,9 +78,7 @@ public record UserRight(ClientRight level, List<GroupRange> groups) {
 
     private static GroupRange parseRange(String text) {
         Matcher range = RANGE.matcher(text);
-        if (!range.matches()) {
-            throw new IllegalArgumentException(WRONG_GROUPS);
-        }
+        checkArgument(range.matches(), WRONG_GROUPS);
         int first = Integer.parseInt(range.group(1));
         return new GroupRange(first, range.group(2) == null ? first : Integer.parseInt(range.group(2)));
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.login;
 
+import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.ClusterLayout;
@@ -74,9 +75,7 @@ public final class UsersFile implements ClientGuard, GroupGuard, EndpointStatus 
         } catch (IllegalArgumentException invalid) {
             throw new IOException(file + ": " + invalid.getMessage(), invalid);
         }
-        if (parsed.byName().isEmpty()) {
-            throw new IOException(file + ": has no user; add one with 'paxos-kv user add'");
-        }
+        checkIo(!parsed.byName().isEmpty(), file + ": has no user; add one with 'paxos-kv user add'");
         if (needsLogins && parsed.allowsAnonymous()) {
             throw new IOException(file + ": the user default has no password, which --protected-mode forbids");
         }

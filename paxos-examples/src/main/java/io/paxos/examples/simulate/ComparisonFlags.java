@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.simulation.Conflicts;
 import io.paxos.simulation.PaxosVariant;
@@ -58,9 +60,7 @@ final class ComparisonFlags {
     /** Returns whether the flags ask for a comparison. */
     boolean isRequested() throws BadFlagException {
         boolean requested = protocols != null || regions != null;
-        if (!requested && clients != null) {
-            throw new BadFlagException("--clients: only with --protocol or --regions");
-        }
+        checkFlag(requested || clients == null, "--clients: only with --protocol or --regions");
         if (!requested) {
             requireNoConflictFlags();
         }
@@ -96,10 +96,9 @@ final class ComparisonFlags {
             List<PaxosVariant> matches = Stream.of(PaxosVariant.values())
                     .filter(variant -> name.equals("all") || name.equals(variant.toString()))
                     .toList();
-            if (matches.isEmpty()) {
-                throw new BadFlagException(
-                        "--protocol: '" + word + "' is none of basic, multi, flexible, fast, epaxos, all");
-            }
+            checkFlag(
+                    !matches.isEmpty(),
+                    "--protocol: '" + word + "' is none of basic, multi, flexible, fast, epaxos, all");
             variants.addAll(matches);
         }
         if (hasQuorums && !variants.contains(PaxosVariant.FLEXIBLE) && !variants.contains(PaxosVariant.FAST)) {
@@ -115,9 +114,7 @@ final class ComparisonFlags {
             SimulationOptions options =
                     runOptions.toOptions(ProtocolComparison.optionsFor(placement), ProtocolComparison.faultClasses());
             int nodes = options.nodesMin();
-            if (nodes != options.nodesMax()) {
-                throw new BadFlagException("--nodes: a comparison needs one number, not a range");
-            }
+            checkFlag(nodes == options.nodesMax(), "--nodes: a comparison needs one number, not a range");
             if (regions != null && nodes != placement.nodes()) {
                 throw new BadFlagException(
                         "--nodes: " + nodes + " differs from the " + placement.nodes() + " nodes of --regions");

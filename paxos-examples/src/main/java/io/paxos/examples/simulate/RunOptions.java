@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
@@ -182,16 +184,13 @@ final class RunOptions {
     }
 
     private int operationCount(int defaultCount, long millis) throws BadFlagException {
-        if (rate != null && operations != null) {
-            throw new BadFlagException("--rate and --operations: use only one of them");
-        }
+        checkFlag(rate == null || operations == null, "--rate and --operations: use only one of them");
         if (rate != null) {
             OptionRange.require("--rate", rate, 1, 1_000_000);
             long count = Math.max(1, rate * millis / 1_000);
-            if (count > 1_000_000) {
-                throw new BadFlagException(
-                        "--rate: " + rate + " for " + millis + " ms are " + count + " operations, more than 1000000");
-            }
+            checkFlag(
+                    count <= 1_000_000,
+                    "--rate: " + rate + " for " + millis + " ms are " + count + " operations, more than 1000000");
             return (int) count;
         }
         if (operations != null) {
@@ -249,17 +248,13 @@ final class RunOptions {
 
     private static Split parsePartition(String text, int nodesMax) throws BadFlagException {
         Matcher matcher = PARTITION.matcher(text);
-        if (!matcher.matches()) {
-            throw new BadFlagException("--partition: '" + text + "' is not of the form 1s-2s:n1,n2/n3,n4,n5");
-        }
+        checkFlag(matcher.matches(), "--partition: '" + text + "' is not of the form 1s-2s:n1,n2/n3,n4,n5");
         List<List<NodeId>> parts = new ArrayList<>();
         for (String part : matcher.group(3).split("/", -1)) {
             List<NodeId> members = new ArrayList<>();
             for (String member : part.split(",", -1)) {
                 NodeId node = parseNodeId(member);
-                if (node.number() > nodesMax) {
-                    throw new BadFlagException("--partition: " + node + " is not among n1..n" + nodesMax);
-                }
+                checkFlag(node.number() <= nodesMax, "--partition: " + node + " is not among n1..n" + nodesMax);
                 members.add(node);
             }
             parts.add(members);
@@ -282,9 +277,7 @@ final class RunOptions {
     }
 
     private static int parseNumber(String flag, String text, int min, int max) throws BadFlagException {
-        if (!text.matches("\\d{1,9}")) {
-            throw new BadFlagException(flag + ": '" + text + "' is not a number");
-        }
+        checkFlag(text.matches("\\d{1,9}"), flag + ": '" + text + "' is not a number");
         int number = Integer.parseInt(text);
         OptionRange.require(flag, number, min, max);
         return number;
@@ -292,9 +285,7 @@ final class RunOptions {
 
     private static long parseMillis(String flag, String text) throws BadFlagException {
         Matcher matcher = DURATION.matcher(text);
-        if (!matcher.matches()) {
-            throw new BadFlagException(flag + ": '" + text + "' is not a time such as 500ms, 3s, 10m or 1h");
-        }
+        checkFlag(matcher.matches(), flag + ": '" + text + "' is not a time such as 500ms, 3s, 10m or 1h");
         long number = Long.parseLong(matcher.group(1));
         return switch (matcher.group(2)) {
             case "ms" -> number;
@@ -308,10 +299,9 @@ final class RunOptions {
     Simulation<?, ?, ?> simulation() throws BadFlagException {
         Simulation<?, ?, ?> simulation = simulationOf(workload());
         if (hosts) {
-            if (protocol.hasQuorums() || !partitions.isEmpty()) {
-                throw new BadFlagException(
-                        "--hosts: the seed draws the hosts, so --quorums and --partition do not apply");
-            }
+            checkFlag(
+                    !protocol.hasQuorums() && partitions.isEmpty(),
+                    "--hosts: the seed draws the hosts, so --quorums and --partition do not apply");
             simulation = simulation.withHosts();
         } else if (protocol.hasQuorums()) {
             simulation = simulation.withQuorums(protocol.quorums(toOptions().nodesMin()));

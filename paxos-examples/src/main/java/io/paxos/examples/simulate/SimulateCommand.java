@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
+import static io.paxos.examples.cli.UsageErrors.checkUsage;
+
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
@@ -114,9 +116,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private Finding runMany(Output output) throws BadFlagException, InterruptedException {
-        if (seed != null) {
-            throw new ParameterException(spec.commandLine(), "--seed and --seeds: use only one of them");
-        }
+        checkUsage(spec.commandLine(), seed == null, "--seed and --seeds: use only one of them");
         long count = seeds == null ? 0 : seeds;
         OptionRange.require(spec.commandLine(), "--seeds", count, 1, Long.MAX_VALUE / 2);
         long firstSeed = from == null ? 1 : from;
@@ -141,9 +141,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private void rejectWithoutSeeds(String flag, @Nullable Object value) {
-        if (value != null) {
-            throw new ParameterException(spec.commandLine(), flag + ": only with --seeds");
-        }
+        checkUsage(spec.commandLine(), value == null, flag + ": only with --seeds");
     }
 
     private int checkedEvents() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
+import static io.paxos.internal.base.Checks.checkPresent;
+
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
@@ -277,11 +279,8 @@ public final class NettyTransport implements Transport {
      * @throws IllegalStateException if the node has not started the transport yet
      */
     public EventLoopGroup eventLoopGroup() {
-        Running current = running;
-        if (current == null) {
-            throw new IllegalStateException("transport: it is not started yet; build and start the node first");
-        }
-        return current.publicGroup();
+        return checkPresent(running, "transport: it is not started yet; build and start the node first")
+                .publicGroup();
     }
 
     @Override

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
@@ -77,9 +79,7 @@ public final class NettyTransportBuilder {
      * allowed, so all nodes can use the same list.
      */
     public NettyTransportBuilder peer(NodeId node, String host, int port) {
-        if (node.isNone()) {
-            throw new IllegalArgumentException("peer: NodeId.NONE is not allowed");
-        }
+        checkArgument(!node.isNone(), "peer: NodeId.NONE is not allowed");
         peers.put(node, Address.checked("peer " + node, host, port, 1));
         return this;
     }

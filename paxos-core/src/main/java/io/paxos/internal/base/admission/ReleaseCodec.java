@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.base.admission;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.model.CorruptValueException;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -31,9 +33,7 @@ public final class ReleaseCodec {
             return 1;
         }
         int release = in.position(in.position() + Integer.BYTES).getInt();
-        if (release <= 1) {
-            throw new IOException("the tables claim the agreed release " + release);
-        }
+        checkIo(release > 1, "the tables claim the agreed release " + release);
         return release;
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.Backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupListener;
@@ -58,9 +60,7 @@ public final class DirectoryBackups {
 
     private static BackupWriter writerOf(
             Path nodeDirectory, BackupListener listener, long epochMicros, BackupOption... options) throws IOException {
-        if (!Files.isDirectory(PathCheck.resolve(nodeDirectory))) {
-            throw new IOException(nodeDirectory + " is not a directory");
-        }
+        checkIo(Files.isDirectory(PathCheck.resolve(nodeDirectory)), nodeDirectory + " is not a directory");
         requireOneLog(nodeDirectory, "Use PaxosHost.backup or Backup.copyGroups");
         return new BackupWriter(
                 new FileStorage(nodeDirectory),
@@ -88,9 +88,7 @@ public final class DirectoryBackups {
             Consumer<RestoreWriter> setup)
             throws IOException {
         Path target = PathCheck.resolve(newDirectory);
-        if (Files.exists(target) && !Files.isDirectory(target)) {
-            throw new IOException(newDirectory + " is not a directory");
-        }
+        checkIo(!Files.exists(target) || Files.isDirectory(target), newDirectory + " is not a directory");
         RestoreWriter writer = new RestoreWriter(
                 new FileStorage(target, false),
                 cluster,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.Backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupListener;
@@ -130,9 +132,7 @@ public final class GroupBackups {
             Path replica = Objects.requireNonNull(host.replicas().get(group));
             return Backup.copy(replica, file, new GroupWarnings(group), options);
         });
-        if (covered.isEmpty()) {
-            throw new IOException(hostDirectory + " holds no replica");
-        }
+        checkIo(!covered.isEmpty(), hostDirectory + " holds no replica");
         Path any = Objects.requireNonNull(host.replicas().get(covered.first()));
         int hashSlotGroups = GroupName.parse(
                         SurvivingLog.ownerOf(new FileStorage(any)).cluster())
@@ -143,9 +143,7 @@ public final class GroupBackups {
 
     /** Implements {@link Backup#verifyGroups}. */
     public BackupReport verify(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            throw new IOException(directory + " is not a directory");
-        }
+        checkIo(Files.isDirectory(directory), directory + " is not a directory");
         BackupManifest manifest = BackupManifest.in(directory);
         BackupCollection collection = BackupCollection.in(directory);
         List<GroupBackup> backups = new ArrayList<>();

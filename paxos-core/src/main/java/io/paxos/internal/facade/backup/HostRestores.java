@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.backup;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.BackupListener;
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
@@ -75,14 +78,11 @@ public final class HostRestores {
             throws IOException, InterruptedException {
         begin();
         try {
-            if (stoppedGroups().isEmpty()) {
-                throw new IllegalArgumentException(
-                        "no group is stopped; name one group, or start a new cluster with --restoring");
-            }
+            checkArgument(
+                    !stoppedGroups().isEmpty(),
+                    "no group is stopped; name one group, or start a new cluster with --restoring");
             RestoreSource source = new RestoreSource(path);
-            if (source.groups().isEmpty()) {
-                throw new IllegalArgumentException(path + " is no directory with backups of groups");
-            }
+            checkArgument(!source.groups().isEmpty(), path + " is no directory with backups of groups");
             BackupManifest manifest = manifestOf(source, listener);
             Placement old = source.isHostDirectory() ? placementOfHost(path, timeout) : null;
             SortedMap<Integer, Integer> children =
@@ -251,10 +251,9 @@ public final class HostRestores {
     }
 
     private void begin() throws IOException {
-        if (!isRestoring.compareAndSet(false, true)) {
-            throw new IOException(
-                    host.configuration.node() + " is already restoring a group; wait for it, or use another host");
-        }
+        checkIo(
+                isRestoring.compareAndSet(false, true),
+                host.configuration.node() + " is already restoring a group; wait for it, or use another host");
     }
 
     private SortedMap<Integer, RestoreReport> restoreEach(

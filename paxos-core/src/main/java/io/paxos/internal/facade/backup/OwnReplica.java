@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.Backup;
 import io.paxos.BackupListener;
 import io.paxos.internal.facade.host.HostRuntime;
@@ -133,8 +135,6 @@ record OwnReplica(HostRuntime<?> host, int group, Path path) {
     void requireSpace() throws IOException {
         long needed = StateSizes.of(path);
         long free = Files.getFileStore(path).getUsableSpace();
-        if (free < needed) {
-            throw new IOException("a restore from " + path + " needs " + needed + " bytes, but " + free + " are free");
-        }
+        checkIo(free >= needed, "a restore from " + path + " needs " + needed + " bytes, but " + free + " are free");
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.host;
 
+import static io.paxos.internal.base.Checks.checkArgument;
 import static io.paxos.internal.facade.ApiAccess.api;
 
 import io.paxos.ClusterLayout;
@@ -82,10 +83,9 @@ public final class RunningHost<M extends StateMachine> {
 
     public ReplicatedLog forKeys(List<byte[]> keys) {
         int hashSlot = MachineKeys.hashSlotOf(keys);
-        if (hashSlot < 0) {
-            throw new IllegalArgumentException(
-                    "the command has no keys; implement KeyedStateMachine, or name its group with forKey or log");
-        }
+        checkArgument(
+                hashSlot >= 0,
+                "the command has no keys; implement KeyedStateMachine, or name its group with forKey or log");
         return forHashSlot(hashSlot);
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
+import static io.paxos.internal.base.Checks.checkPresent;
+
 import io.paxos.KeyMovedException;
 import io.paxos.KeyedStateMachine;
 import io.paxos.ReadLevel;
@@ -126,10 +128,7 @@ public final class MachineKeys {
             inFlight.dependOn(isLocal ? ofQuery(machine, query) : List.of());
         }
         byte[] answer = machine.query(query);
-        if (answer == null) {
-            throw new IllegalStateException("the state machine's query() returned null");
-        }
-        return answer;
+        return checkPresent(answer, "the state machine's query() returned null");
     }
 
     public HashSlotRange served() {

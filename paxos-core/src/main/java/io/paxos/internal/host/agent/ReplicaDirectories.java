@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.agent;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.group.InheritedHolds;
 import io.paxos.internal.host.HostJournals;
 import io.paxos.internal.host.placement.Lineage;
@@ -98,9 +100,7 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
                     && GroupName.parse(owner.cluster())
                             .filter(name -> name.cluster().equals(cluster) && name.group() == directory.group())
                             .isPresent();
-            if (!isOwn) {
-                throw new IOException(files + " belongs to " + owner.member().node() + " of " + owner.cluster());
-            }
+            checkIo(isOwn, files + " belongs to " + owner.member().node() + " of " + owner.cluster());
             long forkSlot = owner.isActivated() ? 0 : Fork.slotIn(files, storage.storesIn(directory.name()));
             return new ReplicaDirectory(directory.group(), directory.assignment(), owner, "", forkSlot);
         } catch (IOException | RuntimeException unreadable) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.model.CommitTimes;
@@ -127,10 +129,9 @@ public record BackupManifest(Instant time, SortedMap<Integer, Long> slots, Sorte
         SortedMap<Integer, Long> missing = new TreeMap<>(slots);
         for (BackupCollection.GroupBackup backup : newest) {
             BackupCollection.requireSameCluster(newest.iterator().next(), backup);
-            if (!missing.remove(backup.name().group(), backup.slot())) {
-                throw new IOException(
-                        backup.file() + " does not belong to the consistent backup of " + time + "; move it away");
-            }
+            checkIo(
+                    missing.remove(backup.name().group(), backup.slot()),
+                    backup.file() + " does not belong to the consistent backup of " + time + "; move it away");
         }
         if (!missing.isEmpty()) {
             throw new IOException("the consistent backup of " + time + " lacks the file of "

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.node.backup.BackupFile;
 import io.paxos.internal.node.backup.BackupTarget;
 import io.paxos.model.NodeId;
@@ -56,9 +58,7 @@ public final class ConsistentBackupFiles implements Closeable {
         written.add(temporary);
         Path file = write(temporary, name, content);
         long actual = BackupFile.verify(file, warning -> {}).header().slot();
-        if (actual != slot) {
-            throw new IOException(host + " has sent group " + group + " up to slot " + actual + ", and not " + slot);
-        }
+        checkIo(actual == slot, host + " has sent group " + group + " up to slot " + actual + ", and not " + slot);
         return file;
     }
 

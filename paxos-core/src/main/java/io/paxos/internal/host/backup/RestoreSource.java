@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.host.placement.KeyRanges;
 import io.paxos.internal.node.backup.BackupFile;
 import io.paxos.internal.node.backup.BackupObserver;
@@ -110,9 +112,7 @@ public final class RestoreSource {
             return path;
         }
         List<Path> replicas = candidates.getOrDefault(group, List.of());
-        if (replicas.isEmpty()) {
-            throw new IOException(path + " holds no replica of group " + group);
-        }
+        checkIo(!replicas.isEmpty(), path + " holds no replica of group " + group);
         return Collections.max(replicas, Comparator.comparingLong(RestoreSource::assignmentOf));
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.placement;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.model.Founding;
@@ -40,9 +42,7 @@ public record Lineage(
         AllowedRange.require("child", child, 0, PlacementSettings.GROUP_NUMBER_MAX);
         AllowedRange.require("paused hash slots", pausedCount, 0, child == 0 ? 0 : HashSlots.COUNT - 1);
         AllowedRange.require("failure", failure.length(), "characters", 0, FAILURE_CHARS_MAX);
-        if (!failure.equals(printable(failure))) {
-            throw new IllegalArgumentException("failure: only printable ASCII characters are allowed");
-        }
+        checkArgument(failure.equals(printable(failure)), "failure: only printable ASCII characters are allowed");
     }
 
     /** Returns the text in a form that the placement can store. */

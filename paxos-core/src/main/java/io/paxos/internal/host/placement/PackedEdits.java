@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.placement;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
@@ -46,9 +48,7 @@ final class PackedEdits {
             }
             return new Plan.GroupEdit(head >>> 8, elementOf(kinds, (head >>> 4) & 0xf), hosts);
         });
-        if (!nodes.equals(nodesIn(edits))) {
-            throw new IllegalArgumentException("the nodes of a plan are unused, or do not ascend");
-        }
+        checkArgument(nodes.equals(nodesIn(edits)), "the nodes of a plan are unused, or do not ascend");
         return edits;
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.placement;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.HashSlotRange;
@@ -213,9 +215,7 @@ public final class PlacementCodec {
     }
 
     private static void requireLevel(boolean isLevel2, boolean needsLevel2) {
-        if (isLevel2 != needsLevel2) {
-            throw new IllegalArgumentException("the content does not match its format level");
-        }
+        checkArgument(isLevel2 == needsLevel2, "the content does not match its format level");
     }
 
     private static GroupRecord readGroup(PlacementReader in, boolean isLevel2) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.placement;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.host.placement.Plan.GroupEdit;
 import io.paxos.internal.host.placement.Plan.Kind;
@@ -77,7 +79,7 @@ public final class PlacementPlanner {
 
     /** Like {@link #addHost}, for a witness. A known host becomes one only before its first replica exists. */
     public Plan addWitness(NodeId node, String zone, String address) {
-        require(
+        checkArgument(
                 placement.isWitness(node) || !placement.hasDirectories(node),
                 node + " has replicas with a state. To make it a witness, drain it, and add it with an empty"
                         + " directory");
@@ -87,7 +89,7 @@ public final class PlacementPlanner {
     private PlannedHost servingHost(NodeId node, String zone, String address) {
         HostRecord known = placement.hosts().get(node);
         if (known == null) {
-            require(
+            checkArgument(
                     placement.hosts().size() < Membership.MEMBERS_MAX,
                     "cannot add " + node + ": the cluster has " + Membership.MEMBERS_MAX
                             + " hosts, which is the limit");
@@ -104,7 +106,7 @@ public final class PlacementPlanner {
     /** Moves all replicas off a host. An abandoned host never starts again; see {@link Goal#ABANDON}. */
     public Plan drainHost(NodeId node, boolean isAbandoned) {
         HostRecord host = placement.hosts().get(node);
-        require(
+        checkArgument(
                 host != null || placement.formerHosts().contains(node),
                 node + " is not one of the hosts " + placement.hosts().keySet());
         if (host == null || host.plan().goal() == Goal.ABANDON) {
@@ -113,7 +115,7 @@ public final class PlacementPlanner {
         long remaining = placement.hosts().keySet().stream()
                 .filter(other -> !other.equals(node) && placement.isServing(other))
                 .count();
-        require(
+        checkArgument(
                 remaining >= settings.replicas(),
                 "cannot drain " + node + ": " + remaining + " hosts would remain for " + settings.replicas()
                         + " replicas; add a host first");
@@ -137,10 +139,10 @@ public final class PlacementPlanner {
             return plan(List.of(), List.of());
         }
         PlannedHost old = requireServing(node);
-        require(
+        checkArgument(
                 !placement.isServing(successor),
                 "cannot replace " + node + ": " + successor + " is already a host; run host drain " + node);
-        require(
+        checkArgument(
                 !placement.hosts().containsKey(successor) || placement.isWitness(successor) == old.isWitness(),
                 "cannot replace " + node + ": only one of it and " + successor + " is a witness");
         PlannedHost added = servingHost(successor, zone.isEmpty() ? old.zone() : zone, address)
@@ -151,12 +153,13 @@ public final class PlacementPlanner {
     /** Pins a group to hosts, of which the first leads. No other group moves. */
     public Plan pinGroup(int group, List<NodeId> hosts) {
         GroupRecord known = requireGroup(group);
-        require(
+        checkArgument(
                 hosts.size() == settings.replicas() && new TreeSet<>(hosts).size() == hosts.size(),
                 "group " + group + " needs " + settings.replicas() + " different hosts, not " + hosts);
         hosts.forEach(this::requireServing);
-        require(!placement.isWitness(hosts.get(0)), hosts.get(0) + " is a witness, and cannot lead; name it later");
-        require(
+        checkArgument(
+                !placement.isWitness(hosts.get(0)), hosts.get(0) + " is a witness, and cannot lead; name it later");
+        checkArgument(
                 hosts.stream().filter(placement::isWitness).count() <= PlacementSettings.witnessesMax(hosts.size()),
                 "the witnesses among " + hosts + " would be a quorum, but none of them has the state");
         boolean isDone = known.isPinned() && known.target().equals(hosts);
@@ -173,17 +176,19 @@ public final class PlacementPlanner {
     /** Adds a group. It avoids even hosts that are still joining, because a new group waits for all of its hosts. */
     public Plan createGroup(int group) {
         AllowedRange.require("group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
-        require(
+        checkArgument(
                 group > settings.groups(),
                 "group " + group + " owns hash slots; the free numbers are " + (settings.groups() + 1) + " to "
                         + PlacementSettings.GROUP_NUMBER_MAX);
         GroupRecord known = placement.groups().get(group);
         if (known != null) {
-            require(known.lineage().origin() == null, "a split has created group " + group + "; use another number");
+            checkArgument(
+                    known.lineage().origin() == null, "a split has created group " + group + "; use another number");
             return plan(List.of(), List.of());
         }
-        require(!placement.deletedGroups().contains(group), "group " + group + " was deleted; use another number");
-        require(
+        checkArgument(
+                !placement.deletedGroups().contains(group), "group " + group + " was deleted; use another number");
+        checkArgument(
                 placement.groups().size() < PlacementSettings.GROUPS_MAX,
                 "the cluster has " + PlacementSettings.GROUPS_MAX + " groups, which is the limit");
         TargetBalancer balancer = balancerWith(List.of(), unreachableHosts());
@@ -195,7 +200,8 @@ public final class PlacementPlanner {
         if (placement.deletedGroups().contains(group)) {
             return plan(List.of(), List.of());
         }
-        require(requireGroup(group).hashSlots().count() == 0, "cannot delete group " + group + ": it owns hash slots");
+        checkArgument(
+                requireGroup(group).hashSlots().count() == 0, "cannot delete group " + group + ": it owns hash slots");
         return plan(List.of(), List.of(new GroupEdit(group, Kind.DELETE, List.of())));
     }
 
@@ -203,7 +209,7 @@ public final class PlacementPlanner {
     public int boundaryOf(int group) {
         GroupRecord parent = requireGroup(group);
         HashSlotRange owned = parent.hashSlots();
-        require(owned.count() > 1, "cannot split group " + group + ": it owns " + owned.count() + " hash slots");
+        checkArgument(owned.count() > 1, "cannot split group " + group + ": it owns " + owned.count() + " hash slots");
         GroupRecord child = placement.groups().get(parent.lineage().child());
         return child == null
                 ? owned.first() + owned.count() / 2
@@ -217,20 +223,20 @@ public final class PlacementPlanner {
             return plan(List.of(), List.of());
         }
         String refusal = "cannot split group " + group + ": ";
-        require(
+        checkArgument(
                 SplitUpdate.isInside(boundary, parent.hashSlots()),
                 refusal + "its hash slots are " + parent.hashSlots() + ", so a split at " + boundary
                         + " would leave a group without any");
-        require(!parent.lineage().isSplitting(), refusal + "another split of it is in progress");
-        require(!parent.isStopped(), refusal + "it is stopped; restore it first");
-        require(parent.isAtTarget(), refusal + "it is being founded or moved; wait for that");
+        checkArgument(!parent.lineage().isSplitting(), refusal + "another split of it is in progress");
+        checkArgument(!parent.isStopped(), refusal + "it is stopped; restore it first");
+        checkArgument(parent.isAtTarget(), refusal + "it is being founded or moved; wait for that");
         for (NodeId host : parent.target()) {
-            require(isReachable.test(host), refusal + "its host " + host + " does not answer");
-            require(
+            checkArgument(isReachable.test(host), refusal + "its host " + host + " does not answer");
+            checkArgument(
                     !parent.hasLostVote(host) && !placement.isBeingReplaced(host),
                     refusal + "its host " + host + " must get its vote back first");
         }
-        require(
+        checkArgument(
                 placement.groups().size() < PlacementSettings.GROUPS_MAX,
                 "the cluster has " + PlacementSettings.GROUPS_MAX + " groups, which is the limit");
         return splitPlan(List.of(new Plan.SplitOrder(group, freeGroupNumber(), boundary)), null);
@@ -252,7 +258,7 @@ public final class PlacementPlanner {
                 groups,
                 1,
                 PlacementSettings.GROUPS_MAX - placement.groups().size() + owners);
-        require(owners > 0, "no group owns hash slots, so none can split");
+        checkArgument(owners > 0, "no group owns hash slots, so none can split");
         if (groups == placement.groupsWanted() || (groups <= owners && placement.groupsWanted() == 0)) {
             return splitPlan(List.of(), null);
         }
@@ -312,10 +318,10 @@ public final class PlacementPlanner {
         List<Plan.SplitOrder> orders = new ArrayList<>();
         starts.forEach((child, start) -> {
             Map.Entry<Integer, Integer> owner = owners.floorEntry(start);
-            require(owner != null, "the backups own hash slots, but this cluster was founded with 0 groups");
+            checkArgument(owner != null, "the backups own hash slots, but this cluster was founded with 0 groups");
             if (!Map.entry(start, child).equals(Objects.requireNonNull(owner))) {
                 GroupRecord parent = placement.groups().get(owner.getValue());
-                require(
+                checkArgument(
                         !owner.getKey().equals(start)
                                 && !placement.groups().containsKey(child)
                                 && !placement.deletedGroups().contains(child)
@@ -339,7 +345,7 @@ public final class PlacementPlanner {
         for (int group : Stream.concat(groups.stream(), deleted.stream()).toList()) {
             boolean exists = placement.groups().containsKey(group);
             boolean isRetired = placement.deletedGroups().contains(group);
-            require(
+            checkArgument(
                     deleted.contains(group) ? !exists : !isRetired,
                     "group " + group + " is deleted only in the backup, or only here; restore into a new cluster");
             if (!exists && !isRetired && edits.size() < 2 * RESTORED_GROUPS_MAX) {
@@ -382,7 +388,7 @@ public final class PlacementPlanner {
     public Plan restoreGroup(int group, NodeId host) {
         GroupRecord known = requireGroup(group);
         requireFull(host);
-        require(
+        checkArgument(
                 known.phase() == GroupRecord.Phase.STOPPED && known.replicas().isEmpty(),
                 "another restore of group " + group + " came first");
         return plan(List.of(), List.of(new GroupEdit(group, Kind.RESTORE, List.of(host))));
@@ -451,12 +457,12 @@ public final class PlacementPlanner {
             throw new IllegalArgumentException(
                     node + " is not one of the hosts " + placement.hosts().keySet());
         }
-        require(host.plan().isServing(), node + " is being drained");
+        checkArgument(host.plan().isServing(), node + " is being drained");
         return host.plan();
     }
 
     private void requireFull(NodeId node) {
-        require(!requireServing(node).isWitness(), node + " is a witness, and stores no state; use another host");
+        checkArgument(!requireServing(node).isWitness(), node + " is a witness, and stores no state; use another host");
     }
 
     private GroupRecord requireGroup(int group) {
@@ -464,13 +470,7 @@ public final class PlacementPlanner {
         if (known == null) {
             throw new IllegalArgumentException("group " + group + " does not exist");
         }
-        require(!known.isUnborn(), "a split is still creating group " + group + "; wait for it, or cancel it");
+        checkArgument(!known.isUnborn(), "a split is still creating group " + group + "; wait for it, or cancel it");
         return known;
-    }
-
-    private static void require(boolean condition, String message) {
-        if (!condition) {
-            throw new IllegalArgumentException(message);
-        }
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.placement;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.Membership;
 
@@ -23,9 +25,7 @@ public record PlacementSettings(int groups, int replicas, int alpha) {
 
     public PlacementSettings {
         AllowedRange.require("groups", groups, 0, GROUPS_MAX);
-        if (replicas != 1 && replicas != 3 && replicas != 5) {
-            throw new IllegalArgumentException("replicas: " + replicas + " is not 1, 3 or 5");
-        }
+        checkArgument(replicas == 1 || replicas == 3 || replicas == 5, "replicas: " + replicas + " is not 1, 3 or 5");
         AllowedRange.require("alpha", alpha, "slots", 1, Membership.ALPHA_MAX);
     }
 

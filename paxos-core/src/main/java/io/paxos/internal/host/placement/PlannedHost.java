@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.placement;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.NodeId;
 
 /**
@@ -28,9 +30,7 @@ public record PlannedHost(NodeId node, String zone, String address, Goal goal, b
     }
 
     public PlannedHost {
-        if (node.isNone()) {
-            throw new IllegalArgumentException("host: a node id is required");
-        }
+        checkArgument(!node.isNone(), "host: a node id is required");
         requireWord("zone", zone, NAME_LENGTH_MAX);
         requireWord("address", address, ADDRESS_LENGTH_MAX);
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.placement;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -78,10 +80,9 @@ final class TargetBalancer {
                 hosts.put(node, new Host(host, capacities.usageOf(node), silentHosts.contains(node)));
             }
         }
-        if (hosts.size() < replicas) {
-            throw new IllegalArgumentException(
-                    "hosts: " + hosts.keySet() + " are too few for " + replicas + " replicas of each group");
-        }
+        checkArgument(
+                hosts.size() >= replicas,
+                "hosts: " + hosts.keySet() + " are too few for " + replicas + " replicas of each group");
         int fullHostsMin = replicas - PlacementSettings.witnessesMax(replicas);
         if (fullHosts().size() < fullHostsMin) {
             throw new IllegalArgumentException("hosts: each group needs " + fullHostsMin

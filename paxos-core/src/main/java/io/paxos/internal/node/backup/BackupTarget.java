@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.model.ClusterId;
 import io.paxos.model.GroupName;
 import io.paxos.snapshot.SnapshotException;
@@ -36,9 +38,7 @@ public final class BackupTarget {
                 || (Files.exists(located) && !Files.isRegularFile(located))) {
             throw new IOException(target + " is not a regular file");
         }
-        if (!Files.isDirectory(parent)) {
-            throw new IOException(parent + " is not a directory");
-        }
+        checkIo(Files.isDirectory(parent), parent + " is not a directory");
         if (Files.isSameFile(parent, nodeDirectory)) {
             throw new IOException(target + " is in the node's directory; choose a place on another disk");
         }

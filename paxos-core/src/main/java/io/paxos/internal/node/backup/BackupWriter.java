@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.SnapshotId;
@@ -245,10 +247,7 @@ public final class BackupWriter {
 
     /** Returns the shortfall as a warning if a stale backup is allowed. Otherwise throws. */
     private String warnOrRefuse(String shortfall) throws IOException {
-        if (!allowsStale) {
-            throw new IOException(
-                    shortfall + "; back up another node, or use --allow-stale or BackupOption.ALLOW_STALE");
-        }
+        checkIo(allowsStale, shortfall + "; back up another node, or use --allow-stale or BackupOption.ALLOW_STALE");
         return shortfall;
     }
 

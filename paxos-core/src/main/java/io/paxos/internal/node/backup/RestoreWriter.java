@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.base.GroupRange;
 import io.paxos.journal.JournalException;
 import io.paxos.journal.JournalInspection;
@@ -114,9 +116,7 @@ public final class RestoreWriter {
      * @param stores the place of the node's store, or null if it has none
      */
     public RestoredSlots restoreDirectory(Storage source, @Nullable DirectoryTree stores) throws IOException {
-        if (SurvivingLog.isInUse(source)) {
-            throw new IOException(source + " is in use by a running node; stop it first");
-        }
+        checkIo(!SurvivingLog.isInUse(source), source + " is in use by a running node; stop it first");
         Founding oldFounding = foundingOf(source);
         DivergenceMarker.requireAbsent(source);
         RestoreDirectory.requireEmpty(target);
@@ -312,9 +312,7 @@ public final class RestoreWriter {
     }
 
     private void checkLog(SurvivingLog log, RestoredSlots slots) throws IOException {
-        if (log.isOutdated()) {
-            throw new IOException("a node has started on the old directory during the restore; stop it first");
-        }
+        checkIo(!log.isOutdated(), "a node has started on the old directory during the restore; stop it first");
         log.damage().stream().findFirst().ifPresent(first -> observer.warning("the old log is damaged: " + first));
         long lastCopied = slots.lastCopied();
         if (!slots.afterGaps().isEmpty()) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,10 +25,9 @@ public record RestoredSlots(
     }
 
     public RestoredSlots {
-        if (certain < 0 || current < certain || last < current || firstNew <= last) {
-            throw new IllegalArgumentException(
-                    "restored slots: " + certain + ", " + current + ", " + last + ", " + firstNew + " must ascend");
-        }
+        checkArgument(
+                certain >= 0 && current >= certain && last >= current && firstNew > last,
+                "restored slots: " + certain + ", " + current + ", " + last + ", " + firstNew + " must ascend");
     }
 
     /** Returns the slots that a node has after it has imported a store. A store holds only chosen slots. */

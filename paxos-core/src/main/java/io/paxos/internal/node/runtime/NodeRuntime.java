@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
@@ -601,9 +603,7 @@ public final class NodeRuntime {
 
     /** Waits until the shutdown is complete, and returns {@link #stopOutcome()}. */
     public CommandOutcome awaitEnd() throws InterruptedException {
-        if (isInsideNode()) {
-            throw new IllegalStateException("a thread of " + node + " cannot wait for the end of " + node);
-        }
+        checkState(!isInsideNode(), "a thread of " + node + " cannot wait for the end of " + node);
         stop.endedLatch().await();
         return Objects.requireNonNull(stopOutcome());
     }

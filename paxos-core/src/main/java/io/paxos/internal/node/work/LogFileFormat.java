@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.event.EventManifest;
@@ -90,16 +92,16 @@ public final class LogFileFormat {
         short version = file.getShort(INDEX_MAGIC.length);
         boolean hasTimes = version == VERSION_WITH_TIMES;
         try {
-            require(new FoundingId(in.getLong(), in.getLong()).equals(founding), "it belongs to another cluster");
+            checkIo(new FoundingId(in.getLong(), in.getLong()).equals(founding), "it belongs to another cluster");
             long start = in.getLong();
-            require(start >= 0, "its start is negative");
+            checkIo(start >= 0, "its start is negative");
             LogIndex index = LogIndex.of(start, readNotes(in, start, hasTimes), readSamples(in));
             EventManifest events = version == VERSION ? EventManifest.EMPTY : readEvents(in);
-            require(hasTimes == hasCommitTimes(index.notes()), "its notes have no commit time");
-            require(
+            checkIo(hasTimes == hasCommitTimes(index.notes()), "its notes have no commit time");
+            checkIo(
                     version != VERSION_WITH_EVENTS || !events.equals(EventManifest.EMPTY),
                     "its list of events is empty");
-            require(!in.hasRemaining(), "bytes are left over");
+            checkIo(!in.hasRemaining(), "bytes are left over");
             return new StoredIndex(index, events);
         } catch (BufferUnderflowException | IllegalArgumentException malformed) {
             throw new IOException("it is malformed", malformed);
@@ -113,7 +115,7 @@ public final class LogFileFormat {
             var note = new LogIndex.Note(
                     in.getLong(), in.getInt(), in.getInt(), in.getLong(), hasTimes ? in.getLong() : 0);
             AllowedRange.require("commit time", note.commitMicros(), 0, CommitTimes.MICROS_MAX);
-            require(note.slot() > start && note.slot() >= previousSlot, "its notes are out of order");
+            checkIo(note.slot() > start && note.slot() >= previousSlot, "its notes are out of order");
             AllowedRange.require("first skipped command", note.firstSkipped(), 0, Batch.COMMANDS_MAX);
             AllowedRange.require("skipped commands", note.skippedCount(), 0, Batch.COMMANDS_MAX);
             notes.add(note);
@@ -127,7 +129,7 @@ public final class LogFileFormat {
         long previousSlot = -1;
         for (long left = Integer.toUnsignedLong(in.getInt()); left > 0; left--) {
             var sample = new LogIndex.Sample(in.getLong(), in.getLong(), in.getLong());
-            require(sample.slot() > previousSlot, "its samples are out of order");
+            checkIo(sample.slot() > previousSlot, "its samples are out of order");
             samples.add(sample);
             previousSlot = sample.slot();
         }
@@ -163,13 +165,13 @@ public final class LogFileFormat {
                 byte[] text = new byte[Byte.toUnsignedInt(in.get())];
                 in.get(text);
                 HoldName name = new HoldName(new String(text, StandardCharsets.US_ASCII));
-                require(holds.isEmpty() || holds.lastKey().compareTo(name) < 0, "its names are out of order");
+                checkIo(holds.isEmpty() || holds.lastKey().compareTo(name) < 0, "its names are out of order");
                 holds.put(name, AllowedRange.require("slot", in.getLong(), 1, Long.MAX_VALUE));
             }
         } catch (BufferUnderflowException | IllegalArgumentException malformed) {
             throw new IOException("it is malformed", malformed);
         }
-        require(!in.hasRemaining(), "bytes are left over");
+        checkIo(!in.hasRemaining(), "bytes are left over");
         return holds;
     }
 
@@ -184,16 +186,10 @@ public final class LogFileFormat {
     /** Checks the header and the checksum, and returns the bytes between them. */
     private static ByteBuffer bodyOf(ByteBuffer file, byte[] magic, short versionMax) throws IOException {
         int end = file.limit() - 4;
-        require(end >= HEADER_BYTES && file.getInt(end) == Crc32c.of(file, 0, end), "its checksum is wrong");
-        require(file.slice(0, magic.length).equals(ByteBuffer.wrap(magic)), "it is another kind of file");
+        checkIo(end >= HEADER_BYTES && file.getInt(end) == Crc32c.of(file, 0, end), "its checksum is wrong");
+        checkIo(file.slice(0, magic.length).equals(ByteBuffer.wrap(magic)), "it is another kind of file");
         short version = file.getShort(magic.length);
-        require(version >= VERSION && version <= versionMax, "its version is unknown to this release");
+        checkIo(version >= VERSION && version <= versionMax, "its version is unknown to this release");
         return file.slice(HEADER_BYTES, end - HEADER_BYTES);
-    }
-
-    private static void require(boolean condition, String otherwise) throws IOException {
-        if (!condition) {
-            throw new IOException(otherwise);
-        }
     }
 }

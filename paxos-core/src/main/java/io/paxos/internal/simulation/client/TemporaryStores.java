@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.DiskStateMachine;
 import io.paxos.KeyedStateMachine;
 import io.paxos.StateMachine;
@@ -97,9 +99,7 @@ public final class TemporaryStores implements AutoCloseable {
     }
 
     Path checkpoint(int number) throws IOException {
-        if (number < 0 || number >= checkpoints.size()) {
-            throw new IOException("there is no checkpoint " + number);
-        }
+        checkIo(number >= 0 && number < checkpoints.size(), "there is no checkpoint " + number);
         return checkpoints.get(number);
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.host;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.host.agent.HostStorage;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.internal.simulation.world.SimulatedTree;
@@ -101,9 +103,7 @@ public final class SimulatedHostStorage implements HostStorage {
     @Override
     public void rename(String from, String to) throws IOException {
         power.failIfPowerIsCut();
-        if (!list().contains(from) || list().contains(to)) {
-            throw new IOException("cannot rename " + from + " to " + to);
-        }
+        checkIo(list().contains(from) && !list().contains(to), "cannot rename " + from + " to " + to);
         SimulatedDisk disk = Objects.requireNonNull(change().remove(from));
         current().put(to, disk);
         if (to.endsWith(".deleted")) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.machine;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.simulation.machine.RecordedStep.Output;
@@ -38,9 +40,7 @@ public final class RecordingFile {
 
     public static void write(Recording recording, Path file) {
         try {
-            if (Files.exists(file)) {
-                throw new IOException("it exists; keep the recording of a deployed release, or else delete it");
-            }
+            checkIo(!Files.exists(file), "it exists; keep the recording of a deployed release, or else delete it");
             byte[] content = encode(recording);
             AllowedRange.require("the size of a recording", content.length, "bytes", 0, BYTES_MAX);
             ByteArrayOutputStream packed = new ByteArrayOutputStream();
@@ -68,13 +68,10 @@ public final class RecordingFile {
         // A byte order mark and the zeros of UTF-16 carry no information.
         String text = JsonText.of(file).replace("\0", "").replaceFirst("^[\\xef\\xbb\\xbf\\xfe\\xff]++", "");
         Matcher header = HEADER.matcher(text);
-        if (!header.lookingAt()) {
-            throw new IOException("it does not begin with \"" + TITLE + "1\"; use a file that recordTo has written");
-        }
-        if (!header.group(1).equals("1")) {
-            throw new IOException(
-                    "it has format " + header.group(1) + "; use the version of the library that wrote it");
-        }
+        checkIo(header.lookingAt(), "it does not begin with \"" + TITLE + "1\"; use a file that recordTo has written");
+        checkIo(
+                header.group(1).equals("1"),
+                "it has format " + header.group(1) + "; use the version of the library that wrote it");
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(
                 Base64.getDecoder().decode(text.substring(header.end()).replaceAll("\\s", ""))))) {
             return decode(in.readNBytes(BYTES_MAX + 1));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.node.apply.store.DiskApplication;
 import io.paxos.internal.simulation.bank.KeyedCommand;
@@ -103,9 +105,7 @@ public final class SimulatedStore implements DiskApplication {
 
     @Override
     public void open(String directory) throws IOException {
-        if (file != null) {
-            throw new IllegalStateException("the store is opened twice");
-        }
+        checkState(file == null, "the store is opened twice");
         StorageFile opened =
                 tree.list(directory).isEmpty() ? tree.create(directory + FILE) : tree.open(directory + FILE);
         ByteBuffer content = ByteBuffer.allocate((int) opened.size());

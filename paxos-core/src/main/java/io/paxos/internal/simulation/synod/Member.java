@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.synod;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.simulation.synod.Proposer.Phase;
 import io.paxos.internal.simulation.synod.SynodMessage.Accept;
 import io.paxos.internal.simulation.synod.SynodMessage.Accepted;
@@ -33,9 +35,7 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
      * @param durableState the state on disk; {@link Memory#BLANK} at the first start
      */
     public static Member start(MemberId self, Membership group, Memory durableState) {
-        if (!group.isVoter(self)) {
-            throw new IllegalArgumentException("member: " + self + " is not one of the voters " + group.voters());
-        }
+        checkArgument(group.isVoter(self), "member: " + self + " is not one of the voters " + group.voters());
         Vote vote = durableState.vote();
         if (vote != null && vote.ballot().isAbove(durableState.promised())) {
             throw new IllegalArgumentException("memory: the vote's ballot " + vote.ballot()

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.synod;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.Ballot;
 import io.paxos.model.Value;
 
@@ -12,8 +14,6 @@ import io.paxos.model.Value;
  */
 public record Vote(Ballot ballot, Value value) {
     public Vote {
-        if (ballot.isNone()) {
-            throw new IllegalArgumentException("vote: ballot is none");
-        }
+        checkArgument(!ballot.isNone(), "vote: ballot is none");
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.world;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.storage.Storage;
 import io.paxos.storage.StorageFile;
 import java.io.Closeable;
@@ -436,9 +438,7 @@ public final class SimulatedDisk implements Storage {
 
     @Override
     public Closeable lock(String file) throws IOException {
-        if (locked) {
-            throw new IOException(name + " is open already");
-        }
+        checkIo(!locked, name + " is open already");
         locked = true;
         int lockGeneration = generation;
         return () -> {
@@ -471,9 +471,7 @@ public final class SimulatedDisk implements Storage {
         }
 
         private void requireAlive() throws IOException {
-            if (generation != openGeneration) {
-                throw new IOException("the process that opened the file has ended");
-            }
+            checkIo(generation == openGeneration, "the process that opened the file has ended");
         }
 
         @Override

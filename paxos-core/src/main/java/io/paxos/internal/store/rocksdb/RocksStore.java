@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.store.rocksdb;
 
+import static io.paxos.internal.base.Checks.checkPresent;
+import static io.paxos.internal.base.Checks.checkState;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -109,9 +112,7 @@ public final class RocksStore {
     }
 
     public void open(Path directory) throws IOException {
-        if (handles != null) {
-            throw new IllegalStateException("the store is already open");
-        }
+        checkState(handles == null, "the store is already open");
         RocksSettings settings = new RocksSettings(memory);
         try {
             RocksDamage damage = new RocksDamage(directory);
@@ -136,11 +137,7 @@ public final class RocksStore {
     }
 
     private Handles handles() {
-        Handles current = handles;
-        if (current == null) {
-            throw new IllegalStateException("the store is closed");
-        }
-        return current;
+        return checkPresent(handles, "the store is closed");
     }
 
     private WriteBatchWithIndex transaction() {

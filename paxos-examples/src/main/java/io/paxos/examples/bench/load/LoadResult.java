@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench.load;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -53,9 +55,7 @@ public record LoadResult(long nanos, long failures, String lastFailure, Histogra
      */
     public static LoadResult parse(String text) {
         String[] words = text.split(" ", 4);
-        if (words.length != 4) {
-            throw new IllegalArgumentException("load result: '" + text + "' does not have four fields");
-        }
+        checkArgument(words.length == 4, "load result: '" + text + "' does not have four fields");
         try {
             ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(words[2]));
             Histogram latencies = Histogram.decodeFromCompressedByteBuffer(bytes, 1);

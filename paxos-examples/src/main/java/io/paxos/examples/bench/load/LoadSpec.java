@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench.load;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 /**
  * The description of one load. A <em>closed loop</em> keeps a fixed number of operations in flight. An <em>open
  * loop</em> sends at a fixed rate.
@@ -16,14 +18,12 @@ public record LoadSpec(
         Operation operation, int sizeBytes, int outstanding, long ratePerSecond, long settleMillis, long spanMillis) {
 
     public LoadSpec {
-        if ((outstanding > 0) == (ratePerSecond > 0)) {
-            throw new IllegalArgumentException(
-                    "outstanding " + outstanding + " and rate " + ratePerSecond + ": exactly one must be above 0");
-        }
-        if (sizeBytes < 1 || settleMillis < 0 || spanMillis < 1) {
-            throw new IllegalArgumentException(
-                    "size " + sizeBytes + ", settle " + settleMillis + " ms, span " + spanMillis + " ms");
-        }
+        checkArgument(
+                (outstanding > 0) != (ratePerSecond > 0),
+                "outstanding " + outstanding + " and rate " + ratePerSecond + ": exactly one must be above 0");
+        checkArgument(
+                sizeBytes >= 1 && settleMillis >= 0 && spanMillis >= 1,
+                "size " + sizeBytes + ", settle " + settleMillis + " ms, span " + spanMillis + " ms");
     }
 
     public static LoadSpec closedLoop(
@@ -64,9 +64,7 @@ public record LoadSpec(
 
     public static LoadSpec parse(String text) {
         String[] fields = text.split(":", -1);
-        if (fields.length != 6) {
-            throw new IllegalArgumentException("load: '" + text + "' does not have six fields");
-        }
+        checkArgument(fields.length == 6, "load: '" + text + "' does not have six fields");
         return new LoadSpec(
                 Operation.parse(fields[0]),
                 Integer.parseInt(fields[1]),

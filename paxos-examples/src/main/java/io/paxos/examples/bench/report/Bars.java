@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench.report;
 
+import static io.paxos.internal.base.Checks.checkArgument;
 import static io.paxos.internal.base.Markup.point;
 
 import io.paxos.internal.base.Markup;
@@ -33,9 +34,7 @@ final class Bars {
 
     /** @param total the label at the end of the bar */
     Bars add(String name, double total, double... parts) {
-        if (parts.length != partNames.size()) {
-            throw new IllegalArgumentException(parts.length + " parts, not " + partNames);
-        }
+        checkArgument(parts.length == partNames.size(), parts.length + " parts, not " + partNames);
         bars.add(new Bar(name, total, parts.clone()));
         return this;
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.store;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.Snapshot;
 import io.paxos.examples.kv.node.ExpiryTicker;
 import io.paxos.internal.store.rocksdb.RetainedRange;
@@ -366,9 +368,7 @@ final class DiskKeyspace implements Keyspace {
         MapCodec.visit(in, 0, KvCommand.VALUE_BYTES_LIMIT, this::importValue);
         if (header.extended) {
             long nowMillis = in.readLong();
-            if (nowMillis < 0) {
-                throw new IOException("agreed time " + nowMillis + " is negative");
-            }
+            checkIo(nowMillis >= 0, "agreed time " + nowMillis + " is negative");
             header.nowMillis = nowMillis;
             MapCodec.visit(in, Long.BYTES, Long.BYTES, this::importDeadline);
             watchedKeys.read(in);

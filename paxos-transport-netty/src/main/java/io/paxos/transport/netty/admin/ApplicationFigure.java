@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.util.Objects;
 import java.util.function.DoubleSupplier;
@@ -17,10 +19,9 @@ record ApplicationFigure(String name, String description, DoubleSupplier source)
     ApplicationFigure {
         Objects.requireNonNull(description, "description");
         Objects.requireNonNull(source, "value");
-        if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "figure: '" + FailureText.printable(name) + "' is not a name such as orders.open");
-        }
+        checkArgument(
+                NAME.matcher(name).matches(),
+                "figure: '" + FailureText.printable(name) + "' is not a name such as orders.open");
     }
 
     /** Returns the name in Prometheus and in the status. */

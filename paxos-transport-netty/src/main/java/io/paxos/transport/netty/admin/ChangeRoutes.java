@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.HostedGroup;
 import io.paxos.InvalidCommandException;
 import io.paxos.PaxosHost;
@@ -158,9 +160,7 @@ final class ChangeRoutes {
     }
 
     private static CompletableFuture<HttpReply> transfer(PaxosNode node, List<String> words, String client) {
-        if (words.size() > 1) {
-            throw new IllegalArgumentException("name at most one successor, such as n2");
-        }
+        checkArgument(words.size() <= 1, "name at most one successor, such as n2");
         NodeId self = node.configuration().node();
         Optional<NodeId> target = words.stream().findFirst().map(NodeId::parse);
         if (!node.isLeader()) {

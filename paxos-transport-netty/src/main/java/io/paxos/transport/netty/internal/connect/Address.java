@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.connect;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.netty.util.NetUtil;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.NodeId;
@@ -27,9 +29,7 @@ public record Address(String host, int port) {
      * @param field the setting that error messages name
      */
     public static Address checked(String field, String host, int port, int portMin) {
-        if (host.isBlank()) {
-            throw new IllegalArgumentException(field + " host: '" + host + "' must not be blank");
-        }
+        checkArgument(!host.isBlank(), field + " host: '" + host + "' must not be blank");
         AllowedRange.require(field + " port", port, portMin, PORT_MAX);
         return new Address(host, port);
     }
@@ -51,10 +51,7 @@ public record Address(String host, int port) {
             throw new IllegalArgumentException(field + ": '" + FailureText.printable(text)
                     + "' is not of the form host:port or [IPv6 address]:port, with a port in 1.." + PORT_MAX);
         }
-        if (address.isWildcard()) {
-            throw new IllegalArgumentException(
-                    field + ": " + address + " is a wildcard; name a host that others reach");
-        }
+        checkArgument(!address.isWildcard(), field + ": " + address + " is a wildcard; name a host that others reach");
         return address;
     }
 

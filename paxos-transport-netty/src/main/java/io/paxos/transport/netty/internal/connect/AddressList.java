@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.connect;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,12 +57,8 @@ public final class AddressList {
             }
             NodeId node = NodeId.parse(entry.substring(0, separator));
             Address address = Address.checked(field + " " + node, written.host(), written.port(), 1);
-            if (addresses.containsKey(node)) {
-                throw new IllegalArgumentException(field + ": " + node + " appears twice");
-            }
-            if (addresses.containsValue(address)) {
-                throw new IllegalArgumentException(field + ": two nodes have the address " + address);
-            }
+            checkArgument(!addresses.containsKey(node), field + ": " + node + " appears twice");
+            checkArgument(!addresses.containsValue(address), field + ": two nodes have the address " + address);
             addresses.put(node, address);
         }
         return addresses;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.operator;
 
+import static io.paxos.internal.base.Checks.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.model.HashSlots;
@@ -91,9 +92,7 @@ public final class LayoutRequest {
     public static LayoutRequest parseTransaction(List<String> arguments) {
         RequestWords words = new RequestWords(arguments);
         String name = words.next("a subcommand");
-        if (!name.equalsIgnoreCase("RESOLVE")) {
-            throw new IllegalArgumentException("'" + name + "' is none of LIST, RESOLVE");
-        }
+        checkArgument(name.equalsIgnoreCase("RESOLVE"), "'" + name + "' is none of LIST, RESOLVE");
         var goal =
                 new LayoutGoal.ResolveLocks(parseNumber(words), (int) words.nextNumber("the coordinator", GROUP_MAX));
         if (!words.accept("FORCE")) {
@@ -139,9 +138,7 @@ public final class LayoutRequest {
             return new LayoutGoal.AddHost(node, address, "", isWitness);
         }
         String zone = decode(words.next("the zone"));
-        if (!ZONE.matcher(zone).matches()) {
-            throw new IllegalArgumentException("zone: use 1 to 64 printable ASCII characters, without spaces");
-        }
+        checkArgument(ZONE.matcher(zone).matches(), "zone: use 1 to 64 printable ASCII characters, without spaces");
         return new LayoutGoal.AddHost(node, address, zone, isWitness);
     }
 
@@ -151,10 +148,9 @@ public final class LayoutRequest {
             return new LayoutGoal.ReturnVotes(node);
         }
         LayoutGoal.AddHost successor = parseNewHost(words, false);
-        if (successor.node().equals(node)) {
-            throw new IllegalArgumentException(
-                    node + " cannot succeed itself; name it once, and change its address with host add");
-        }
+        checkArgument(
+                !successor.node().equals(node),
+                node + " cannot succeed itself; name it once, and change its address with host add");
         return new LayoutGoal.ReplaceHost(node, successor);
     }
 
@@ -182,9 +178,7 @@ public final class LayoutRequest {
 
     private static Path parsePath(String word) {
         Path path = Path.of(decode(word));
-        if (!path.isAbsolute()) {
-            throw new IllegalArgumentException("'" + word + "' is not an absolute path");
-        }
+        checkArgument(path.isAbsolute(), "'" + word + "' is not an absolute path");
         return path;
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.operator;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.MembershipChange;
 import io.paxos.MembershipStatus;
 import io.paxos.model.Membership;
@@ -54,9 +56,7 @@ public final class MemberRequest {
             return new QuorumSystem.Majority();
         }
         Matcher sizes = SIZES.matcher(text);
-        if (!sizes.matches()) {
-            throw new IllegalArgumentException("'" + text + "' is neither majority nor two sizes such as 4,2");
-        }
+        checkArgument(sizes.matches(), "'" + text + "' is neither majority nor two sizes such as 4,2");
         return new QuorumSystem.FlexibleSizes(Integer.parseInt(sizes.group(1)), Integer.parseInt(sizes.group(2)));
     }
 
@@ -123,10 +123,9 @@ public final class MemberRequest {
 
     private UnaryOperator<MembershipChange> parseSet() {
         Map<NodeId, Address> voters = AddressList.parseByNode("cluster", words.next("the list of voters"));
-        if (voters.size() > Membership.VOTERS_MAX) {
-            throw new IllegalArgumentException(
-                    "cluster: " + voters.size() + " members are outside the allowed range 1.." + Membership.VOTERS_MAX);
-        }
+        checkArgument(
+                voters.size() <= Membership.VOTERS_MAX,
+                "cluster: " + voters.size() + " members are outside the allowed range 1.." + Membership.VOTERS_MAX);
         voters.forEach((node, address) -> edits.add(change -> change.address(node, address.toString())));
         return change -> change.voters(voters.keySet());
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.operator;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.report.InfoParser;
@@ -38,9 +40,7 @@ final class RequestWords {
     }
 
     String next(String meaning) {
-        if (words.isEmpty()) {
-            throw new IllegalArgumentException(meaning + " is missing");
-        }
+        checkArgument(!words.isEmpty(), meaning + " is missing");
         return words.remove();
     }
 
@@ -60,9 +60,7 @@ final class RequestWords {
     long nextNumber(String meaning, long max) {
         String word = next(meaning);
         long number = InfoParser.number(word).orElse(0);
-        if (number < 1 || number > max) {
-            throw new IllegalArgumentException(meaning + " '" + word + "' is not an integer in 1.." + max);
-        }
+        checkArgument(number >= 1 && number <= max, meaning + " '" + word + "' is not an integer in 1.." + max);
         return number;
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.tls;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -51,9 +53,7 @@ public final class PemFile {
         while (begin.find(end)) {
             String label = begin.group(1);
             end = text.indexOf("-END " + label + "-", begin.end());
-            if (end < 0) {
-                throw new IOException(name + ": is incomplete: a " + label + " block has no END line");
-            }
+            checkIo(end >= 0, name + ": is incomplete: a " + label + " block has no END line");
             int bodyEnd = end;
             while (bodyEnd > begin.end() && text.charAt(bodyEnd - 1) == '-') {
                 bodyEnd--;
@@ -73,9 +73,7 @@ public final class PemFile {
         } catch (IOException failed) {
             throw new IOException(path + ": " + FailureText.of(failed), failed);
         }
-        if (bytes.length > BYTES_MAX) {
-            throw new IOException(path + ": is larger than " + BYTES_MAX + " bytes");
-        }
+        checkIo(bytes.length <= BYTES_MAX, path + ": is larger than " + BYTES_MAX + " bytes");
         return new PemFile(path.toString(), bytes);
     }
 

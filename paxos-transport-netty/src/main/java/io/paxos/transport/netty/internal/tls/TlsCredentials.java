@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.tls;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,9 +47,7 @@ public record TlsCredentials(
         String fileNames = files.certificate() + " and " + files.privateKey();
         try {
             List<X509Certificate> own = PrivateKeys.certificatesOf(key, certificates);
-            if (own.isEmpty()) {
-                throw new IOException(fileNames + " do not belong together");
-            }
+            checkIo(!own.isEmpty(), fileNames + " do not belong together");
             List<X509Certificate> chain = CertificateChains.build(own, certificates, clock.instant());
             CaTrust trust = new CaTrust(cas, clock);
             return new TlsCredentials(

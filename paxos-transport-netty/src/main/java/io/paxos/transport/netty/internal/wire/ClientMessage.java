@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.wire;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.model.Command;
@@ -233,14 +235,12 @@ public sealed interface ClientMessage {
         private static final Pattern USER = Pattern.compile("[!-~]{1,64}");
 
         public Login {
-            if (!USER.matcher(user).matches()) {
-                throw new IllegalArgumentException(
-                        "login: the user needs 1 to 64 printable ASCII characters without a space");
-            }
-            if (password.length > PASSWORD_BYTES_MAX) {
-                throw new IllegalArgumentException(
-                        "login: the password is longer than " + PASSWORD_BYTES_MAX + " bytes");
-            }
+            checkArgument(
+                    USER.matcher(user).matches(),
+                    "login: the user needs 1 to 64 printable ASCII characters without a space");
+            checkArgument(
+                    password.length <= PASSWORD_BYTES_MAX,
+                    "login: the password is longer than " + PASSWORD_BYTES_MAX + " bytes");
         }
 
         @Override
