@@ -24,29 +24,16 @@ import picocli.CommandLine.ParameterException;
 /** The options of a server for monitoring and for its admin port. */
 public final class AdminOptions {
 
-    @Option(
-            names = "--admin-port",
-            paramLabel = "PORT",
-            description = "HTTP port for /live, /ready, /admitted, /restartable, /metrics, /status and a status page."
-                    + " It also enables the MBean (default: 0, disabled).")
+    @Option(names = "--admin-port", paramLabel = "PORT", descriptionKey = "admin.admin-port")
     private int port;
 
-    @Option(
-            names = "--admin-host",
-            paramLabel = "HOST",
-            description = "Address of the admin port (default: 127.0.0.1). Reading needs no authentication.")
+    @Option(names = "--admin-host", paramLabel = "HOST")
     private String host = "127.0.0.1";
 
-    @Option(
-            names = "--admin-secret-file",
-            paramLabel = "FILE",
-            description = "Allows changes through the admin port to clients that know the secret in this file.")
+    @Option(names = "--admin-secret-file", paramLabel = "FILE")
     private @Nullable Path secretFile;
 
-    @Option(
-            names = "--log-format",
-            paramLabel = "FORMAT",
-            description = "text, or json for one JSON object per line (default: text).")
+    @Option(names = "--log-format", paramLabel = "FORMAT")
     private String logFormat = "text";
 
     private @Nullable AdminServerBuilder builder;

@@ -24,11 +24,7 @@ public final class ConfirmCommand implements Callable<Integer> {
     @Parameters(paramLabel = "RELEASE", description = "The release, which all members must run.")
     private int release;
 
-    @Option(
-            names = "--server",
-            required = true,
-            paramLabel = "URL",
-            description = "An admin port, as http://HOST:PORT.")
+    @Option(names = "--server", required = true, paramLabel = "URL")
     private String server = "";
 
     @Mixin

@@ -42,10 +42,10 @@ import picocli.CommandLine.Spec;
 public final class FailedCommandCli {
     private static final int TIMEOUT_MILLIS = 60_000;
 
-    @Option(names = "--server", scope = ScopeType.INHERIT, paramLabel = "URL", description = "An http:// admin port.")
+    @Option(names = "--server", scope = ScopeType.INHERIT, paramLabel = "URL", descriptionKey = "failed-command.server")
     private String server = "";
 
-    @Option(names = "--group", scope = ScopeType.INHERIT, paramLabel = "N", description = "The group, on a host.")
+    @Option(names = "--group", scope = ScopeType.INHERIT, paramLabel = "N", descriptionKey = "failed-command.group")
     private @Nullable Integer group;
 
     @Mixin
@@ -59,11 +59,8 @@ public final class FailedCommandCli {
 
     @Command(description = "Prints the failed command, or that of each group. Exits with 1 if there is none.")
     int show(
-            @Option(names = "--data", paramLabel = "DIR", description = "The directory of a node or a host.") @Nullable
-                    Path data,
-            @Option(names = "--out", paramLabel = "FILE", description = "Saves the bytes; several go to FILE.2 etc.")
-                    @Nullable
-                    Path out,
+            @Option(names = "--data", paramLabel = "DIR") @Nullable Path data,
+            @Option(names = "--out", paramLabel = "FILE") @Nullable Path out,
             @Mixin HelpOption help)
             throws IOException {
         CommandLine command = subcommand("show");
@@ -116,8 +113,7 @@ public final class FailedCommandCli {
     int skip(
             @Parameters(paramLabel = "POSITION", description = "The position, such as 5:0.") String position,
             @Parameters(paramLabel = "CHECKSUM", description = "The command's eight digits.") String checksum,
-            @Option(names = "--force", description = "May lose an acknowledged command, or break a transaction.")
-                    boolean force,
+            @Option(names = "--force") boolean force,
             @Mixin HelpOption help)
             throws IOException {
         CommandLine command = subcommand("skip");

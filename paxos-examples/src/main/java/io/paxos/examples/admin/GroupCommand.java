@@ -57,19 +57,9 @@ public final class GroupCommand implements Runnable {
     int split(
             @Parameters(paramLabel = "GROUP", arity = "0..1", description = "The group's number.") @Nullable
                     String group,
-            @Option(
-                            names = "--at",
-                            paramLabel = "SLOT",
-                            description = "The first hash slot of the new group (default: the middle).")
-                    @Nullable
-                    String boundary,
-            @Option(
-                            names = "--to",
-                            paramLabel = "COUNT",
-                            description = "Instead of GROUP: halve the widest ranges until there are COUNT groups.")
-                    @Nullable
-                    String count,
-            @Option(names = "--cancel", description = "Cancel the group's split in progress.") boolean cancels,
+            @Option(names = "--at", paramLabel = "SLOT") @Nullable String boundary,
+            @Option(names = "--to", paramLabel = "COUNT") @Nullable String count,
+            @Option(names = "--cancel") boolean cancels,
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {
         if ((group == null) == (count == null)) {
@@ -93,18 +83,8 @@ public final class GroupCommand implements Runnable {
     int restore(
             @Parameters(paramLabel = "GROUP", description = "The group's number, or all for every stopped group.")
                     String group,
-            @Option(
-                            names = "--from",
-                            required = true,
-                            paramLabel = "FILE|DIR",
-                            description = "A path on the host of --server: a backup, a directory of backups, or the"
-                                    + " directory of a replica or a host.")
-                    String source,
-            @Option(
-                            names = "--force",
-                            description = "Restore although the group still has a majority, or although transactions"
-                                    + " and messages can break.")
-                    boolean force,
+            @Option(names = "--from", required = true, paramLabel = "FILE|DIR") String source,
+            @Option(names = "--force") boolean force,
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {
         if (source.isEmpty()) {

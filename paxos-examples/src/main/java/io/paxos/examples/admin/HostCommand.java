@@ -39,8 +39,8 @@ public final class HostCommand implements Runnable {
     int add(
             @Parameters(paramLabel = "ID", description = "The new host, such as n7.") String host,
             @Parameters(paramLabel = "HOST:PORT", description = "Its member address.") String address,
-            @Option(names = "--zone", paramLabel = "ZONE", description = "Its failure domain.") @Nullable String zone,
-            @Option(names = "--witness", description = "It runs 'paxos-kv witness'.") boolean witness,
+            @Option(names = "--zone", paramLabel = "ZONE") @Nullable String zone,
+            @Option(names = "--witness") boolean witness,
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {
         return change(witness ? List.of("add", host, address, "WITNESS") : List.of("add", host, address), zone, wait);
@@ -49,8 +49,7 @@ public final class HostCommand implements Runnable {
     @Command(name = "drain", description = "Moves all replicas off a host, which may be dead, and removes it.")
     int drain(
             @Parameters(paramLabel = "ID", description = "The host, such as n2.") String host,
-            @Option(names = "--force", description = "Let restores ignore the host. It must never start again.")
-                    boolean force,
+            @Option(names = "--force") boolean force,
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {
         return change(force ? List.of("drain", host, "FORCE") : List.of("drain", host), null, wait);
@@ -63,9 +62,7 @@ public final class HostCommand implements Runnable {
                     String successor,
             @Parameters(paramLabel = "HOST:PORT", arity = "0..1", description = "That host's member address.") @Nullable
                     String address,
-            @Option(names = "--zone", paramLabel = "ZONE", description = "That host's zone (default: the old one's).")
-                    @Nullable
-                    String zone,
+            @Option(names = "--zone", paramLabel = "ZONE") @Nullable String zone,
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {
         if (successor == null) {

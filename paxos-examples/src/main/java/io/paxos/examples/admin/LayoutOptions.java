@@ -37,10 +37,7 @@ final class LayoutOptions {
 
     /** The option of every change. */
     static final class WaitOption {
-        @Option(
-                names = "--wait",
-                paramLabel = "SECONDS",
-                description = "Time to wait for the goal (default: 600, or less if you must act first).")
+        @Option(names = "--wait", paramLabel = "SECONDS", descriptionKey = "layout.wait")
         private @Nullable Integer seconds;
     }
 

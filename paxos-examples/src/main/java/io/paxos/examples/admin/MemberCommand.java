@@ -43,29 +43,19 @@ public final class MemberCommand implements Runnable {
 
     /** The options of every change. */
     static final class ChangeOptions {
-        @Option(names = "--quorums", paramLabel = "Q1,Q2", description = "Change the quorums in the same step.")
+        @Option(names = "--quorums", paramLabel = "Q1,Q2", descriptionKey = "member.quorums")
         private @Nullable String quorums;
 
-        @Option(
-                names = "--base-version",
-                paramLabel = "N",
-                description = "The version to change (default: the current one). Use it to repeat an open change.")
+        @Option(names = "--base-version", paramLabel = "N")
         private @Nullable Long baseVersion;
 
-        @Option(
-                names = "--force",
-                description = "Accept new voters that lag, or too few running ones. The cluster may stop.")
+        @Option(names = "--force", descriptionKey = "member.force")
         private boolean force;
 
-        @Option(
-                names = "--ignore-holds",
-                description = "Remove a node although it has holds. Readers may lose entries that only it has.")
+        @Option(names = "--ignore-holds")
         private boolean ignoresHolds;
 
-        @Option(
-                names = "--wait",
-                paramLabel = "SECONDS",
-                description = "Time to wait for completion (default: 600, or less if you must act first).")
+        @Option(names = "--wait", paramLabel = "SECONDS", descriptionKey = "member.wait")
         private @Nullable Integer waitSeconds;
     }
 
@@ -89,8 +79,8 @@ public final class MemberCommand implements Runnable {
     int add(
             @Parameters(paramLabel = "ID", description = "The new node, such as n4.") String node,
             @Parameters(paramLabel = "HOST:PORT", description = "Its member address.") String address,
-            @Option(names = "--learner", description = "Add it without a vote.") boolean learner,
-            @Option(names = "--witness", description = "It runs 'paxos-kv witness'.") boolean witness,
+            @Option(names = "--learner") boolean learner,
+            @Option(names = "--witness") boolean witness,
             @Mixin ChangeOptions options)
             throws IOException, InterruptedException {
         checkUsage(spec.commandLine(), !learner || !witness, "--witness: a witness votes, so omit --learner");

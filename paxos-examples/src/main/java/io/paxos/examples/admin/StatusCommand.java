@@ -51,11 +51,7 @@ public final class StatusCommand implements Callable<Integer> {
                             + " by commas or spaces.")
     private List<String> nodes = new ArrayList<>();
 
-    @Option(
-            names = "--timeout-millis",
-            paramLabel = "N",
-            defaultValue = "3000",
-            description = "Time limit for the answers (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--timeout-millis", paramLabel = "N", defaultValue = "3000")
     private int timeoutMillis;
 
     @Mixin

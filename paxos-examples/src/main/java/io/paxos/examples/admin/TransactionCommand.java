@@ -36,15 +36,8 @@ public final class TransactionCommand implements Runnable {
     @Command(name = "resolve", description = "Removes a coordinator's locks from a group. This can break atomicity.")
     int resolve(
             @Parameters(paramLabel = "GROUP", description = "The group that has the locks.") String group,
-            @Option(
-                            names = "--coordinator",
-                            required = true,
-                            paramLabel = "N",
-                            description = "The group that coordinates the transactions. To release a held outbox,"
-                                    + " name the parent of GROUP.")
-                    String coordinator,
-            @Option(names = "--force", description = "Accept that transactions may be applied in only some groups.")
-                    boolean force)
+            @Option(names = "--coordinator", required = true, paramLabel = "N") String coordinator,
+            @Option(names = "--force") boolean force)
             throws IOException, InterruptedException {
         List<String> words =
                 force ? List.of("resolve", group, coordinator, "force") : List.of("resolve", group, coordinator);

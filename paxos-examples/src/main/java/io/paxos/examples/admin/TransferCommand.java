@@ -34,12 +34,7 @@ public final class TransferCommand implements Callable<Integer> {
     @Parameters(paramLabel = "ID", arity = "0..1", description = "The new leader (default: the most suitable voter).")
     private @Nullable String successor;
 
-    @Option(
-            names = "--server",
-            required = true,
-            paramLabel = "HOST:PORT",
-            description = "Redis ports, or admin ports as http://HOST:PORT, separated by commas. The leader's must be"
-                    + " among them.")
+    @Option(names = "--server", required = true, paramLabel = "HOST:PORT")
     private String servers = "";
 
     @Mixin

@@ -43,21 +43,13 @@ public final class BackupCommand implements Callable<Integer> {
     private static final int WAIT_SECONDS_MAX = 86_400;
 
     // --data and --to are not marked as required, because picocli would then require them for "backup verify" too.
-    @Option(names = "--data", paramLabel = "DIR", description = "The directory of the node or host. Required.")
+    @Option(names = "--data", paramLabel = "DIR")
     private @Nullable Path data;
 
-    @Option(
-            names = "--to",
-            paramLabel = "FILE|DIR",
-            description = "The file to write, or - for standard output. A newer backup, or one of another cluster,"
-                    + " is never replaced. With groups, a directory, which all hosts may share. Required.")
+    @Option(names = "--to", paramLabel = "FILE|DIR")
     private @Nullable Path target;
 
-    @Option(
-            names = "--server",
-            paramLabel = "HOST:PORT",
-            description = "The Redis port of this node, or its admin port as http://HOST:PORT. It must confirm that it"
-                    + " is up to date, and take a snapshot.")
+    @Option(names = "--server", paramLabel = "HOST:PORT")
     private @Nullable String server;
 
     @Mixin
@@ -66,22 +58,13 @@ public final class BackupCommand implements Callable<Integer> {
     @Mixin
     LoginOptions login = new LoginOptions();
 
-    @Option(
-            names = "--wait-seconds",
-            paramLabel = "SECONDS",
-            description = "Maximum wait for the new snapshot, 1..86400 (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--wait-seconds", paramLabel = "SECONDS")
     private int waitSeconds = 3_600;
 
-    @Option(
-            names = "--allow-stale",
-            description = "Write the backup even if the node is cut off or lacks slots, as after a lost majority."
-                    + " Undecided votes at the end of the log cause only a warning, even without this option.")
+    @Option(names = "--allow-stale")
     private boolean allowsStale;
 
-    @Option(
-            names = "--consistent",
-            description = "Write all groups as of one moment, which keeps transactions and messages whole. Run it once,"
-                    + " without --data. The host of --server writes the files, and --to is an empty directory there.")
+    @Option(names = "--consistent")
     private boolean isConsistent;
 
     @Mixin

@@ -40,34 +40,22 @@ import picocli.CommandLine.Spec;
             "Start the others empty with --join, and add them with 'member add'."
         })
 public final class RestoreCommand implements Callable<Integer> {
-    @Option(
-            names = "--from",
-            required = true,
-            paramLabel = "FILE|DIR",
-            description = "A backup, or the directory of a stopped node. It is only read.")
+    @Option(names = "--from", required = true, paramLabel = "FILE|DIR")
     private Path source = Path.of("");
 
-    @Option(names = "--to", required = true, paramLabel = "NEWDIR", description = "A missing or empty directory.")
+    @Option(names = "--to", required = true, paramLabel = "NEWDIR")
     private Path target = Path.of("");
 
-    @Option(names = "--id", required = true, paramLabel = "ID", description = "The new voter, such as n1.")
+    @Option(names = "--id", required = true, paramLabel = "ID")
     private String id = "";
 
-    @Option(
-            names = "--cluster-name",
-            required = true,
-            paramLabel = "NEW",
-            description = "The name of the new cluster. Choose one that was never used.")
+    @Option(names = "--cluster-name", required = true, paramLabel = "NEW")
     private String clusterName = "";
 
-    @Option(
-            names = "--keep-agreed-time",
-            description = "Give keys and leases the lifetime that they had left, even if they have expired since.")
+    @Option(names = "--keep-agreed-time")
     private boolean keepsAgreedTime;
 
-    @Option(
-            names = "--reset-commit-time",
-            description = "Lower a commit time that wrong clocks have moved to the future. No member can then run 0.4.")
+    @Option(names = "--reset-commit-time")
     private boolean resetsCommitTime;
 
     @Mixin

@@ -28,133 +28,58 @@ final class BenchFlags {
     private static final int VALUES_PER_FLAG_MAX = 100;
     private static final long SNAPSHOT_EVERY_BYTES_MAX = 1L << 50;
 
-    @Option(
-            names = "--nodes",
-            paramLabel = "N",
-            defaultValue = "3",
-            description = "Number of nodes, 1..7 (default: 3).")
+    @Option(names = "--nodes", paramLabel = "N", defaultValue = "3")
     private int nodes;
 
-    @Option(
-            names = "--outstanding",
-            paramLabel = "N",
-            split = ",",
-            description = "Operations in flight, 1..65536, one load per value (default: 1,16,256,4096; 16 with"
-                    + " --kills, 256 with --soak).")
+    @Option(names = "--outstanding", paramLabel = "N", split = ",")
     private @Nullable List<Integer> outstanding;
 
-    @Option(
-            names = "--size",
-            paramLabel = "BYTES",
-            split = ",",
-            description = "Command sizes, 1..524288, one load per value (default: 16,256,4096; 256 with --kills or"
-                    + " --soak).")
+    @Option(names = "--size", paramLabel = "BYTES", split = ",")
     private @Nullable List<Integer> sizes;
 
-    @Option(
-            names = "--rate",
-            paramLabel = "N",
-            split = ",",
-            description = "Send at a fixed rate instead of --outstanding: 1..10000000 operations per second, one"
-                    + " load per value. Latency counts from the scheduled time of sending.")
+    @Option(names = "--rate", paramLabel = "N", split = ",")
     private List<Long> rates = List.of();
 
-    @Option(
-            names = "--seconds",
-            paramLabel = "N",
-            defaultValue = "8",
-            description = "Measured time per load, 1..3600 (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", paramLabel = "N", defaultValue = "8")
     private int seconds;
 
-    @Option(
-            names = "--warm-up",
-            paramLabel = "SECONDS",
-            defaultValue = "60",
-            description = "Maximum warm-up time, 0..600. It ends earlier if throughput is stable and compilation"
-                    + " has finished (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "60")
     private int warmUp;
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            description = "Repetitions, each on a new cluster, 1..100 (default: 1). The table shows medians, and"
-                    + " the TSV every round.")
+    @Option(names = "--rounds", paramLabel = "N")
     private @Nullable Integer rounds;
 
-    @Option(names = "--reads", description = "Also measure linearizable reads, after the writes.")
+    @Option(names = "--reads")
     private boolean reads;
 
-    @Option(
-            names = "--in-process",
-            arity = "0..1",
-            paramLabel = "NODE",
-            fallbackValue = "leader",
-            description = "Generate the load inside a node: 'leader' or 'follower' (without a value: leader;"
-                    + " default: a remote client).")
+    @Option(names = "--in-process", arity = "0..1", paramLabel = "NODE", fallbackValue = "leader")
     private @Nullable String inProcess;
 
-    @Option(
-            names = "--kills",
-            paramLabel = "N",
-            description = "Measure failover instead: kill the leader N times, 1..1000, and time the gap between"
-                    + " answers.")
+    @Option(names = "--kills", paramLabel = "N")
     private @Nullable Integer kills;
 
-    @Option(
-            names = "--soak",
-            paramLabel = "MINUTES",
-            description = "Run a soak test instead: one steady load for 1..10080 minutes. Reports whether the heaps"
-                    + " grow.")
+    @Option(names = "--soak", paramLabel = "MINUTES")
     private @Nullable Integer soak;
 
-    @Option(
-            names = "--prefill",
-            paramLabel = "N",
-            split = ",",
-            description = "First fill the log to N commands of the first size, 1..1000000000. With several"
-                    + " ascending values, the loads run at each length. Turns snapshots off.")
+    @Option(names = "--prefill", paramLabel = "N", split = ",")
     private List<Long> prefills = List.of();
 
-    @Option(
-            names = "--snapshot-every",
-            paramLabel = "BYTES",
-            description = "Bytes of log between snapshots; 0 turns them off (default: 67108864).")
+    @Option(names = "--snapshot-every", paramLabel = "BYTES")
     private @Nullable Long snapshotEvery;
 
-    @Option(
-            names = "--member-tls",
-            paramLabel = "MODE",
-            defaultValue = "off",
-            description = "TLS between members: off, on, or both to compare them in every round (default: off)."
-                    + " Certificates are generated. The client always uses plain TCP.")
+    @Option(names = "--member-tls", paramLabel = "MODE", defaultValue = "off")
     private String memberTls = "off";
 
-    @Option(
-            names = "--settings",
-            paramLabel = "MODE",
-            description = "Settings of the nodes: defaults, tuned, or both to compare them in every round. Tuned means"
-                    + " completeInline() and appliesQuickly() (default: both; tuned with --kills, --soak, --prefill or"
-                    + " --member-tls both).")
+    @Option(names = "--settings", paramLabel = "MODE")
     private @Nullable String settings;
 
-    @Option(
-            names = "--jvm-options",
-            paramLabel = "OPTIONS",
-            defaultValue = "-Xms256m -Xmx2g",
-            description = "JVM options of the nodes, separated by spaces (default: '${DEFAULT-VALUE}').")
+    @Option(names = "--jvm-options", paramLabel = "OPTIONS", defaultValue = "-Xms256m -Xmx2g")
     private String jvmOptions = "";
 
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "A directory on the disk to measure. The nodes' data in it is deleted at the end"
-                    + " (default: the temporary directory).")
+    @Option(names = "--data", paramLabel = "DIR")
     private @Nullable Path data;
 
-    @Option(
-            names = "--out",
-            paramLabel = "PREFIX",
-            description = "Write the results to PREFIX.tsv and PREFIX.html (default: paxos-bench-DATE-TIME).")
+    @Option(names = "--out", paramLabel = "PREFIX")
     private @Nullable Path out;
 
     @Mixin

@@ -78,13 +78,13 @@ final class BenchNode implements Callable<Integer> {
     @Option(names = "--snapshot-every", required = true)
     private long snapshotEvery;
 
-    @Option(names = "--in-flight", required = true, description = "Maximum number of operations in flight.")
+    @Option(names = "--in-flight", required = true)
     private int inFlight;
 
-    @Option(names = "--in-flight-bytes", required = true, description = "Their total size.")
+    @Option(names = "--in-flight-bytes", required = true)
     private int inFlightBytes;
 
-    @Option(names = "--tls", arity = "3", description = "Certificate, private key and CA file for member TLS.")
+    @Option(names = "--tls", arity = "3")
     private @Nullable List<Path> tls;
 
     @Option(names = "--tuning")

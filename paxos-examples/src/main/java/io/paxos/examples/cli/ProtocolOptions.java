@@ -22,24 +22,13 @@ public final class ProtocolOptions {
 
     private static final long MILLIS_MAX = 3_600_000;
 
-    @Option(
-            names = "--quorums",
-            paramLabel = "Q1,Q2",
-            description = "The quorums of a new cluster: Q1 voters elect a leader, and Q2 voters choose a value. Q1 +"
-                    + " Q2 must exceed the number of voters (default: majority).")
+    @Option(names = "--quorums", paramLabel = "Q1,Q2", descriptionKey = "protocol.quorums")
     private @Nullable String quorums;
 
-    @Option(
-            names = "--heartbeat",
-            paramLabel = "TIME",
-            description = "The leader's heartbeat interval (default: 50ms).")
+    @Option(names = "--heartbeat", paramLabel = "TIME")
     private @Nullable String heartbeat;
 
-    @Option(
-            names = "--election-timeout",
-            paramLabel = "MIN[,MAX]",
-            description = "The range of the random time without a leader before an election. MIN is at least three"
-                    + " heartbeats. Without MAX, the range ends at 1.5 times MIN (default: 300ms,450ms).")
+    @Option(names = "--election-timeout", paramLabel = "MIN[,MAX]")
     private @Nullable String electionTimeout;
 
     /** Creates the defaults. */

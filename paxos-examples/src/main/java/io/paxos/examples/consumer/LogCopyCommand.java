@@ -40,12 +40,7 @@ final class LogCopyCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The copy. Its lines that begin with # store the position.")
     private Path path = Path.of("");
 
-    @Option(
-            names = "--hold",
-            required = true,
-            paramLabel = "NAME",
-            description = "The name of this copy's hold. The nodes keep the entries that are not copied yet, until"
-                    + " 'log release NAME'.")
+    @Option(names = "--hold", required = true, paramLabel = "NAME")
     private String hold = "";
 
     @Mixin

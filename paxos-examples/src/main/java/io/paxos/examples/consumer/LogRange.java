@@ -29,12 +29,10 @@ final class LogRange {
             names = "--from",
             paramLabel = "POSITION",
             converter = LogStart.StartConverter.class,
-            description = "The start: a position such as 42:0, first or end (default: first).")
+            descriptionKey = "log-range.from")
     private LogStart from = reader -> reader.first().join();
 
-    @Option(
-            names = {"-f", "--follow"},
-            description = "Wait for new entries until interrupted, and retry while the cluster is unavailable.")
+    @Option(names = {"-f", "--follow"})
     private boolean follows;
 
     boolean follows() {

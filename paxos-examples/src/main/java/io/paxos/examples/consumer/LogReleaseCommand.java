@@ -44,10 +44,7 @@ final class LogReleaseCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "The name of the hold.")
     private String name = "";
 
-    @Option(
-            names = "--wait",
-            paramLabel = "TIME",
-            description = "How long to wait for members that are starting (default: 60s with --group, otherwise 0s).")
+    @Option(names = "--wait", paramLabel = "TIME")
     private @Nullable String wait;
 
     @Mixin

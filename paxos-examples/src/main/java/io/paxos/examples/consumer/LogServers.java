@@ -33,20 +33,13 @@ final class LogServers {
         int run(LogFamily logs) throws IOException, InterruptedException, OperatorException;
     }
 
-    @Option(
-            names = "--servers",
-            required = true,
-            paramLabel = "HOST:PORT",
-            description = "The --client-port addresses of all nodes, separated by commas.")
+    @Option(names = "--servers", required = true, paramLabel = "HOST:PORT", descriptionKey = "log-servers.servers")
     private List<String> servers = new ArrayList<>();
 
-    @Option(
-            names = "--group",
-            paramLabel = "N",
-            description = "The group whose log to use, if the servers run with --groups.")
+    @Option(names = "--group", paramLabel = "N", descriptionKey = "log-servers.group")
     private @Nullable Integer group;
 
-    @Option(names = "--only-group", description = "Ignore the groups that were split from --group.")
+    @Option(names = "--only-group")
     private boolean isOnlyGroup;
 
     @Mixin

@@ -46,7 +46,7 @@ final class LogTailCommand implements Callable<Integer> {
     @Mixin
     private LogRange range = new LogRange();
 
-    @Option(names = "--count", paramLabel = "N", description = "Exit after N entries (default: no limit).")
+    @Option(names = "--count", paramLabel = "N")
     private long count = Long.MAX_VALUE;
 
     @Mixin

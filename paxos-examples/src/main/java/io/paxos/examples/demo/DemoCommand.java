@@ -74,10 +74,7 @@ public final class DemoCommand implements Callable<Integer> {
     /** The port of each node's status page. Empty if the pages are disabled. */
     private final Map<NodeId, Integer> adminPorts = new TreeMap<>();
 
-    @Option(
-            names = "--dir",
-            paramLabel = "DIR",
-            description = "Directory for the data and logs of the nodes (default: a new temporary directory).")
+    @Option(names = "--dir", paramLabel = "DIR")
     private @Nullable Path dir;
 
     @Option(
@@ -88,25 +85,13 @@ public final class DemoCommand implements Callable<Integer> {
                     + HOSTS_DEFAULT + " with --groups).")
     private int nodes;
 
-    @Option(
-            names = "--groups",
-            paramLabel = "N",
-            description = "Spread the keys over N logs, and speak Redis Cluster (default: one log).")
+    @Option(names = "--groups", paramLabel = "N")
     private @Nullable Integer groups;
 
-    @Option(
-            names = "--base-port",
-            paramLabel = "PORT",
-            defaultValue = "7001",
-            description = "Client port of n1. The other nodes use the next ports. Member ports are 100 higher"
-                    + " (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--base-port", paramLabel = "PORT", defaultValue = "7001")
     private int basePort;
 
-    @Option(
-            names = "--admin-port",
-            paramLabel = "PORT",
-            description = "HTTP port of n1 for metrics and a status page. The other nodes use the next ports"
-                    + " (default: 1000 above the client ports, or else free ports; 0: disabled).")
+    @Option(names = "--admin-port", paramLabel = "PORT")
     private @Nullable Integer adminPort;
 
     @Option(
@@ -115,11 +100,7 @@ public final class DemoCommand implements Callable<Integer> {
                     + CERTIFICATES + ".")
     private boolean tls;
 
-    @Option(
-            names = "--store",
-            paramLabel = "KIND",
-            converter = KvStoreOptions.MediumConverter.class,
-            description = "Where the nodes keep keys and values: memory or disk (default: as before, or memory).")
+    @Option(names = "--store", paramLabel = "KIND", converter = KvStoreOptions.MediumConverter.class)
     private KvStoreOptions.@Nullable Medium store;
 
     @Mixin

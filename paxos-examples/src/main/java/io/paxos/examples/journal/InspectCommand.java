@@ -33,13 +33,10 @@ final class InspectCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", description = "The node's directory.")
     private Path directory = Path.of("");
 
-    @Option(names = "--records", description = "List each record, with its offset, first.")
+    @Option(names = "--records")
     private boolean records;
 
-    @Option(
-            names = "--segment",
-            paramLabel = "N",
-            description = "List records, segments and damage of this segment only. (All of them are read.)")
+    @Option(names = "--segment", paramLabel = "N")
     private @Nullable Long segment;
 
     @Mixin

@@ -27,48 +27,22 @@ import picocli.CommandLine.ParameterException;
 /** The options of a server for logins and TLS on its two ports for clients. */
 final class ClientSecurityOptions {
 
-    @Option(
-            names = "--users",
-            paramLabel = "FILE",
-            description = "The users, their rights and their password hashes; see 'user add'. Use the same content on"
-                    + " every node. Changes apply within seconds (default: every client may do everything).")
+    @Option(names = "--users", paramLabel = "FILE")
     private @Nullable Path users;
 
-    @Option(
-            names = "--user-sessions",
-            paramLabel = "N",
-            description = "Maximum number of ONCE names and PaxosClient sessions of each user in --users"
-                    + " (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--user-sessions", paramLabel = "N")
     private int userSessions = SessionQuota.SESSIONS_DEFAULT;
 
-    @Option(
-            names = "--client-tls",
-            paramLabel = "MODE",
-            converter = TlsOptions.ModeConverter.class,
-            description = "TLS on --port and --client-port: off, optional or required (default: required with"
-                    + " --client-tls-certificate, otherwise off). Use optional only while clients move to TLS.")
+    @Option(names = "--client-tls", paramLabel = "MODE", converter = TlsOptions.ModeConverter.class)
     private @Nullable TlsMode mode;
 
-    @Option(
-            names = "--client-tls-certificate",
-            paramLabel = "FILE",
-            description = "The certificate for clients, in PEM format. It must name the host that they connect to"
-                    + " (default: --tls-certificate).")
+    @Option(names = "--client-tls-certificate", paramLabel = "FILE")
     private @Nullable Path certificate;
 
-    @Option(
-            names = "--client-tls-key",
-            paramLabel = "FILE",
-            description = "Its unencrypted private key, in PEM format (default: --tls-key).")
+    @Option(names = "--client-tls-key", paramLabel = "FILE")
     private @Nullable Path key;
 
-    @Option(
-            names = "--protected-mode",
-            arity = "0..1",
-            fallbackValue = "yes",
-            paramLabel = "yes|no",
-            description =
-                    "Refuse to start if other machines could use --host without a login (default: no, only warn).")
+    @Option(names = "--protected-mode", arity = "0..1", fallbackValue = "yes", paramLabel = "yes|no")
     private String protectedMode = "no";
 
     void validate(CommandLine command, String host, TlsOptions memberTls) {

@@ -10,18 +10,10 @@ import picocli.CommandLine.Option;
 /** The options of {@code server} and {@code witness} for containers and service managers. */
 public final class DeploymentOptions {
 
-    @Option(
-            names = "--listen",
-            paramLabel = "HOST:PORT",
-            converter = ServerCommand.MemberAddressConverter.class,
-            description = "The local address for other members, such as 0.0.0.0:7101 (default: this node's entry in"
-                    + " --cluster, or else a server's --advertise).")
+    @Option(names = "--listen", paramLabel = "HOST:PORT", converter = ServerCommand.MemberAddressConverter.class)
     private @Nullable Address listen;
 
-    @Option(
-            names = "--no-format",
-            description = "Refuse a data directory without a log, even with --join or --rejoin. Set this after the"
-                    + " first start, so that a node without its disk does not start empty.")
+    @Option(names = "--no-format")
     private boolean noFormat;
 
     Address listenAddressOr(Address ownEntry) {

@@ -26,29 +26,16 @@ import picocli.CommandLine.ParameterException;
 final class FoundingOptions {
     private static final int REPLICAS_DEFAULT = 3;
 
-    @Option(
-            names = "--groups",
-            paramLabel = "N",
-            description = "Spread the keys over N logs, and speak Redis Cluster. --cluster then lists up to 100 hosts."
-                    + " Later starts need the same N, even after group split (default: one log).")
+    @Option(names = "--groups", paramLabel = "N", descriptionKey = "founding.groups")
     private @Nullable Integer groups;
 
-    @Option(
-            names = "--replicas",
-            paramLabel = "N",
-            description = "Voters of each group of a new cluster: 1, 3 or 5 (default: 3).")
+    @Option(names = "--replicas", paramLabel = "N")
     private @Nullable Integer replicas;
 
-    @Option(
-            names = "--zones",
-            paramLabel = "ZONES",
-            description = "The failure domains of a new cluster's hosts: n1=a,n2=b,... Each group uses as many as"
-                    + " possible (default: none).")
+    @Option(names = "--zones", paramLabel = "ZONES")
     private @Nullable String zones;
 
-    @Option(
-            names = "--restoring",
-            description = "Found a new cluster with stopped groups, which wait for 'group restore'.")
+    @Option(names = "--restoring")
     private boolean restoring;
 
     boolean isEnabled() {

@@ -75,29 +75,16 @@ public final class GroupOptions {
     @Option(
             names = "--advertise-redis",
             paramLabel = "HOST:PORT",
-            converter = ServerCommand.MemberAddressConverter.class,
-            description = "The address to which other hosts redirect Redis clients (default: --host and --port. The"
-                    + " host of the member address replaces a wildcard).")
+            converter = ServerCommand.MemberAddressConverter.class)
     private @Nullable Address redisAddress;
 
-    @Option(
-            names = "--list-all-groups",
-            description = "Make DBSIZE, KEYS, SCAN and FLUSHALL cover all groups, for clients without cluster support."
-                    + " Cluster clients then see each key once per host (default: the groups that this host owns).")
+    @Option(names = "--list-all-groups")
     private boolean listsAllGroups;
 
-    @Option(
-            names = "--cross-slot",
-            description = "Serve every key, for clients without cluster support. Commands and transactions over several"
-                    + " hash slots are atomic. Includes --list-all-groups and --commit-time. One log needs no such"
-                    + " option.")
+    @Option(names = "--cross-slot")
     private boolean isCrossSlot;
 
-    @Option(
-            names = "--metered-groups-max",
-            paramLabel = "N",
-            description = "Groups with their own metrics. The others share one summary"
-                    + " (default: all; 256 above 4096 groups).")
+    @Option(names = "--metered-groups-max", paramLabel = "N")
     private @Nullable Integer meteredGroupsMax;
 
     boolean isEnabled() {

@@ -10,28 +10,13 @@ final class KvSnapshotOptions {
 
     private static final long BYTES_LIMIT = 1L << 50;
 
-    @Option(
-            names = "--snapshot-rate",
-            paramLabel = "BYTES",
-            defaultValue = "0",
-            description = "Maximum rate for fetching a snapshot, in bytes per second"
-                    + " (default: ${DEFAULT-VALUE}, unlimited).")
+    @Option(names = "--snapshot-rate", paramLabel = "BYTES", defaultValue = "0")
     private long snapshotRate;
 
-    @Option(
-            names = "--snapshot-write-percent",
-            paramLabel = "N",
-            defaultValue = "25",
-            description = "Maximum share of time spent writing a snapshot, in percent"
-                    + " (default: ${DEFAULT-VALUE}; 100: no pauses).")
+    @Option(names = "--snapshot-write-percent", paramLabel = "N", defaultValue = "25")
     private int snapshotWritePercent;
 
-    @Option(
-            names = "--snapshot-retained",
-            paramLabel = "BYTES",
-            defaultValue = "1073741824",
-            description = "Maximum bytes of log kept for a node that is fetching a snapshot"
-                    + " (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--snapshot-retained", paramLabel = "BYTES", defaultValue = "1073741824")
     private long snapshotRetained;
 
     void validate(CommandLine command) {

@@ -35,35 +35,16 @@ public final class KvStoreOptions {
         }
     }
 
-    @Option(
-            names = "--store",
-            paramLabel = "KIND",
-            converter = MediumConverter.class,
-            description = "Where to keep keys and values: memory, or disk with RocksDB (default: disk if DIR/store"
-                    + " exists, otherwise memory). A node can change from memory to disk, but not back.")
+    @Option(names = "--store", paramLabel = "KIND", converter = MediumConverter.class)
     private @Nullable Medium medium;
 
-    @Option(
-            names = "--store-bytes-max",
-            paramLabel = "N",
-            description = "Maximum size of all keys and values, in bytes. Above it, the server refuses commands that"
-                    + " may add data (default: half of the heap, or a third of the volume with --store disk). Use the"
-                    + " same value on every node.")
+    @Option(names = "--store-bytes-max", paramLabel = "N")
     private @Nullable Long bytesMax;
 
-    @Option(
-            names = "--store-cache-bytes",
-            paramLabel = "N",
-            defaultValue = "268435456",
-            description = "Read cache of --store disk, in bytes outside the heap (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--store-cache-bytes", paramLabel = "N", defaultValue = "268435456")
     private long cacheBytes;
 
-    @Option(
-            names = "--snapshot-every",
-            paramLabel = "BYTES",
-            description = "Bytes of log between snapshots, varied by up to 25%%. The node keeps two snapshots and the"
-                    + " log after the older one. A store on disk is flushed instead (default: 64 MiB, or 16 MiB with"
-                    + " --store disk or --groups; 0: only on BGSAVE).")
+    @Option(names = "--snapshot-every", paramLabel = "BYTES")
     private @Nullable Long snapshotEvery;
 
     /** Returns the bytes of log between two snapshots or flushes. A flush is cheaper, and a replay on disk slower. */

@@ -21,12 +21,7 @@ final class LocalReadOptions {
     /** Covers the rate at which chrony corrects a clock. */
     private static final int DRIFT_PARTS_PER_MILLION = 100_000;
 
-    @Option(
-            names = OPTION,
-            paramLabel = "IDS",
-            description = "The nodes that answer current reads without a message: all, or a list such as n2,n3. Writes"
-                    + " wait for them. Reads then rely on leases, and so on clocks. Set it on every"
-                    + " server (default: none).")
+    @Option(names = OPTION, paramLabel = "IDS")
     private @Nullable String nodes;
 
     void validate(CommandLine command, NodeId self) {

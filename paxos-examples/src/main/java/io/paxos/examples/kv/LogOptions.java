@@ -19,32 +19,16 @@ final class LogOptions {
     private static final long BYTES_LIMIT = 1L << 50;
     private static final Duration AGE_LIMIT = Duration.ofDays(36_500);
 
-    @Option(
-            names = "--log-reads",
-            description = "Let clients of --client-port read the log and set holds, as 'paxos-kv log' does. The log"
-                    + " reveals the commands of all clients.")
+    @Option(names = "--log-reads")
     private boolean allowsReads;
 
-    @Option(
-            names = "--log-retained-bytes",
-            paramLabel = "BYTES",
-            description = "Minimum bytes of log kept for readers and lagging members (default: 0; with --store"
-                    + " disk, 1 GiB or an eighth of the volume for all groups). It gives way on a nearly full volume.")
+    @Option(names = "--log-retained-bytes", paramLabel = "BYTES")
     private @Nullable Long retainedBytes;
 
-    @Option(
-            names = "--log-retained-age",
-            paramLabel = "TIME",
-            defaultValue = "0s",
-            description = "Minimum time for which entries are kept for readers, such as 30m, 12h or 7d"
-                    + " (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--log-retained-age", paramLabel = "TIME", defaultValue = "0s")
     private String retainedAge = "0s";
 
-    @Option(
-            names = "--log-retained-bytes-max",
-            paramLabel = "BYTES",
-            description = "Maximum bytes of log kept for --log-retained-age and for holds (default: 4 GiB or a"
-                    + " quarter of the volume for all groups, but at least --log-retained-bytes).")
+    @Option(names = "--log-retained-bytes-max", paramLabel = "BYTES")
     private @Nullable Long retainedBytesMax;
 
     /** Checks the ranges, and that readers have a port. */

@@ -44,6 +44,7 @@ import picocli.CommandLine.TypeConversionException;
  */
 @Command(
         name = "paxos-kv",
+        resourceBundle = "io.paxos.examples.kv.options",
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
         description = "A replicated key-value store that speaks a subset of the Redis protocol. It is not Redis.",

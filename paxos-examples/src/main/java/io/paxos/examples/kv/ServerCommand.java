@@ -56,61 +56,28 @@ public final class ServerCommand implements Callable<Integer> {
 
     private static final int VALUE_BYTES_LIMIT = (1 << 20) - (128 << 10);
 
-    @Option(
-            names = "--id",
-            required = true,
-            paramLabel = "ID",
-            converter = NodeIdConverter.class,
-            description = "The id of this node, such as n1.")
+    @Option(names = "--id", required = true, paramLabel = "ID", converter = NodeIdConverter.class)
     private NodeId id = NodeId.NONE;
 
-    @Option(
-            names = "--cluster",
-            required = true,
-            paramLabel = "MEMBERS",
-            converter = MembersConverter.class,
-            description = "The voters and their member addresses: n1=host:port,n2=host:port,... Use the same list on"
-                    + " every node of a new cluster. Later, the list only helps to find the members.")
+    @Option(names = "--cluster", required = true, paramLabel = "MEMBERS", converter = MembersConverter.class)
     private ClusterOption cluster = ClusterOption.parse("n1=localhost:1");
 
-    @Option(
-            names = "--learners",
-            paramLabel = "NODES",
-            converter = MembersConverter.class,
-            description = "Nodes without a vote, in the format of --cluster. They apply the log and accept commands,"
-                    + " but are part of no quorum. Use the same list on every node.")
+    @Option(names = "--learners", paramLabel = "NODES", converter = MembersConverter.class)
     private @Nullable ClusterOption learners;
 
-    @Option(
-            names = "--data",
-            required = true,
-            paramLabel = "DIR",
-            description = "The data directory. The node formats it if it holds no log. To replace a lost"
-                    + " directory, add --rejoin.")
+    @Option(names = "--data", required = true, paramLabel = "DIR")
     private Path data = Path.of("");
 
-    @Option(
-            names = "--buffered-writes",
-            description = "Write the log through the page cache, even where direct I/O is available (ext4, xfs). This"
-                    + " is equally durable, but slower.")
+    @Option(names = "--buffered-writes")
     private boolean bufferedWrites;
 
-    @Option(
-            names = "--rejoin",
-            description = "Replace a lost data directory. The node formats the empty or absent directory and follows"
-                    + " without a vote, until 'member replace'. Later starts do not need this option.")
+    @Option(names = "--rejoin")
     private boolean rejoin;
 
-    @Option(
-            names = "--join",
-            description = "Join the running cluster that --cluster names. The node waits for 'member add'.")
+    @Option(names = "--join")
     private boolean join;
 
-    @Option(
-            names = "--advertise",
-            paramLabel = "HOST:PORT",
-            converter = MemberAddressConverter.class,
-            description = "The member address to announce (default: this node's entry in --cluster).")
+    @Option(names = "--advertise", paramLabel = "HOST:PORT", converter = MemberAddressConverter.class)
     private @Nullable Address advertise;
 
     @Mixin
@@ -119,70 +86,38 @@ public final class ServerCommand implements Callable<Integer> {
     @Mixin
     private DeploymentOptions deployment = new DeploymentOptions();
 
-    @Option(
-            names = "--member-commands",
-            paramLabel = "FROM",
-            converter = MemberAccess.AccessConverter.class,
-            description = "The Redis clients that may change the members: off, local or any (default: local).")
+    @Option(names = "--member-commands", paramLabel = "FROM", converter = MemberAccess.AccessConverter.class)
     private MemberAccess memberAccess = MemberAccess.LOCAL;
 
-    @Option(names = "--port", required = true, paramLabel = "PORT", description = "Port for Redis clients.")
+    @Option(names = "--port", required = true, paramLabel = "PORT")
     private int port;
 
-    @Option(
-            names = "--client-port",
-            paramLabel = "PORT",
-            defaultValue = "0",
-            description = "Port for PaxosClient, on the same host (default: ${DEFAULT-VALUE}, disabled). Commands and"
-                    + " queries must use this server's encoding.")
+    @Option(names = "--client-port", paramLabel = "PORT", defaultValue = "0")
     private int clientPort;
 
-    @Option(
-            names = "--host",
-            paramLabel = "HOST",
-            defaultValue = "127.0.0.1",
-            description = "Address for clients (default: ${DEFAULT-VALUE}). See --users and --client-tls.")
+    @Option(names = "--host", paramLabel = "HOST", defaultValue = "127.0.0.1")
     private String host = "127.0.0.1";
 
     @Option(
             names = "--cluster-name",
             paramLabel = "NAME",
             defaultValue = "paxos-kv",
-            converter = ClusterIdConverter.class,
-            description = "The cluster's name, the same on every node (default: ${DEFAULT-VALUE}).")
+            converter = ClusterIdConverter.class)
     private ClusterId name = new ClusterId("paxos-kv");
 
-    @Option(
-            names = "--timeout-millis",
-            paramLabel = "N",
-            defaultValue = "5000",
-            description = "Time limit for a command. After it, the client receives an error"
-                    + " (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--timeout-millis", paramLabel = "N", defaultValue = "5000")
     private int timeoutMillis;
 
-    @Option(
-            names = "--once-timeout-millis",
-            paramLabel = "N",
-            defaultValue = "86400000",
-            description = "Idle time after which the server forgets a ONCE client. A command repeated later may take"
-                    + " effect again (default: ${DEFAULT-VALUE}, one day).")
+    @Option(names = "--once-timeout-millis", paramLabel = "N", defaultValue = "86400000")
     private long onceTimeoutMillis;
 
-    @Option(
-            names = "--value-bytes-max",
-            paramLabel = "N",
-            defaultValue = "524288",
-            description = "Maximum size of a value, in bytes (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--value-bytes-max", paramLabel = "N", defaultValue = "524288")
     private int valueBytesMax;
 
     @Mixin
     private KvStoreOptions store = new KvStoreOptions();
 
-    @Option(
-            names = "--client-buffer-bytes",
-            paramLabel = "N",
-            description = "Memory for the requests and replies of all clients of one port, in bytes. Above it, large"
-                    + " requests wait, and stalled clients are closed (default: 1/16 of the heap, at least 16 MiB).")
+    @Option(names = "--client-buffer-bytes", paramLabel = "N")
     private @Nullable Long clientBufferBytes;
 
     @Mixin
@@ -209,28 +144,16 @@ public final class ServerCommand implements Callable<Integer> {
     @Mixin
     private AdminOptions admin = new AdminOptions();
 
-    @Option(
-            names = "--preferred-leaders",
-            paramLabel = "IDS",
-            description =
-                    "The nodes that should lead, the best first, such as n1,n2. Equal on all nodes (default: none).")
+    @Option(names = "--preferred-leaders", paramLabel = "IDS")
     private String preferredLeaders = "";
 
-    @Option(
-            names = "--automatic-release-max",
-            paramLabel = "N",
-            description = "Let the agreed release rise up to N once all members run it. No member can then return to"
-                    + " an older release, or to 0.4.0 (default: 0, so only 'paxos-kv confirm' raises it).")
+    @Option(names = "--automatic-release-max", paramLabel = "N")
     private int automaticReleaseMax;
 
-    @Option(
-            names = "--on-failed-command",
-            paramLabel = "ACTION",
-            description = "If a command throws: stop, wait for 'paxos-kv command skip', or skip it"
-                    + " automatically. Equal on all nodes (default: stop, or wait with groups).")
+    @Option(names = "--on-failed-command", paramLabel = "ACTION")
     private FailedCommand.@Nullable Policy onFailedCommand;
 
-    @Option(names = "--parent", hidden = true, description = "Stop when the process with this id exits.")
+    @Option(names = "--parent", hidden = true)
     private long parent;
 
     @Spec

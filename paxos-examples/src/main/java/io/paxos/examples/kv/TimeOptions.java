@@ -21,17 +21,10 @@ public final class TimeOptions {
 
     private static final String ERROR_OPTION = "--clock-error-max";
 
-    @Option(
-            names = "--commit-time",
-            description = "Give each entry a time of day, and allow 'backup --consistent'. It stays on, and no member"
-                    + " can return to 0.3. The first transaction switches it on too.")
+    @Option(names = "--commit-time")
     private boolean isOn;
 
-    @Option(
-            names = ERROR_OPTION,
-            paramLabel = "TIME",
-            description = "Declare that no member's clock is further from true time. Commit times then follow real"
-                    + " time, and each write waits twice this long. Implies --commit-time.")
+    @Option(names = ERROR_OPTION, paramLabel = "TIME")
     private @Nullable String errorMax;
 
     void validate(CommandLine command, ProtocolOptions protocol) {

@@ -17,31 +17,20 @@ import picocli.CommandLine.ParameterException;
 /** The options of {@code server} for TLS between members. */
 final class TlsOptions {
 
-    @Option(
-            names = "--tls-certificate",
-            paramLabel = "FILE",
-            description = "This node's certificate for TLS between members, in PEM format. It must name"
-                    + " paxos://CLUSTER-NAME/ID or the node's host. The node reloads the TLS files every minute.")
+    @Option(names = "--tls-certificate", paramLabel = "FILE")
     private @Nullable Path certificate;
 
-    @Option(
-            names = "--tls-key",
-            paramLabel = "FILE",
-            description = "The certificate's unencrypted private key, in PEM format.")
+    @Option(names = "--tls-key", paramLabel = "FILE")
     private @Nullable Path key;
 
-    @Option(
-            names = "--tls-ca",
-            paramLabel = "FILE",
-            description = "The certificates of the CAs that may sign members, in PEM format.")
+    @Option(names = "--tls-ca", paramLabel = "FILE", descriptionKey = "tls.tls-ca")
     private @Nullable Path ca;
 
     @Option(
             names = "--member-tls",
             paramLabel = "MODE",
             converter = ModeConverter.class,
-            description = "off, optional or required (default: required with TLS files, otherwise off). Use optional"
-                    + " only while a running cluster moves to or from TLS. It gives no protection.")
+            descriptionKey = "tls.member-tls")
     private @Nullable TlsMode mode;
 
     /** Checks that the three files are given together, and that a mode with TLS has them. */

@@ -57,70 +57,42 @@ final class WitnessCommand implements Callable<Integer> {
     private static final long QUEUE_BYTES_MIN = 4 << 20;
     private static final long QUEUE_BYTES_MAX = 64 << 20;
 
-    @Option(
-            names = "--id",
-            required = true,
-            paramLabel = "ID",
-            converter = ServerCommand.NodeIdConverter.class,
-            description = "The id of this node, such as n3.")
+    @Option(names = "--id", required = true, paramLabel = "ID", converter = ServerCommand.NodeIdConverter.class)
     private NodeId id = NodeId.NONE;
 
     @Option(
             names = "--cluster",
             required = true,
             paramLabel = "MEMBERS",
-            converter = ServerCommand.MembersConverter.class,
-            description = "The voters and their member addresses, including this one: n1=host:port,n2=host:port,...")
+            converter = ServerCommand.MembersConverter.class)
     private ClusterOption cluster = ClusterOption.parse("n1=localhost:1");
 
-    @Option(
-            names = "--learners",
-            paramLabel = "NODES",
-            converter = ServerCommand.MembersConverter.class,
-            description = "The learners of a new cluster, in the format of --cluster.")
+    @Option(names = "--learners", paramLabel = "NODES", converter = ServerCommand.MembersConverter.class)
     private @Nullable ClusterOption learners;
 
-    @Option(
-            names = "--advertise",
-            paramLabel = "HOST:PORT",
-            converter = ServerCommand.MemberAddressConverter.class,
-            description = "The member address of a joining witness that --cluster does not list.")
+    @Option(names = "--advertise", paramLabel = "HOST:PORT", converter = ServerCommand.MemberAddressConverter.class)
     private @Nullable Address advertise;
 
-    @Option(names = "--data", required = true, paramLabel = "DIR", description = "The data directory.")
+    @Option(names = "--data", required = true, paramLabel = "DIR")
     private Path data = Path.of("");
 
     @Option(
             names = "--cluster-name",
             paramLabel = "NAME",
             defaultValue = "paxos-kv",
-            converter = ServerCommand.ClusterIdConverter.class,
-            description = "The cluster's name, the same on every node (default: ${DEFAULT-VALUE}).")
+            converter = ServerCommand.ClusterIdConverter.class)
     private ClusterId name = new ClusterId("paxos-kv");
 
-    @Option(
-            names = "--join",
-            description = "Join a running cluster with an empty directory. The node waits for 'member add --witness' or"
-                    + " 'host add --witness'.")
+    @Option(names = "--join")
     private boolean join;
 
-    @Option(
-            names = "--rejoin",
-            description = "Replace a lost data directory. The node waits for 'member replace' or 'host replace'.")
+    @Option(names = "--rejoin")
     private boolean rejoin;
 
-    @Option(
-            names = "--log-bytes-max",
-            paramLabel = "N",
-            defaultValue = "4294967296",
-            description = "The most log to keep for a full voter that is down. Writes are then refused. The disk needs"
-                    + " 300 MiB more, and 16 MiB per group (default: ${DEFAULT-VALUE}, 4 GiB).")
+    @Option(names = "--log-bytes-max", paramLabel = "N", defaultValue = "4294967296")
     private long logBytesMax;
 
-    @Option(
-            names = "--drop-log",
-            description = "At that limit, delete the oldest log, so that writes continue. One more loss can then lose"
-                    + " acknowledged writes.")
+    @Option(names = "--drop-log")
     private boolean dropsLog;
 
     @Mixin

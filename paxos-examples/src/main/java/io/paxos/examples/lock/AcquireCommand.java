@@ -31,25 +31,14 @@ final class AcquireCommand implements Callable<Integer> {
     @Mixin
     private Servers servers = new Servers();
 
-    @Option(
-            names = "--owner",
-            paramLabel = "NAME",
-            description = "The name that other clients see as the holder (default: user name and process id).")
+    @Option(names = "--owner", paramLabel = "NAME")
     private String owner = System.getProperty("user.name", "unknown") + ":"
             + ProcessHandle.current().pid();
 
-    @Option(
-            names = "--lease-millis",
-            paramLabel = "N",
-            defaultValue = "30000",
-            description = "Duration of the lease, 100..86400000 (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--lease-millis", paramLabel = "N", defaultValue = "30000")
     private long leaseMillis;
 
-    @Option(
-            names = "--wait-millis",
-            paramLabel = "N",
-            defaultValue = "0",
-            description = "Maximum time to wait while the lock is held (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--wait-millis", paramLabel = "N", defaultValue = "0")
     private long waitMillis;
 
     @Spec

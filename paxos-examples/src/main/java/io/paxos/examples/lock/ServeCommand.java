@@ -26,43 +26,28 @@ import picocli.CommandLine.Spec;
         description = "Runs one node of a lock service. The first start of a cluster needs all nodes.")
 final class ServeCommand implements Callable<Integer> {
 
-    @Option(names = "--id", required = true, paramLabel = "ID", description = "This node's id, such as n1.")
+    @Option(names = "--id", required = true, paramLabel = "ID")
     private String id = "";
 
-    @Option(
-            names = "--cluster",
-            required = true,
-            paramLabel = "MEMBERS",
-            description = "Member addresses, equal on all nodes: n1=host:port,n2=host:port,...")
+    @Option(names = "--cluster", required = true, paramLabel = "MEMBERS")
     private String cluster = "";
 
-    @Option(
-            names = "--cluster-name",
-            paramLabel = "NAME",
-            description = "The cluster's name, which changes with a restore (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--cluster-name", paramLabel = "NAME")
     private String clusterName = LockServer.CLUSTER_NAME_DEFAULT;
 
-    @Option(
-            names = "--data",
-            required = true,
-            paramLabel = "DIR",
-            description = "This node's directory, formatted if it is empty or absent.")
+    @Option(names = "--data", required = true, paramLabel = "DIR")
     private Path data = Path.of("");
 
-    @Option(names = "--port", required = true, paramLabel = "PORT", description = "Port for clients.")
+    @Option(names = "--port", required = true, paramLabel = "PORT")
     private int port;
 
-    @Option(
-            names = "--host",
-            paramLabel = "HOST",
-            defaultValue = "127.0.0.1",
-            description = "Address for clients (default: ${DEFAULT-VALUE}). There is no authentication.")
+    @Option(names = "--host", paramLabel = "HOST", defaultValue = "127.0.0.1")
     private String host = "127.0.0.1";
 
-    @Option(names = "--join", description = "Wait until `member add` adds this node. --cluster must list it too.")
+    @Option(names = "--join")
     private boolean join;
 
-    @Option(names = "--rejoin", description = "Return on an empty directory, and wait for `member replace`.")
+    @Option(names = "--rejoin")
     private boolean rejoin;
 
     @Mixin

@@ -14,11 +14,7 @@ import picocli.CommandLine.Option;
 /** The options that all client commands share. */
 final class Servers {
 
-    @Option(
-            names = "--servers",
-            required = true,
-            paramLabel = "HOST:PORT",
-            description = "Client addresses of one or more nodes, separated by commas.")
+    @Option(names = "--servers", required = true, paramLabel = "HOST:PORT", descriptionKey = "servers.servers")
     private List<String> servers = new ArrayList<>();
 
     @Mixin

@@ -33,18 +33,10 @@ final class WatchCommand implements Callable<Integer> {
     @Mixin
     private Servers servers = new Servers();
 
-    @Option(
-            names = "--every-millis",
-            paramLabel = "N",
-            defaultValue = "200",
-            description = "Pause before a retry if the service cannot be read (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--every-millis", paramLabel = "N", defaultValue = "200")
     private long retryPauseMillis;
 
-    @Option(
-            names = "--changes",
-            paramLabel = "N",
-            defaultValue = "0",
-            description = "Exit after N lines; 0 runs until interrupted (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--changes", paramLabel = "N", defaultValue = "0")
     private long changes;
 
     @Spec

@@ -37,12 +37,7 @@ public final class LoginOptions {
             description = "The user's password (default: the variable " + PASSWORD_VARIABLE + ").")
     private @Nullable Path passwordFile;
 
-    @Option(
-            names = "--tls-ca",
-            scope = ScopeType.INHERIT,
-            paramLabel = "FILE",
-            description =
-                    "Use TLS, and trust the CAs in this PEM file. Neither login nor TLS applies to http:// servers.")
+    @Option(names = "--tls-ca", scope = ScopeType.INHERIT, paramLabel = "FILE", descriptionKey = "login.tls-ca")
     private @Nullable Path ca;
 
     /** Refuses addresses of the form {@code user:password@host}, before another message can repeat them. */

@@ -60,32 +60,10 @@ public final class UserCommand implements Runnable {
             description = "Adds a user with a new password to a users file. To change or remove a user, edit the file.")
     int add(
             @Parameters(paramLabel = "NAME", description = "The user's name.") String name,
-            @Option(
-                            names = "--right",
-                            required = true,
-                            paramLabel = "RIGHT",
-                            description = "read, write or admin. write:1-3,7 covers only these groups.")
-                    String right,
-            @Option(
-                            names = "--users",
-                            paramLabel = "FILE",
-                            description = "The users file; created if it is absent (default: print the line after the"
-                                    + " password).")
-                    @Nullable
-                    Path file,
-            @Option(
-                            names = "--password-file",
-                            paramLabel = "FILE",
-                            description = "Use the random password in this file, of at least 24 characters.")
-                    @Nullable
-                    Path passwordFile,
-            @Option(
-                            names = "--new-password-file",
-                            paramLabel = "FILE",
-                            description = "Create this file with the new password. It must not exist (default: print"
-                                    + " the password once).")
-                    @Nullable
-                    Path newPasswordFile,
+            @Option(names = "--right", required = true, paramLabel = "RIGHT") String right,
+            @Option(names = "--users", paramLabel = "FILE") @Nullable Path file,
+            @Option(names = "--password-file", paramLabel = "FILE") @Nullable Path passwordFile,
+            @Option(names = "--new-password-file", paramLabel = "FILE") @Nullable Path newPasswordFile,
             @Mixin HelpOption addHelp)
             throws IOException {
         CommandLine command = Objects.requireNonNull(spec.subcommands().get("add"));

@@ -22,39 +22,19 @@ final class ComparisonFlags {
 
     private static final int NODES_DEFAULT = 5;
 
-    @Option(
-            names = "--protocol",
-            paramLabel = "LIST",
-            description = "Compare basic, multi, flexible, fast or epaxos: one, a list, or 'all'. The defaults become 5"
-                    + " nodes and no faults. --quorums applies to flexible and fast.")
+    @Option(names = "--protocol", paramLabel = "LIST")
     private @Nullable String protocols;
 
-    @Option(
-            names = "--regions",
-            paramLabel = "TEXT",
-            description =
-                    "Regions and their round trips, such as \"eu:n1,n2 us:n3 eu-us=80ms\". n1 leads first, and the"
-                            + " default timings and duration suit the round trips. --protocol defaults to multi, or to"
-                            + " flexible with --quorums.")
+    @Option(names = "--regions", paramLabel = "TEXT")
     private @Nullable String regions;
 
-    @Option(
-            names = "--clients",
-            paramLabel = "N",
-            description =
-                    "Clients of a comparison, 1..1000, placed at n1, n2 and so on (default: one per node). Without"
-                            + " --rate or --operations, each keeps one command in flight.")
+    @Option(names = "--clients", paramLabel = "N")
     private @Nullable Integer clients;
 
-    @Option(
-            names = "--conflicts",
-            paramLabel = "PERCENT",
-            description = "Share of the commands that conflict with each other in epaxos, 0..100 (default: 100).")
+    @Option(names = "--conflicts", paramLabel = "PERCENT")
     private @Nullable Integer conflictPercent;
 
-    @Option(
-            names = "--answer-at-commit",
-            description = "Let epaxos answer before it executes a command, as it can for a write without a result.")
+    @Option(names = "--answer-at-commit")
     private boolean answersAtCommit;
 
     /** Returns whether the flags ask for a comparison. */

@@ -41,72 +41,37 @@ final class RunOptions {
     private static final long DURATION_MILLIS_MAX = 86_400_000;
     private static final long CHECK_STEPS_MAX = 1_000_000_000_000L;
 
-    @Option(
-            names = "--nodes",
-            paramLabel = "N[-M]",
-            description = "Number of voters, 1..7, or a range from which the seed draws it (default: 1-7; 5 with"
-                    + " --quorums).")
+    @Option(names = "--nodes", paramLabel = "N[-M]")
     private @Nullable String nodes;
 
-    @Option(
-            names = "--duration",
-            paramLabel = "TIME",
-            description =
-                    "Virtual time with faults, such as 500ms, 3s, 10m; a phase without faults follows (default: 3s).")
+    @Option(names = "--duration", paramLabel = "TIME")
     private @Nullable String duration;
 
-    @Option(
-            names = "--rate",
-            paramLabel = "N",
-            description = "Approximate operations per virtual second, over all clients.")
+    @Option(names = "--rate", paramLabel = "N")
     private @Nullable Integer rate;
 
-    @Option(
-            names = "--operations",
-            paramLabel = "N",
-            description = "Total number of operations, instead of --rate (default: 200).")
+    @Option(names = "--operations", paramLabel = "N")
     private @Nullable Integer operations;
 
-    @Option(
-            names = "--faults",
-            paramLabel = "LIST",
-            description = "'drawn' lets the seed decide, and 'none' injects no faults. In a list such as"
-                    + " PAUSES,KILLS,LOSS? the seed decides on classes with a question mark (default: drawn;"
-                    + " none with --drop or --partition). Classes: ${COMPLETION-CANDIDATES}",
-            completionCandidates = FaultNames.class)
+    @Option(names = "--faults", paramLabel = "LIST", completionCandidates = FaultNames.class)
     private @Nullable String faults;
 
-    @Option(names = "--drop", paramLabel = "P", description = "Share of frames to lose while the faults last, 0..1.")
+    @Option(names = "--drop", paramLabel = "P")
     private @Nullable Double drop;
 
-    @Option(
-            names = "--partition",
-            paramLabel = "TIME-TIME:NODES/NODES",
-            description = "Partition the cluster for a period, such as 1s-2s:n1,n2/n3,n4,n5. Unlisted nodes reach"
-                    + " all parts. May be repeated.")
+    @Option(names = "--partition", paramLabel = "TIME-TIME:NODES/NODES")
     private List<String> partitions = new ArrayList<>();
 
-    @Option(
-            names = "--keys",
-            paramLabel = "N",
-            description =
-                    "Number of keys in the kv workload, 1..1000 (default: 4). Fewer keys cause more" + " conflicts.")
+    @Option(names = "--keys", paramLabel = "N")
     private @Nullable Integer keys;
 
-    @Option(
-            names = "--check-steps",
-            paramLabel = "N",
-            description = "Step limit of the linearizability check per key. Beyond it, the run is undecided"
-                    + " (default: 20000000).")
+    @Option(names = "--check-steps", paramLabel = "N")
     private @Nullable Long checkSteps;
 
-    @Option(names = "--workload", paramLabel = "NAME", description = "kv, register or counter (default: kv).")
+    @Option(names = "--workload", paramLabel = "NAME")
     private String workload = "kv";
 
-    @Option(
-            names = "--hosts",
-            description = "Run hosts with several groups, while operators add, drain and replace hosts. The faults last"
-                    + " three times as long. A report shows the first group.")
+    @Option(names = "--hosts")
     private boolean hosts;
 
     @Mixin

@@ -35,19 +35,16 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private static final int THREADS_MAX = 256;
 
-    @Option(names = "--seed", paramLabel = "SEED", description = "Run this seed (default: 1).")
+    @Option(names = "--seed", paramLabel = "SEED")
     private @Nullable Long seed;
 
-    @Option(names = "--seeds", paramLabel = "COUNT", description = "Run COUNT seeds, and stop at the first failure.")
+    @Option(names = "--seeds", paramLabel = "COUNT")
     private @Nullable Long seeds;
 
-    @Option(names = "--from", paramLabel = "SEED", description = "First seed of --seeds (default: 1).")
+    @Option(names = "--from", paramLabel = "SEED")
     private @Nullable Long from;
 
-    @Option(
-            names = "--threads",
-            paramLabel = "N",
-            description = "Threads for --seeds, 1..256 (default: one per processor).")
+    @Option(names = "--threads", paramLabel = "N")
     private @Nullable Integer threads;
 
     @Mixin
@@ -56,25 +53,13 @@ public final class SimulateCommand implements Callable<Integer> {
     @Mixin
     private ComparisonFlags comparison = new ComparisonFlags();
 
-    @Option(
-            names = "--report",
-            paramLabel = "FILE",
-            description = "Write an HTML report; with --seeds, only for a failure (default: simulation-SEED.html"
-                    + " after a failure).")
+    @Option(names = "--report", paramLabel = "FILE")
     private @Nullable Path report;
 
-    @Option(
-            names = "--events",
-            paramLabel = "N",
-            defaultValue = "" + Recording.EVENTS_MAX_DEFAULT,
-            description = "Maximum number of events in the report, 1..1000000 (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--events", paramLabel = "N", defaultValue = "" + Recording.EVENTS_MAX_DEFAULT)
     private int events;
 
-    @Option(
-            names = "--part",
-            paramLabel = "PART",
-            description = "The part to draw if there are more events: 'beginning' or 'end' (default: the end of a"
-                    + " failure, the beginning of a good run).")
+    @Option(names = "--part", paramLabel = "PART")
     private @Nullable String part;
 
     @Mixin
