@@ -1,66 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.MetricSource;
 import java.util.Map;
-import java.util.function.DoubleSupplier;
 
 /** One named value of a node. {@link NodeMetrics} and {@link HostMetrics} list them. Thread-safe. */
 public final class Metric {
-    private final String name;
-    private final boolean counter;
-    private final String unit;
-    private final Map<String, String> tags;
-    private final String description;
-    private final DoubleSupplier value;
+    private final MetricSource source;
 
-    Metric(
-            String name,
-            boolean counter,
-            String unit,
-            Map<String, String> tags,
-            String description,
-            DoubleSupplier value) {
-        this.name = name;
-        this.counter = counter;
-        this.unit = unit;
-        this.tags = tags;
-        this.description = description;
-        this.value = value;
+    Metric(MetricSource source) {
+        this.source = source;
     }
 
     /** Returns the name, such as {@code paxos.commands}. Metrics with the same name differ in their tags. */
     public String name() {
-        return name;
+        return source.name();
     }
 
     /** Returns the name and the tag values, such as {@code paxos.commands.done}. The key is unique within a node. */
     public String key() {
-        return tags.isEmpty() ? name : name + "." + String.join(".", tags.values());
+        return tags().isEmpty() ? name() : name() + "." + String.join(".", tags().values());
     }
 
     /** Returns whether the value is a total that never decreases. Otherwise the metric is a gauge. */
     public boolean isCounter() {
-        return counter;
+        return source.isCounter();
     }
 
     /** Returns {@code seconds}, {@code bytes} or an empty string. */
     public String unit() {
-        return unit;
+        return source.unit();
     }
 
     /** Returns the tags, without those for the cluster and the node. */
     public Map<String, String> tags() {
-        return tags;
+        return source.tags();
     }
 
     /** Returns a short explanation for operators. */
     public String description() {
-        return description;
+        return source.description();
     }
 
     /** Reads the current value, which is {@link Double#NaN} if it is unknown. Never waits for the node. */
     public double value() {
-        return value.getAsDouble();
+        return source.value().getAsDouble();
     }
 
     @Override

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.NodeReports;
 import io.paxos.internal.facade.node.MembershipViews;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.member.MembersView;
 import io.paxos.internal.node.driver.state.SnapshotStatus;
-import io.paxos.internal.node.runtime.report.StallReport;
 import io.paxos.internal.protocol.ReplicaStatus;
-import io.paxos.journal.JournalDamage;
 import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
@@ -21,7 +20,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -58,30 +56,12 @@ public final class NodeStatus {
 
     private final DriverStatus status;
     private final Role reportedRole;
-    private final boolean live;
-    private final List<JournalDamage> damage;
-    private final List<SlotRange> unknownSlots;
-    private final StallReport stalls;
-    private final long snapshotAgeMillis;
-    private final Set<NodeId> reachable;
+    private final NodeReports reports;
 
-    /** Combines the status of the core with the reports of the journal, the runtime and the transport. */
-    NodeStatus(
-            DriverStatus status,
-            boolean live,
-            List<JournalDamage> damage,
-            List<SlotRange> unknownSlots,
-            StallReport stalls,
-            long snapshotAgeMillis,
-            Set<NodeId> reachable) {
-        this.stalls = stalls;
-        this.snapshotAgeMillis = snapshotAgeMillis;
-        this.reachable = reachable;
-        this.status = status;
+    NodeStatus(NodeReports reports) {
+        this.reports = reports;
+        this.status = reports.core();
         this.reportedRole = Role.valueOf(status.replica().role().name());
-        this.live = live;
-        this.damage = List.copyOf(damage);
-        this.unknownSlots = List.copyOf(unknownSlots);
     }
 
     DriverStatus driverStatus() {
@@ -89,7 +69,7 @@ public final class NodeStatus {
     }
 
     List<String> stallReasons() {
-        return stalls.reasons();
+        return reports.stalls().reasons();
     }
 
     public NodeId node() {
@@ -121,7 +101,7 @@ public final class NodeStatus {
     }
 
     private boolean canLead() {
-        return live && !stalls.coreStalled();
+        return reports.live() && !reports.stalls().coreStalled();
     }
 
     /**
@@ -157,7 +137,7 @@ public final class NodeStatus {
      */
     public Ballot leaderBallot() {
         Ballot last = status.replica().leader();
-        boolean isValid = last.owner().node().equals(node()) ? canLead() : live;
+        boolean isValid = last.owner().node().equals(node()) ? canLead() : reports.live();
         return isValid ? last : Ballot.NONE;
     }
 
@@ -186,7 +166,7 @@ public final class NodeStatus {
 
     /** Returns the members with their roles, addresses and progress. */
     public MembershipStatus membership() {
-        return MembershipViews.of(status, reachable);
+        return MembershipViews.of(status, reports.reachable());
     }
 
     /**
@@ -194,7 +174,7 @@ public final class NodeStatus {
      * restore counts from its last read of the snapshot.
      */
     public long applyStalledMillis() {
-        return stalls.applyMillis();
+        return reports.stalls().applyMillis();
     }
 
     /** Returns the last slot that this node has applied, or 0. */
@@ -237,7 +217,7 @@ public final class NodeStatus {
 
     /** Returns the time since this node stored its newest snapshot, or empty if it has none. */
     public OptionalLong snapshotAgeMillis() {
-        return snapshotSlot() == 0 ? OptionalLong.empty() : OptionalLong.of(snapshotAgeMillis);
+        return snapshotSlot() == 0 ? OptionalLong.empty() : OptionalLong.of(reports.snapshotAgeMillis());
     }
 
     /** Returns whether the node is taking a snapshot. */
@@ -321,14 +301,14 @@ public final class NodeStatus {
      * list holds at most 1,000 findings from startup and 1,000 later ones.
      */
     public List<JournalFinding> journalDamage() {
-        return damage.stream()
-                .map(each -> JournalFinding.of(each, unknownSlots))
+        return reports.damage().stream()
+                .map(each -> JournalFinding.of(each, reports.unknownSlots()))
                 .toList();
     }
 
     /** Returns the slots whose content this node has lost to log damage, in ascending order. */
     public List<SlotRange> unknownSlots() {
-        return unknownSlots;
+        return reports.unknownSlots();
     }
 
     /**
@@ -369,7 +349,7 @@ public final class NodeStatus {
 
     /** Returns whether the node is ready. See {@link PaxosNode#awaitReady}. */
     public boolean isReady() {
-        return live && status.ready() && stalls.reasons().isEmpty();
+        return reports.live() && status.ready() && reports.stalls().reasons().isEmpty();
     }
 
     /**
@@ -396,9 +376,10 @@ public final class NodeStatus {
                 + submittedBytes() + " bytes, oldest unforced write " + oldestUnforcedMillis() + " ms"
                 + refusedBy().map(by -> ", refused by " + by).orElse("")
                 + (waitingFor().isEmpty() ? "" : ", waiting for " + waitingFor())
-                + (damage.isEmpty()
+                + (reports.damage().isEmpty()
                         ? ""
-                        : ", damaged places in the log " + damage.size() + ", unknown slots " + unknownSlots)
+                        : ", damaged places in the log " + reports.damage().size() + ", unknown slots "
+                                + reports.unknownSlots())
                 + (lagSlots() == 0 ? "" : ", " + lagSlots() + " slots behind")
                 + (learners().isEmpty() ? "" : ", learners " + learners())
                 + (heldUpAt().isEmpty() ? "" : ", stalled at slot " + heldUpAt().getAsLong())

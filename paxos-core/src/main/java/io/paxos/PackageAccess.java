@@ -2,22 +2,17 @@
 package io.paxos;
 
 import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.MetricSource;
+import io.paxos.internal.facade.NodeReports;
 import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.member.MembershipEdits;
-import io.paxos.internal.node.runtime.report.StallReport;
-import io.paxos.journal.JournalDamage;
 import io.paxos.model.MembershipHistory;
-import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
-import io.paxos.model.SlotRange;
 import io.paxos.transport.Transport;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ApiAccess} inside the package of the API types. */
@@ -49,15 +44,8 @@ final class PackageAccess extends ApiAccess {
     }
 
     @Override
-    public NodeStatus status(
-            DriverStatus report,
-            boolean live,
-            List<JournalDamage> damage,
-            List<SlotRange> unknownSlots,
-            StallReport stalls,
-            long snapshotAgeMillis,
-            Set<NodeId> reachable) {
-        return new NodeStatus(report, live, damage, unknownSlots, stalls, snapshotAgeMillis, reachable);
+    public NodeStatus status(NodeReports reports) {
+        return new NodeStatus(reports);
     }
 
     @Override
@@ -71,14 +59,8 @@ final class PackageAccess extends ApiAccess {
     }
 
     @Override
-    public Metric metric(
-            String name,
-            boolean isCounter,
-            String unit,
-            Map<String, String> tags,
-            String description,
-            DoubleSupplier value) {
-        return new Metric(name, isCounter, unit, tags, description, value);
+    public Metric metric(MetricSource source) {
+        return new Metric(source);
     }
 
     @Override

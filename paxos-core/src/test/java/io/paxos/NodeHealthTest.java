@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.NodeReports;
 import io.paxos.internal.facade.node.HealthReasons;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.driver.DiskStatus;
@@ -76,7 +77,7 @@ class NodeHealthTest {
                 0,
                 0,
                 new LogStatus(floor + 1, LogIndex.startingAfter(0, 0), new TreeMap<>(), 0, false, 1_000));
-        return new NodeStatus(driver, true, List.of(), List.of(), StallReport.NONE, 0, Set.of());
+        return new NodeStatus(new NodeReports(driver, true, List.of(), List.of(), StallReport.NONE, 0, Set.of()));
     }
 
     private static NodeHealth healthOf(NodeStatus status) {

@@ -24,17 +24,10 @@ import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.member.MembershipEdits;
-import io.paxos.internal.node.runtime.report.StallReport;
-import io.paxos.journal.JournalDamage;
 import io.paxos.model.MembershipHistory;
-import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
-import io.paxos.model.SlotRange;
 import io.paxos.transport.Transport;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,26 +59,13 @@ public abstract class ApiAccess {
 
     public abstract NodeHealth health(boolean live, boolean ready, List<String> reasons);
 
-    public abstract NodeStatus status(
-            DriverStatus report,
-            boolean live,
-            List<JournalDamage> damage,
-            List<SlotRange> unknownSlots,
-            StallReport stalls,
-            long snapshotAgeMillis,
-            Set<NodeId> reachable);
+    public abstract NodeStatus status(NodeReports reports);
 
     public abstract DriverStatus driverStatusOf(NodeStatus status);
 
     public abstract List<String> stallReasonsOf(NodeStatus status);
 
-    public abstract Metric metric(
-            String name,
-            boolean isCounter,
-            String unit,
-            Map<String, String> tags,
-            String description,
-            DoubleSupplier value);
+    public abstract Metric metric(MetricSource source);
 
     public abstract NoLeaderException noLeader(String message);
 

@@ -4,6 +4,7 @@ package io.paxos.internal.facade.node;
 import static io.paxos.internal.facade.ApiAccess.api;
 
 import io.paxos.Metric;
+import io.paxos.internal.facade.MetricSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +26,8 @@ public record ScopedMetric(Metric metric, Scope scope, DoubleSupplier value) {
 
     private static ScopedMetric of(
             String name, boolean isCounter, String unit, String description, DoubleSupplier value) {
-        return new ScopedMetric(
-                api().metric(name, isCounter, unit, Map.of(), description, value), Scope.REPLICA, value);
+        var source = new MetricSource(name, isCounter, unit, Map.of(), description, value);
+        return new ScopedMetric(api().metric(source), Scope.REPLICA, value);
     }
 
     public static ScopedMetric gauge(String name, String description, DoubleSupplier value) {
@@ -68,8 +69,8 @@ public record ScopedMetric(Metric metric, Scope scope, DoubleSupplier value) {
     }
 
     private ScopedMetric with(Map<String, String> tags, DoubleSupplier newValue) {
-        Metric next =
-                api().metric(metric.name(), metric.isCounter(), metric.unit(), tags, metric.description(), newValue);
-        return new ScopedMetric(next, scope, newValue);
+        var next = new MetricSource(
+                metric.name(), metric.isCounter(), metric.unit(), tags, metric.description(), newValue);
+        return new ScopedMetric(api().metric(next), scope, newValue);
     }
 }

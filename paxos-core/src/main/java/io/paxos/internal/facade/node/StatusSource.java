@@ -4,6 +4,7 @@ package io.paxos.internal.facade.node;
 import static io.paxos.internal.facade.ApiAccess.api;
 
 import io.paxos.NodeStatus;
+import io.paxos.internal.facade.NodeReports;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.internal.node.runtime.report.NodeInstruments;
@@ -51,13 +52,13 @@ final class StatusSource {
 
     private NodeStatus assemble(DriverStatus report, boolean live) {
         NodeInstruments instruments = runtime.instruments();
-        return api().status(
-                        report,
-                        live,
-                        runtime.damage(),
-                        runtime.unknownSlots(),
-                        live ? instruments.stallReport() : StallReport.NONE,
-                        instruments.snapshotAgeMillis(),
-                        live ? MembershipViews.reachable(report, transport) : Set.of());
+        return api().status(new NodeReports(
+                report,
+                live,
+                runtime.damage(),
+                runtime.unknownSlots(),
+                live ? instruments.stallReport() : StallReport.NONE,
+                instruments.snapshotAgeMillis(),
+                live ? MembershipViews.reachable(report, transport) : Set.of()));
     }
 }
