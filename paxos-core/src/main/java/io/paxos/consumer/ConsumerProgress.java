@@ -67,12 +67,8 @@ final class ConsumerProgress {
     }
 
     synchronized ConsumerStatus status() {
-        return new ConsumerStatus(
-                group,
-                stored,
-                Math.max(0, appliedSlot + 1 - nextSlot()),
-                Duration.ofNanos(threads.nowNanos() - completeAtNanos),
-                Optional.ofNullable(failure),
-                isStopped);
+        long lagSlots = Math.max(0, appliedSlot + 1 - nextSlot());
+        Duration lag = Duration.ofNanos(threads.nowNanos() - completeAtNanos);
+        return new ConsumerStatus(group, stored, lagSlots, lag, Optional.ofNullable(failure), isStopped);
     }
 }

@@ -110,16 +110,10 @@ final class Inspector implements RecoveryObserver {
             recordRefusal(new JournalException(
                     JournalException.Kind.LOCKED, "journal directory " + storage + ": a node has it open"));
         }
+        Owner owner = identity == null ? null : Owner.of(identity);
+        var listed = segments.values().stream().map(SegmentNotes::toSegment).toList();
         return new JournalInspection(
-                storage.toString(),
-                isRunning,
-                identity == null ? null : Owner.of(identity),
-                segments.values().stream().map(SegmentNotes::toSegment).toList(),
-                summary,
-                damage,
-                damageCount,
-                end,
-                refusal);
+                storage.toString(), isRunning, owner, listed, summary, damage, damageCount, end, refusal);
     }
 
     private @Nullable JournalDirectory open() throws IOException {
@@ -206,12 +200,9 @@ final class Inspector implements RecoveryObserver {
         if (missingHistory != null) {
             nextIdentity = nextIdentity.withHistory(missingHistory);
         }
+        var state = log.stateBuilder().toState(nextIdentity, timestamp);
         summary = new Summary(
-                log.stateBuilder().toState(nextIdentity, timestamp),
-                logSummary.knownChosen(),
-                logSummary.highestSlot(),
-                log.lastRecord(),
-                log.provenRecord());
+                state, logSummary.knownChosen(), logSummary.highestSlot(), log.lastRecord(), log.provenRecord());
     }
 
     private void recordRefusal(IOException refused) {

@@ -128,12 +128,8 @@ final class SegmentScan {
                     0,
                     "segments before it are missing");
             SlotRange lost = log.stateBuilder().onRecordsLost(before.promised(), before.highestSlot());
-            findings.report(
-                    row,
-                    reader.name(),
-                    0,
-                    lost,
-                    "records " + missingFrom + " to " + (first - 1) + ", which came before it, are lost");
+            String detail = "records " + missingFrom + " to " + (first - 1) + ", which came before it, are lost";
+            findings.report(row, reader.name(), 0, lost, detail);
         }
         if (log.stateBuilder().summary().promised().isAbove(before.promised())) {
             throw contradiction("the promise goes back to " + before.promised());
@@ -152,12 +148,8 @@ final class SegmentScan {
         if (skipIfCopyOfEarlier(found)) {
             return true;
         }
-        RecoveryCase recoveryCase = new RecoveryCase(
-                DirectoryState.ACTIVATED,
-                state,
-                place,
-                found.state(),
-                found.state() == RecordState.WHOLE ? Proof.NONE : proofOfForce());
+        Proof proof = found.state() == RecordState.WHOLE ? Proof.NONE : proofOfForce();
+        RecoveryCase recoveryCase = new RecoveryCase(DirectoryState.ACTIVATED, state, place, found.state(), proof);
         RecoveryTable row = findings.decide(recoveryCase, reader.name(), offset, found.detail());
         if (row.decision() == Decision.TAKE && found.header() != null) {
             acceptRecord(found, found.header());

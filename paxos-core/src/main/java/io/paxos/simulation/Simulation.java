@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -94,18 +95,21 @@ public final class Simulation<S, I, O> {
         return new Simulation<>(workload, options, properties, overrides, other);
     }
 
+    private Simulation<S, I, O> withOverrides(RunOverrides other) {
+        return new Simulation<>(workload, options, properties, other, budget);
+    }
+
     /**
      * Returns a copy whose clusters start with these quorums. The quorums must be valid for every number of voters that
      * the options allow.
      */
     public Simulation<S, I, O> withQuorums(QuorumSystem quorums) {
-        return new Simulation<>(
-                workload, options, properties, overrides.with(quorums, overrides.exactTiming()), budget);
+        return withOverrides(overrides.with(quorums, overrides.exactTiming()));
     }
 
     /** Returns a copy that uses the exact timings of the options. By default, a run may halve or double them. */
     public Simulation<S, I, O> withExactTiming() {
-        return new Simulation<>(workload, options, properties, overrides.with(overrides.quorums(), true), budget);
+        return withOverrides(overrides.with(overrides.quorums(), true));
     }
 
     boolean hasFixedQuorums() {
@@ -118,16 +122,12 @@ public final class Simulation<S, I, O> {
      * @param more creates new instances for each run
      */
     public Simulation<S, I, O> alsoJudging(Supplier<List<Property>> more) {
-        return new Simulation<>(
-                workload,
-                options,
-                () -> {
-                    List<Property> both = new ArrayList<>(properties.get());
-                    both.addAll(more.get());
-                    return both;
-                },
-                overrides,
-                budget);
+        Supplier<List<Property>> both = () -> {
+            List<Property> all = new ArrayList<>(properties.get());
+            all.addAll(more.get());
+            return all;
+        };
+        return new Simulation<>(workload, options, both, overrides, budget);
     }
 
     /** Runs one seed to its end, or to its first violation. */
@@ -146,12 +146,7 @@ public final class Simulation<S, I, O> {
      * faults last three times as long. The trace and the added properties concern the first group.
      */
     public Simulation<S, I, O> withHosts() {
-        return new Simulation<>(
-                workload,
-                options,
-                properties,
-                new RunOverrides(null, overrides.exactTiming(), false, true, false, false, overrides.commitTime()),
-                budget);
+        return withOverrides(overrides.onHosts(false, false));
     }
 
     /**
@@ -159,9 +154,7 @@ public final class Simulation<S, I, O> {
      * The run adds commands with keys of its own.
      */
     public Simulation<S, I, O> withSplittingHosts() {
-        var splitting =
-                new RunOverrides(null, overrides.exactTiming(), false, true, true, false, overrides.commitTime());
-        return new Simulation<>(workload, options, properties, splitting, budget);
+        return withOverrides(overrides.onHosts(true, false));
     }
 
     /**
@@ -169,8 +162,7 @@ public final class Simulation<S, I, O> {
      * The workload's commands and reads then wait for their locks. Implies {@link #withCommitTime}.
      */
     public Simulation<S, I, O> withTransactions() {
-        var exchanging = new RunOverrides(null, overrides.exactTiming(), false, true, true, true, true);
-        return new Simulation<>(workload, options, properties, exchanging, budget);
+        return withOverrides(overrides.onHosts(true, true).withCommitTime());
     }
 
     /**
@@ -178,21 +170,16 @@ public final class Simulation<S, I, O> {
      * by up to a day. Some runs declare a bound of the error.
      */
     public Simulation<S, I, O> withCommitTime() {
-        return new Simulation<>(workload, options, properties, overrides.withCommitTime(), budget);
+        return withOverrides(overrides.withCommitTime());
     }
 
     /** Call this last, because the other methods drop the upgrades. */
     Simulation<S, I, O> withUpgrades(Function<SimulatedCluster, Upgrades> ofLog) {
-        return new Simulation<>(workload, options, properties, overrides.with(ofLog), budget);
+        return withOverrides(overrides.with(ofLog));
     }
 
     HostRun<S, I, O> newHostRun(long seed, Workload<S, I, O> adapted) {
-        return new HostRun<>(
-                seed,
-                adapted,
-                options,
-                overrides,
-                index -> index == 0 ? properties.get() : propertiesFor(workload),
-                budget);
+        IntFunction<List<Property>> ofGroup = index -> index == 0 ? properties.get() : propertiesFor(workload);
+        return new HostRun<>(seed, adapted, options, overrides, ofGroup, budget);
     }
 }

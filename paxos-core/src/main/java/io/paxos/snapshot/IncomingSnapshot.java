@@ -48,11 +48,9 @@ public final class IncomingSnapshot implements Closeable {
 
     static IncomingSnapshot begin(PartialSnapshots parts, Storage storage, SnapshotId id, long forceEveryBytes)
             throws SnapshotException {
-        return new IncomingSnapshot(
-                parts,
-                id,
-                SnapshotFile.create(storage, SnapshotFileNames.part(id), forceEveryBytes, WriteThrottle.NONE),
-                forceEveryBytes);
+        SnapshotFile file =
+                SnapshotFile.create(storage, SnapshotFileNames.part(id), forceEveryBytes, WriteThrottle.NONE);
+        return new IncomingSnapshot(parts, id, file, forceEveryBytes);
     }
 
     /**
@@ -153,16 +151,10 @@ public final class IncomingSnapshot implements Closeable {
     public void write(long at, ByteBuffer bytes) throws SnapshotException {
         requireOpen();
         if (at != offset) {
-            throw new SnapshotException(
-                    SnapshotException.Kind.OUT_OF_ORDER, file.path(), at, "the next offset is " + offset, null);
+            throw outOfOrder(at, "the next offset is " + offset);
         }
         if (bytes.remaining() > id.bytes() - at) {
-            throw new SnapshotException(
-                    SnapshotException.Kind.OUT_OF_ORDER,
-                    file.path(),
-                    at,
-                    bytes.remaining() + " bytes go beyond the end, " + id.bytes(),
-                    null);
+            throw outOfOrder(at, bytes.remaining() + " bytes go beyond the end, " + id.bytes());
         }
         try {
             if (meta == null) {
@@ -224,6 +216,10 @@ public final class IncomingSnapshot implements Closeable {
         return new SnapshotException(SnapshotException.Kind.MISMATCH, file.path(), reason);
     }
 
+    private SnapshotException outOfOrder(long at, String reason) {
+        return new SnapshotException(SnapshotException.Kind.OUT_OF_ORDER, file.path(), at, reason, null);
+    }
+
     /**
      * Checks that the file is the announced snapshot, publishes it durably and reads it back. Then deletes obsolete
      * snapshots.
@@ -234,12 +230,7 @@ public final class IncomingSnapshot implements Closeable {
     public SnapshotId finish() throws SnapshotException {
         requireOpen();
         if (offset < id.bytes()) {
-            throw new SnapshotException(
-                    SnapshotException.Kind.OUT_OF_ORDER,
-                    file.path(),
-                    offset,
-                    (id.bytes() - offset) + " bytes are still missing",
-                    null);
+            throw outOfOrder(offset, (id.bytes() - offset) + " bytes are still missing");
         }
         if (archive != null) {
             try {

@@ -178,12 +178,8 @@ public final class InProcessTransport implements Transport {
             receivedFrames.increment();
             self.receiver().receive(frame);
         } catch (Throwable thrown) { // a bug in this node must not stop the sender
-            LOG.error(
-                    "{}: the receiver failed on {} from {}",
-                    node,
-                    frame.message().getClass().getSimpleName(),
-                    from.self(),
-                    thrown);
+            String kind = frame.message().getClass().getSimpleName();
+            LOG.error("{}: the receiver failed on {} from {}", node, kind, from.self(), thrown);
         } finally {
             deliveryLock.readLock().unlock();
         }

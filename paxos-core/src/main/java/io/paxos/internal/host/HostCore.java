@@ -176,14 +176,9 @@ public final class HostCore<N extends HostedNode> {
     private HostPlatform.ReplicaParts partsFor(HostPorts.ReplicaStart start) {
         int group = start.group();
         var gate = new TickGate(ticks, ticks.newPresence(group, () -> targetOf(group)));
-        var environment = new NodeEnvironment(
-                nameOf(group),
-                false,
-                "",
-                IDLE_CHECK_MILLIS,
-                gate,
-                limits.newShare(gate),
-                NodeTime.ofReplica(commitClock));
+        NodeTime time = NodeTime.ofReplica(commitClock);
+        var environment =
+                new NodeEnvironment(nameOf(group), false, "", IDLE_CHECK_MILLIS, gate, limits.newShare(gate), time);
         return new HostPlatform.ReplicaParts(
                 environment, links.replicaTransport(group, start.founding()), files.pooling(journals::open));
     }

@@ -109,12 +109,9 @@ public final class LinearizabilityChecker<S, I, O> {
      *     {@value LinearizationSearch#STEPS_PER_POLL} steps of it
      */
     public LinearizabilityChecker<S, I, O> cancelledWhen(BooleanSupplier supplier) {
+        Objects.requireNonNull(supplier, "cancelledWhen");
         return new LinearizabilityChecker<>(
-                model,
-                limits.stepsMax(),
-                limits.configurationsMax(),
-                limits.memoryBytesMax(),
-                Objects.requireNonNull(supplier, "cancelledWhen"));
+                model, limits.stepsMax(), limits.configurationsMax(), limits.memoryBytesMax(), supplier);
     }
 
     /**

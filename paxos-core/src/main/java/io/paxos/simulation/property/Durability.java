@@ -3,6 +3,7 @@ package io.paxos.simulation.property;
 
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.simulation.trace.TraceEvent.Kind;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.Set;
@@ -24,13 +25,8 @@ public final class Durability implements Property {
     public Durability() {}
 
     @Override
-    public Set<TraceEvent.Kind> watches() {
-        return EnumSet.of(
-                TraceEvent.Kind.CLIENT_ANSWERED,
-                TraceEvent.Kind.STARTED,
-                TraceEvent.Kind.EXECUTED,
-                TraceEvent.Kind.RESTORED,
-                TraceEvent.Kind.RUN_ENDED);
+    public Set<Kind> watches() {
+        return EnumSet.of(Kind.CLIENT_ANSWERED, Kind.STARTED, Kind.EXECUTED, Kind.RESTORED, Kind.RUN_ENDED);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.paxos.model.DurableRecord;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.simulation.trace.TraceEvent.Kind;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeMap;
@@ -29,14 +30,8 @@ public final class NothingBelowTheFloor implements Property {
     public NothingBelowTheFloor() {}
 
     @Override
-    public Set<TraceEvent.Kind> watches() {
-        return EnumSet.of(
-                TraceEvent.Kind.STARTED,
-                TraceEvent.Kind.DISK_FAULT,
-                TraceEvent.Kind.FORCED,
-                TraceEvent.Kind.RESTORED,
-                TraceEvent.Kind.APPLIED,
-                TraceEvent.Kind.MESSAGE_SENT);
+    public Set<Kind> watches() {
+        return EnumSet.of(Kind.STARTED, Kind.DISK_FAULT, Kind.FORCED, Kind.RESTORED, Kind.APPLIED, Kind.MESSAGE_SENT);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
 import io.paxos.model.VoterSet;
 import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.simulation.trace.TraceEvent.Kind;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,13 +44,9 @@ public final class OneMembershipPerSlot implements Property {
     public OneMembershipPerSlot() {}
 
     @Override
-    public Set<TraceEvent.Kind> watches() {
+    public Set<Kind> watches() {
         return ObservedMemberships.requiredKindsPlus(
-                TraceEvent.Kind.CHANGE_REQUESTED,
-                TraceEvent.Kind.CHOSEN,
-                TraceEvent.Kind.FORCED,
-                TraceEvent.Kind.STARTED,
-                TraceEvent.Kind.MESSAGE_SENT);
+                Kind.CHANGE_REQUESTED, Kind.CHOSEN, Kind.FORCED, Kind.STARTED, Kind.MESSAGE_SENT);
     }
 
     @Override

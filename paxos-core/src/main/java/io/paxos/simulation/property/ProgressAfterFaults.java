@@ -2,6 +2,7 @@
 package io.paxos.simulation.property;
 
 import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.simulation.trace.TraceEvent.Kind;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,13 +31,8 @@ public final class ProgressAfterFaults implements Property {
     public ProgressAfterFaults() {}
 
     @Override
-    public Set<TraceEvent.Kind> watches() {
-        return EnumSet.of(
-                TraceEvent.Kind.RUN_BEGAN,
-                TraceEvent.Kind.FAULTS_ENDED,
-                TraceEvent.Kind.CLIENT_INVOKED,
-                TraceEvent.Kind.CLIENT_ANSWERED,
-                TraceEvent.Kind.RUN_ENDED);
+    public Set<Kind> watches() {
+        return EnumSet.of(Kind.RUN_BEGAN, Kind.FAULTS_ENDED, Kind.CLIENT_INVOKED, Kind.CLIENT_ANSWERED, Kind.RUN_ENDED);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.simulation.trace.TraceEvent.Kind;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeMap;
@@ -61,12 +62,8 @@ public final class RepliesAreDurable implements Property {
     public RepliesAreDurable() {}
 
     @Override
-    public Set<TraceEvent.Kind> watches() {
-        return EnumSet.of(
-                TraceEvent.Kind.FORCED,
-                TraceEvent.Kind.STARTED,
-                TraceEvent.Kind.MESSAGE_SENT,
-                TraceEvent.Kind.MEMBERSHIP_CHANGED);
+    public Set<Kind> watches() {
+        return EnumSet.of(Kind.FORCED, Kind.STARTED, Kind.MESSAGE_SENT, Kind.MEMBERSHIP_CHANGED);
     }
 
     @Override

@@ -57,12 +57,8 @@ record EventMarks(PageLayout page, TimeScale scale, LabelLayout labels, Markup o
 
     private void drawProcessEvent(TraceEvent event) {
         if (event instanceof TraceEvent.Started started) {
-            drawSymbol(
-                    event,
-                    started.member().node(),
-                    "●",
-                    "boot " + started.remembered().boot(),
-                    "well");
+            String text = "boot " + started.remembered().boot();
+            drawSymbol(event, started.member().node(), "●", text, "well");
         } else if (event instanceof TraceEvent.StartRefused refused) {
             drawSymbol(event, refused.node(), "⊘", "does not start", "ill");
         } else if (event instanceof TraceEvent.Stopped stopped) {

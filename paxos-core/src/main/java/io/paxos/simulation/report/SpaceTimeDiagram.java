@@ -77,15 +77,8 @@ final class SpaceTimeDiagram {
         timeline.leaderships().forEach(leadership -> leaderLabel(leadership, foreground));
         violation(foreground);
         double height = Math.max(scale.bottom(), labels.lowestBaseline()) + 40;
-        out.openSvg(
-                "id",
-                "diagram",
-                "width",
-                page.width(),
-                "height",
-                height,
-                "viewBox",
-                "0 0 " + point(page.width(), height));
+        String box = "0 0 " + point(page.width(), height);
+        out.openSvg("id", "diagram", "width", page.width(), "height", height, "viewBox", box);
         arrowHeads();
         axis();
         timeline.partitions().forEach(this::partition);

@@ -204,13 +204,11 @@ final class Cluster implements AutoCloseable {
                             .distinct()
                             .count()
                     == 1) {
-                checkIo(
-                        statuses.stream()
-                                        .mapToLong(NodeProcess.Status::digest)
-                                        .distinct()
-                                        .count()
-                                <= 1,
-                        "the nodes applied different commands: " + statuses);
+                long digests = statuses.stream()
+                        .mapToLong(NodeProcess.Status::digest)
+                        .distinct()
+                        .count();
+                checkIo(digests <= 1, "the nodes applied different commands: " + statuses);
                 return statuses.get(0).appliedCommands();
             }
             pause();

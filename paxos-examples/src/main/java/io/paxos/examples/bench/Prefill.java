@@ -3,7 +3,6 @@ package io.paxos.examples.bench;
 
 import io.paxos.examples.bench.load.LoadResult;
 import io.paxos.examples.bench.load.LoadSpec;
-import io.paxos.examples.bench.load.LoadWatcher;
 import io.paxos.examples.bench.load.Operation;
 import java.io.IOException;
 
@@ -26,18 +25,10 @@ record Prefill(Cluster cluster, LoadSource source, Progress progress) {
         for (long left = commands - cluster.appliedCommands(); left > 0; left = commands - cluster.appliedCommands()) {
             LoadSpec spec = LoadSpec.closedLoop(Operation.WRITE, sizeBytes, outstanding, 0, spanMillis);
             long appliedBefore = commands - left;
-            LoadResult result = source.run(spec, new LoadWatcher() {
-                @Override
-                public void onMeasurementStart() {}
-
-                @Override
-                public void onProgress(long operations, long nanos) {
-                    progress.update("prefill: " + (appliedBefore + operations) + " of " + commands, operations, nanos);
-                }
-
-                @Override
-                public void onMeasurementEnd() {}
-            });
+            LoadResult result = source.run(
+                    spec,
+                    (operations, nanos) -> progress.update(
+                            "prefill: " + (appliedBefore + operations) + " of " + commands, operations, nanos));
             double remainingMillis =
                     (left - result.operations()) / Math.max(1, result.operationsPerSecond()) * MILLIS_PER_SECOND;
             spanMillis = Math.round(Math.max(1, Math.min(SPAN_MILLIS_MAX, remainingMillis)));

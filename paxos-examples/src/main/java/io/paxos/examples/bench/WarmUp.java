@@ -76,17 +76,7 @@ final class WarmUp {
     }
 
     private LoadWatcher watcher(String title, long millisBefore) {
-        return new LoadWatcher() {
-            @Override
-            public void onMeasurementStart() {}
-
-            @Override
-            public void onProgress(long operations, long nanos) {
+        return (operations, nanos) ->
                 progress.update(title + ", " + (millisBefore + nanos / 1_000_000) / 1_000 + " s", operations, nanos);
-            }
-
-            @Override
-            public void onMeasurementEnd() {}
-        };
     }
 }

@@ -73,12 +73,9 @@ final class Report {
 
     private void printSnapshots() {
         for (SnapshotInspection each : snapshots) {
-            inspection.print(
-                    "snapshot  %s, %d bytes%s: %s",
-                    each.file(),
-                    each.bytes(),
-                    each.slot() == 0 ? "" : ", the state after slot " + each.slot(),
-                    each.state().name().toLowerCase(Locale.ROOT).replace('_', ' '));
+            String content = each.slot() == 0 ? "" : ", the state after slot " + each.slot();
+            String state = each.state().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+            inspection.print("snapshot  %s, %d bytes%s: %s", each.file(), each.bytes(), content, state);
         }
     }
 

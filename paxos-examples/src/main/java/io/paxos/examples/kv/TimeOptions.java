@@ -28,16 +28,11 @@ public final class TimeOptions {
     private @Nullable String errorMax;
 
     void validate(CommandLine command, ProtocolOptions protocol) {
-        UsageErrors.read(command, this::error)
-                .ifPresent(error -> OptionRange.require(
-                        command,
-                        ERROR_OPTION + " in us",
-                        TimeUnit.MICROSECONDS.convert(error),
-                        1,
-                        UsageErrors.read(command, () -> protocol.timing(Timing.DEFAULT))
-                                        .electionTimeoutMinMillis()
-                                * 1_000
-                                / 4));
+        UsageErrors.read(command, this::error).ifPresent(error -> {
+            Timing timing = UsageErrors.read(command, () -> protocol.timing(Timing.DEFAULT));
+            long microsMax = timing.electionTimeoutMinMillis() * 1_000 / 4;
+            OptionRange.require(command, ERROR_OPTION + " in us", TimeUnit.MICROSECONDS.convert(error), 1, microsMax);
+        });
     }
 
     private Optional<Duration> error() {

@@ -67,13 +67,10 @@ public record UserRight(ClientRight level, List<GroupRange> groups) {
                 .filter(right -> right.name().equalsIgnoreCase(parts[0]))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("the right must be read, write or admin"));
-        return new UserRight(
-                level,
-                parts.length == 1
-                        ? List.of()
-                        : Stream.of(parts[1].split(",", -1))
-                                .map(UserRight::parseRange)
-                                .toList());
+        List<GroupRange> ranges = parts.length == 1
+                ? List.of()
+                : Stream.of(parts[1].split(",", -1)).map(UserRight::parseRange).toList();
+        return new UserRight(level, ranges);
     }
 
     private static GroupRange parseRange(String text) {

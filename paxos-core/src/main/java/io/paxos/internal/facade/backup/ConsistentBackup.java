@@ -85,10 +85,8 @@ public final class ConsistentBackup {
                 .prepare(host.configuration.directory());
         try (var files = new ConsistentBackupFiles(target)) {
             var port = new BlockingPort(files);
-            BackupManifest manifest = new BackupRun(
-                            host.configuration.node(),
-                            port,
-                            new JointReadPort(host::presentTime, host.relay::groupNumbers))
+            var reads = new JointReadPort(host::presentTime, host.relay::groupNumbers);
+            BackupManifest manifest = new BackupRun(host.configuration.node(), port, reads)
                     .start()
                     .get();
             return new BackupReport(port.written, List.copyOf(manifest.slots().keySet()), List.of());

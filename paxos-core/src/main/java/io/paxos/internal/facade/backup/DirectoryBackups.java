@@ -89,13 +89,9 @@ public final class DirectoryBackups {
             throws IOException {
         Path target = PathCheck.resolve(newDirectory);
         checkIo(!Files.exists(target) || Files.isDirectory(target), newDirectory + " is not a directory");
+        var files = new FileStorage(target, false);
         RestoreWriter writer = new RestoreWriter(
-                new FileStorage(target, false),
-                cluster,
-                node,
-                new SecureRandom(),
-                epochMicros,
-                new ListenerObserver(listener));
+                files, cluster, node, new SecureRandom(), epochMicros, new ListenerObserver(listener));
         writer.checkTablesWith(DirectoryBackups::decodeExchange);
         setup.accept(writer);
         if (Files.isDirectory(PathCheck.resolve(source))) {

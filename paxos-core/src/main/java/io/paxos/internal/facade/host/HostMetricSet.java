@@ -191,12 +191,9 @@ public final class HostMetricSet {
     /** A cluster of a size that older releases allow keeps all its series, because dashboards may use them. */
     private int meteredGroupsMax() {
 
-        return runtime.configuration
-                .meteredGroupsMax()
-                .orElse(
-                        runtime.placement().isLarge()
-                                ? METERED_GROUPS_OF_LARGE_CLUSTER
-                                : PlacementSettings.LEVEL_1_GROUPS_MAX);
+        int byDefault =
+                runtime.placement().isLarge() ? METERED_GROUPS_OF_LARGE_CLUSTER : PlacementSettings.LEVEL_1_GROUPS_MAX;
+        return runtime.configuration.meteredGroupsMax().orElse(byDefault);
     }
 
     /** All hosts choose the same groups, because an alert counts the leaders of each one. */
@@ -316,25 +313,24 @@ public final class HostMetricSet {
             }
             List<ScopedMetric> shared = new ArrayList<>();
             List<ScopedMetric> tagged = new ArrayList<>();
-            tagged.add(readiness().withTag("group", group));
+            tagged.add(readiness());
             if (group != 0) {
                 tagged.add(gauge(
-                                "paxos.group.first.hashslot",
-                                "The first hash slot that the replica serves",
-                                () -> node.keys.served().first())
-                        .withTag("group", group));
+                        "paxos.group.first.hashslot",
+                        "The first hash slot that the replica serves",
+                        () -> node.keys.served().first()));
                 tagged.add(gauge("paxos.group.hashslots", "Hash slots that the replica serves", () -> node.keys
-                                .served()
-                                .count())
-                        .withTag("group", group));
+                        .served()
+                        .count()));
             }
             for (ScopedMetric metric : current) {
                 if (metric.scope() == ScopedMetric.Scope.HOST) {
                     shared.add(metric);
                 } else if (metric.scope() == ScopedMetric.Scope.REPLICA) {
-                    tagged.add(metric.withTag("group", group));
+                    tagged.add(metric);
                 }
             }
+            tagged.replaceAll(metric -> metric.withTag("group", group));
             Listing next = new Listing(current, shared, tagged);
             listing = next;
             return next;

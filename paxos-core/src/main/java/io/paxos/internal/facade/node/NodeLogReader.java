@@ -217,12 +217,9 @@ public final class NodeLogReader implements LogReader {
 
         @Override
         public PaxosException exceptionOf(Position from, LogAnswer answer) {
+            NodeId self = node.configuration().node();
             return answer instanceof LogAnswer.Trimmed trimmed
-                    ? new LogTrimmedException(
-                            from,
-                            trimmed.firstSlot(),
-                            List.of(node.configuration().node()),
-                            otherMembers())
+                    ? new LogTrimmedException(from, trimmed.firstSlot(), List.of(self), otherMembers())
                     : outcomeMapper.exceptionOf(((LogAnswer.Failed) answer).failure());
         }
 

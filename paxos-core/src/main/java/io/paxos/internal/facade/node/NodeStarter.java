@@ -94,14 +94,10 @@ public final class NodeStarter {
             claimMachine(configuration);
             var freeSpace = new FreeSpaceGauge(DirectoryProbes.freeBytes(measuredDirectory));
             boolean mayRebuild = configuration.settings().options().failurePolicy() != FailurePolicy.STOP;
-            StartedLog started = assemble(
-                    configuration,
-                    new FileStorage(configuration.directory()),
-                    journal,
-                    freeSpace,
-                    environment,
-                    ThreadSource.OWN,
-                    mayRebuild ? InitialState.of(configuration.stateMachine()) : InitialState.UNKNOWN);
+            var files = new FileStorage(configuration.directory());
+            InitialState initial = mayRebuild ? InitialState.of(configuration.stateMachine()) : InitialState.UNKNOWN;
+            StartedLog started =
+                    assemble(configuration, files, journal, freeSpace, environment, ThreadSource.OWN, initial);
             recordStoreVolume(configuration);
             return started;
         });

@@ -123,13 +123,9 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
                     ? founding.membership()
                     : owner.history().current();
             FoundingPlan contacts = contactsIn(log == null ? known : log.settled());
+            boolean isWitness = owner.member().isWitness();
             var start = new HostPorts.ReplicaStart(
-                    directory.group(),
-                    directory.name(),
-                    owner.cluster(),
-                    founding.id(),
-                    contacts,
-                    owner.member().isWitness());
+                    directory.group(), directory.name(), owner.cluster(), founding.id(), contacts, isWitness);
             return new Result(directory, ports.start(start), "");
         } catch (HostPorts.StartRefusedException refused) {
             return new Result(directory, null, describe(refused), true, false);

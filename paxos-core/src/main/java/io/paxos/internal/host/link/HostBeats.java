@@ -124,13 +124,8 @@ public final class HostBeats {
                 claims.put(peer, claim);
             }
         }
-        return new HostView(
-                claims,
-                hasOldHost,
-                load,
-                leaderOrder,
-                group != 0,
-                HostView.unrecordedMillisMaxOf(group, running.size()));
+        long unrecordedMillisMax = HostView.unrecordedMillisMaxOf(group, running.size());
+        return new HostView(claims, hasOldHost, load, leaderOrder, group != 0, unrecordedMillisMax);
     }
 
     /** Returns the highest load of this host and its live peers. */

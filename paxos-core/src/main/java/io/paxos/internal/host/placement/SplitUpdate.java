@@ -64,15 +64,9 @@ record SplitUpdate(SortedMap<Integer, GroupRecord> groups, long revision) {
 
     /** Without a log, nothing is copied. A restore then provides the data of each group. */
     private void divideStopped(GroupRecord parent, int child, Origin origin) {
+        var lineage = new Lineage(revision, 0, 0, "", origin);
         put(new GroupRecord(
-                child,
-                origin.hashSlots(),
-                Phase.STOPPED,
-                parent.target(),
-                false,
-                null,
-                new TreeMap<>(),
-                new Lineage(revision, 0, 0, "", origin)));
+                child, origin.hashSlots(), Phase.STOPPED, parent.target(), false, null, new TreeMap<>(), lineage));
         shrink(parent, origin);
     }
 
@@ -110,14 +104,8 @@ record SplitUpdate(SortedMap<Integer, GroupRecord> groups, long revision) {
         put(child.withRange(HashSlotRange.EMPTY, new Lineage(0, 0, 0, "", origin)));
         GroupRecord parent = parentOf(child);
         int pausedCount = planned.hashSlots().count();
-        put(parent.withRange(
-                parent.hashSlots(),
-                new Lineage(
-                        revision,
-                        child.number(),
-                        pausedCount,
-                        "",
-                        parent.lineage().origin())));
+        Origin ofParent = parent.lineage().origin();
+        put(parent.withRange(parent.hashSlots(), new Lineage(revision, child.number(), pausedCount, "", ofParent)));
     }
 
     /** Records a fork, and founds the child once a majority has one. Returns false if the report is outdated. */
@@ -137,13 +125,8 @@ record SplitUpdate(SortedMap<Integer, GroupRecord> groups, long revision) {
         SortedSet<NodeId> forked = new TreeSet<>(known.forkedHosts());
         forked.add(host);
         boolean isMajority = 2 * forked.size() > founding.membership().voters().size();
-        var origin = new Origin(
-                known.parent(),
-                known.hashSlots(),
-                known.cutVersion(),
-                founding,
-                isMajority ? new TreeSet<>() : forked,
-                report.slot());
+        SortedSet<NodeId> listed = isMajority ? new TreeSet<>() : forked;
+        var origin = new Origin(known.parent(), known.hashSlots(), known.cutVersion(), founding, listed, report.slot());
         if (isMajority) {
             found(child, origin, founding);
         } else {

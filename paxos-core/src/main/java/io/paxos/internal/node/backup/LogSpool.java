@@ -57,13 +57,11 @@ final class LogSpool implements Closeable {
 
     private FileChannel file() throws IOException {
         if (file == null) {
+            Path path = directory == null
+                    ? Files.createTempFile("backup-", ".log")
+                    : Files.createTempFile(directory, "backup-", ".log");
             file = FileChannel.open(
-                    directory == null
-                            ? Files.createTempFile("backup-", ".log")
-                            : Files.createTempFile(directory, "backup-", ".log"),
-                    StandardOpenOption.READ,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.DELETE_ON_CLOSE);
+                    path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
         }
         return file;
     }

@@ -172,16 +172,9 @@ public final class NodeRuntime {
         this.threads = new NodeThreads(node, stop, components.threads());
         this.changes = new OpenChanges(inbox, callbacks, stop);
         var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, changes, clients, publisher);
+        var store = workers.tasks().applier().diskState();
         this.shutdown = new NodeShutdown(
-                node,
-                components,
-                stop,
-                callbacks,
-                leaderReporter,
-                requests,
-                threads,
-                workers.queueClosers(),
-                workers.tasks().applier().diskState());
+                node, components, stop, callbacks, leaderReporter, requests, threads, workers.queueClosers(), store);
         shutdown.runAtEnd(volume::close);
         this.inFlight = workers.tasks().applier().state().inFlight();
         this.journalTasks = workers.tasks().journal();
@@ -209,13 +202,8 @@ public final class NodeRuntime {
             components.freeSpace().refresh(task -> reader.enqueue(task::run));
         };
         long stopAfterMillis = settings.options().disk().stopAfterMillis();
-        return new CoreWatchdog(
-                stop,
-                inbox.ticks(),
-                stopAfterMillis,
-                loop::iterations,
-                () -> shutdown.attempt(checks),
-                shutdown::shutDown);
+        Runnable check = () -> shutdown.attempt(checks);
+        return new CoreWatchdog(stop, inbox.ticks(), stopAfterMillis, loop::iterations, check, shutdown::shutDown);
     }
 
     private NodeLoad loadOf(CoreLoop loop) {
@@ -247,14 +235,9 @@ public final class NodeRuntime {
         var peers =
                 new TransportPeers(settings.plan(), components.transport(), components.journal(), fileThread, tasks());
         var ports = new RuntimePorts(components.transport(), peers, clients, reporter, stop, instruments);
+        NodeSeeds seeds = NodeSeeds.draw(new SecureRandom());
         NodeCore core = new NodeCore(
-                workers.tasks(),
-                settings.plan(),
-                settings.joining(),
-                settings.options(),
-                limiter,
-                ports,
-                NodeSeeds.draw(new SecureRandom()));
+                workers.tasks(), settings.plan(), settings.joining(), settings.options(), limiter, ports, seeds);
         core.driver().log().useVolume(volume);
         core.enter(components.environment());
         return new CoreLoop(core, inbox, workers, ports, stop, callbacks, submissions, instruments, tickMillis);

@@ -37,13 +37,8 @@ record WorkerThreads(
         boolean appliesInline = components.threads().mayApplyInline()
                 && components.application().appliesQuickly();
         var throttle = new DutyCycleThrottle(components.settings().snapshotWritePercentMax(), stop);
-        var snapshots = new SnapshotWorker(
-                node,
-                callbacks,
-                stop,
-                throttle,
-                instruments,
-                components.environment().limits());
+        SharedLimits limits = components.environment().limits();
+        var snapshots = new SnapshotWorker(node, callbacks, stop, throttle, instruments, limits);
         var startup = new StartupReporter(node, recovered);
         NodeWorkers tasks = NodeWorkers.assemble(
                 components.journal(),
@@ -64,14 +59,10 @@ record WorkerThreads(
         if (store != null) {
             startup.onStoreOpened(store);
         }
+        long idleCheckMillis = components.environment().idleCheckMillis();
         return new WorkerThreads(
                 tasks,
-                new JournalWriter(
-                        tasks.journal(),
-                        inbox,
-                        stop,
-                        instruments,
-                        components.environment().idleCheckMillis()),
+                new JournalWriter(tasks.journal(), inbox, stop, instruments, idleCheckMillis),
                 new ApplyWorker(node, tasks.applier(), appliesInline, stop, instruments),
                 new DiskReader(tasks.journal(), tasks.snapshots(), stop, instruments.tasks()),
                 snapshots);

@@ -83,12 +83,7 @@ public record NodeWorkers(
             keeper.abortStart();
             throw thrown;
         }
-        return new NodeWorkers(
-                new JournalTasks(journal, snapshots.events(), inbox, clockMillis),
-                applier,
-                snapshots,
-                recovered,
-                restored,
-                startup.partial());
+        var journalTasks = new JournalTasks(journal, snapshots.events(), inbox, clockMillis);
+        return new NodeWorkers(journalTasks, applier, snapshots, recovered, restored, startup.partial());
     }
 }

@@ -204,13 +204,9 @@ final class SimulatedConnection {
         private void trace(SessionResult result) {
             boolean applied = result.status() == SessionResult.Status.APPLIED;
             if (result.sequence() > 1 && (applied || result.status() == SessionResult.Status.RESULT_GONE)) {
+                Integer checksum = applied ? OperationPayload.checksumOf(result.result()) : null;
                 cluster.record(new TraceEvent.SessionAnswered(
-                        scheduler.nowMicros(),
-                        node.id(),
-                        id,
-                        result.sequence(),
-                        result.position(),
-                        applied ? OperationPayload.checksumOf(result.result()) : null));
+                        scheduler.nowMicros(), node.id(), id, result.sequence(), result.position(), checksum));
             }
         }
 

@@ -68,12 +68,8 @@ public final class ComparisonRun {
                 new RunOverrides(quorums, true, true, false));
         this.cluster = new SimulatedCluster(scheduler, recorder, config, ComparedLogNode.WORKLOAD::newStateMachine);
         cluster.network().setRegions(regions);
-        Membership membership = new Membership(
-                1,
-                cluster.nodes().stream().map(SimulatedNode::member).toList(),
-                List.of(),
-                config.quorums(),
-                config.alpha());
+        var members = cluster.nodes().stream().map(SimulatedNode::member).toList();
+        Membership membership = new Membership(1, members, List.of(), config.quorums(), config.alpha());
         recorder.record(new TraceEvent.RunBegan(0, membership, config.electionTimeoutMaxMillis(), config.bounds()));
         this.nodes = switch (variant) {
             case MULTI, FLEXIBLE ->

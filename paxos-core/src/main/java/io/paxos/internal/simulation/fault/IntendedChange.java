@@ -119,11 +119,7 @@ public final class IntendedChange {
     Membership wanted() {
         boolean joins = voters.keySet().stream()
                 .anyMatch(node -> !base.isLearner(node) && !LossBudget.listsAsVoter(base, node));
-        return new Membership(
-                base.version() + (joins ? 2 : 1),
-                List.copyOf(voters.values()),
-                List.copyOf(learners),
-                quorums,
-                base.alpha());
+        long version = base.version() + (joins ? 2 : 1);
+        return new Membership(version, List.copyOf(voters.values()), List.copyOf(learners), quorums, base.alpha());
     }
 }

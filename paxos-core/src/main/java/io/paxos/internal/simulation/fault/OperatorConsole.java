@@ -55,12 +55,8 @@ final class OperatorConsole {
     private TraceEvent eventOf(long number, NodeId node, ChangeOutcome outcome) {
         long now = cluster.nowMicros();
         if (outcome instanceof ChangeOutcome.Done done) {
-            return new TraceEvent.ChangeAnswered(
-                    now,
-                    number,
-                    node,
-                    Answer.DONE,
-                    "version " + done.membership().version());
+            String detail = "version " + done.membership().version();
+            return new TraceEvent.ChangeAnswered(now, number, node, Answer.DONE, detail);
         }
         return outcome instanceof ChangeOutcome.Refused refused
                 ? new TraceEvent.ChangeAnswered(now, number, node, Answer.REFUSED, refused.detail())

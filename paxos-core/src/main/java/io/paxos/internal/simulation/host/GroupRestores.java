@@ -161,12 +161,8 @@ final class GroupRestores {
     private MemberId foundEmpty(NodeStart start) throws IOException {
         MemberId voter =
                 new MemberId(start.node(), new Incarnation(draws.random().nextLong(1, Long.MAX_VALUE)));
-        var membership = new Membership(
-                1,
-                List.of(voter),
-                List.of(),
-                new QuorumSystem.Majority(),
-                cluster.settings().alpha());
+        int alpha = cluster.settings().alpha();
+        var membership = new Membership(1, List.of(voter), List.of(), new QuorumSystem.Majority(), alpha);
         start.prepare(NodeStart.Intent.FOUND, voter.incarnation());
         start.adopt(new Founding(NodeSeeds.draw(draws.random()).foundingId(), membership));
         return voter;

@@ -58,12 +58,9 @@ public final class CommandVariants {
             List<ScriptedCommand> variants = new ArrayList<>();
             for (Edit edit : places) {
                 String changed = text.substring(0, edit.start) + edit.text + text.substring(edit.end);
-                variants.add(new ScriptedCommand(
-                        sample.number(),
-                        sample.input() + " with " + description + " at byte " + edit.start,
-                        JsonText.bytesOf(changed),
-                        true,
-                        sample.isRead()));
+                String input = sample.input() + " with " + description + " at byte " + edit.start;
+                variants.add(
+                        new ScriptedCommand(sample.number(), input, JsonText.bytesOf(changed), true, sample.isRead()));
             }
             return variants;
         }

@@ -233,13 +233,9 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         ticks().begin(cluster.driverOptions(), this, 0);
         parts.environment().limits().join(this);
         if (parts.link() != null) {
-            parts.link()
-                    .start(
-                            new Introduction(
-                                    cluster.name(),
-                                    node.member(),
-                                    workers.recovered().boot()),
-                            inbox);
+            var introduction = new Introduction(
+                    cluster.name(), node.member(), workers.recovered().boot());
+            parts.link().start(introduction, inbox);
         }
         cluster.network().connections().onStarted(transport);
         journalWriter.begin();

@@ -31,18 +31,7 @@ public record RunOverrides(
     public static final RunOverrides NONE = new RunOverrides(null, false, false, false);
 
     public RunOverrides(@Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults, boolean hosts) {
-        this(quorums, exactTiming, nodeDefaults, hosts, false, false, false);
-    }
-
-    public RunOverrides(
-            @Nullable QuorumSystem quorums,
-            boolean exactTiming,
-            boolean nodeDefaults,
-            boolean hosts,
-            boolean splits,
-            boolean exchange,
-            boolean commitTime) {
-        this(quorums, exactTiming, nodeDefaults, hosts, splits, exchange, commitTime, log -> Upgrades.NONE);
+        this(quorums, exactTiming, nodeDefaults, hosts, false, false, false, log -> Upgrades.NONE);
     }
 
     public RunOverrides with(Function<SimulatedCluster, Upgrades> ofLog) {
@@ -50,10 +39,15 @@ public record RunOverrides(
     }
 
     public RunOverrides with(@Nullable QuorumSystem otherQuorums, boolean isExact) {
-        return new RunOverrides(otherQuorums, isExact, nodeDefaults, hosts, splits, exchange, commitTime);
+        return new RunOverrides(
+                otherQuorums, isExact, nodeDefaults, hosts, splits, exchange, commitTime, NONE.upgrades);
     }
 
     public RunOverrides withCommitTime() {
-        return new RunOverrides(quorums, exactTiming, nodeDefaults, hosts, splits, exchange, true);
+        return new RunOverrides(quorums, exactTiming, nodeDefaults, hosts, splits, exchange, true, NONE.upgrades);
+    }
+
+    public RunOverrides onHosts(boolean withSplits, boolean withExchange) {
+        return new RunOverrides(null, exactTiming, false, true, withSplits, withExchange, commitTime, NONE.upgrades);
     }
 }

@@ -5,11 +5,11 @@ package io.paxos.examples.bench.load;
 public interface LoadWatcher {
 
     /** Marks the start of the measurement. */
-    void onMeasurementStart();
+    default void onMeasurementStart() {}
 
     /** Reports progress a few times per second. */
     void onProgress(long operations, long nanos);
 
     /** Marks the end of the measurement. Operations may still be in flight. */
-    void onMeasurementEnd();
+    default void onMeasurementEnd() {}
 }

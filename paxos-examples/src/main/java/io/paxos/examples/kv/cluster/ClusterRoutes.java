@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -89,12 +90,9 @@ public final class ClusterRoutes {
             return null;
         }
         Map<NodeId, Boolean> addressed = new HashMap<>();
-        GroupOwner.Hosts hosts = new GroupOwner.Hosts(
-                self,
-                this::isReachable,
-                host -> addressed.computeIfAbsent(
-                        host, key -> addressOf(layout, key).isPresent()),
-                layout::isWitness);
+        Predicate<NodeId> hasAddress = host ->
+                addressed.computeIfAbsent(host, key -> addressOf(layout, key).isPresent());
+        GroupOwner.Hosts hosts = new GroupOwner.Hosts(self, this::isReachable, hasAddress, layout::isWitness);
         map = SlotMap.after(map, layout, self, group -> GroupOwner.of(group, ownVoterOf(group), hosts));
         return map;
     }

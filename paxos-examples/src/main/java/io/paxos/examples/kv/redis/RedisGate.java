@@ -64,13 +64,9 @@ public final class RedisGate implements AutoCloseable {
             return false;
         }
         if (usesTls) {
-            requireInTime(
-                    channel,
-                    () -> channel.pipeline()
-                            .get(SslHandler.class)
-                            .handshakeFuture()
-                            .isSuccess(),
-                    "TLS handshake");
+            BooleanSupplier isSecured = () ->
+                    channel.pipeline().get(SslHandler.class).handshakeFuture().isSuccess();
+            requireInTime(channel, isSecured, "TLS handshake");
         }
         return true;
     }

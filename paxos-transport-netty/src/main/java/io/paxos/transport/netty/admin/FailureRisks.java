@@ -39,12 +39,10 @@ final class FailureRisks {
                 .map(HostLayout::node)
                 .toList();
         Voters ofPlacement = new Voters(info);
-        reachesPlacement = add(
-                PLACEMENT,
-                voters,
-                voters.stream()
-                        .filter(node -> report.unreachable().contains(node) || ofPlacement.hasLostVote(node.toString()))
-                        .toList());
+        List<NodeId> absent = voters.stream()
+                .filter(node -> report.unreachable().contains(node) || ofPlacement.hasLostVote(node.toString()))
+                .toList();
+        reachesPlacement = add(PLACEMENT, voters, absent);
         for (GroupLayout group : report.groups()) {
             add(group.number(), group.voters(), report.missingVoters(group));
         }

@@ -31,13 +31,12 @@ final class GroupMeter {
         Map<Integer, ReplicaFigures> figures = new HashMap<>();
         for (HostedGroup<?> group : host.groups()) {
             NodeStatus status = group.node().status();
-            figures.put(
-                    group.number(),
-                    new ReplicaFigures(
-                            lagOf(status),
-                            slowestOf(status),
-                            metrics.stateBytes(group.number()),
-                            rates.commandsPerSecond(group.node())));
+            var ofReplica = new ReplicaFigures(
+                    lagOf(status),
+                    slowestOf(status),
+                    metrics.stateBytes(group.number()),
+                    rates.commandsPerSecond(group.node()));
+            figures.put(group.number(), ofReplica);
         }
         return figures;
     }

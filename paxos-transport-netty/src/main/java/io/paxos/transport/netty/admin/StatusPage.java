@@ -139,12 +139,10 @@ record StatusPage(InfoFields info, ActivityHistory history, AdminSettings settin
     /** Learners do not count, because they are part of no quorum. */
     private String votersTile() {
         Voters voters = new Voters(info);
+        String share = voters.available().size() + " of " + voters.all().size();
         return voters.all().isEmpty()
                 ? tile("Voters", InfoFields.ABSENT, "not known yet")
-                : tile(
-                        "Voters",
-                        voters.available().size() + " of " + voters.all().size(),
-                        "reachable and able to vote");
+                : tile("Voters", share, "reachable and able to vote");
     }
 
     private String members() {

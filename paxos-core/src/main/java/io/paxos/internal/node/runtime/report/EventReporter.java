@@ -278,14 +278,12 @@ public final class EventReporter {
         if (refusalLoggedMillis == Long.MIN_VALUE || nowMillis - refusalLoggedMillis >= REFUSED_REPEAT_MILLIS) {
             refusalLoggedMillis = nowMillis;
             if (refused.membership() != null) {
-                LOG.warn(
-                        "{}: {}",
-                        node,
-                        PlanMismatch.ofNewNode(
-                                membershipReporter.self(),
-                                refused.by().node(),
-                                refused.membership(),
-                                membershipReporter.command()));
+                String mismatch = PlanMismatch.ofNewNode(
+                        membershipReporter.self(),
+                        refused.by().node(),
+                        refused.membership(),
+                        membershipReporter.command());
+                LOG.warn("{}: {}", node, mismatch);
                 return;
             }
             LOG.warn(

@@ -68,13 +68,9 @@ public final class MembershipReporter {
         if (members != null) {
             checkChange(members.history(), status, nowMillis);
         } else if (joining && claimReminderIfDue(nowMillis)) {
-            advice.info(
-                    "{}: waits to be added. Run `{} add {} {}` on a member",
-                    node,
-                    command,
-                    self,
-                    transport.advertisedAddress().orElse("HOST:PORT")
-                            + (status.self().isWitness() ? " --witness" : ""));
+            String address = transport.advertisedAddress().orElse("HOST:PORT");
+            String option = status.self().isWitness() ? " --witness" : "";
+            advice.info("{}: waits to be added. Run `{} add {} {}` on a member", node, command, self, address + option);
         }
         checkLostVote(status);
         boolean nowRemoved = status.replica().role() == ReplicaStatus.Role.REMOVED;

@@ -41,13 +41,9 @@ public final class EventLoops {
 
     /** Creates a pool whose daemon threads end when they are idle. The caller must bound the queued tasks. */
     public static ThreadPoolExecutor daemonPool(String name, int threads, long idleSeconds) {
+        ThreadFactory factory = daemonThreadFactory(name);
         var pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                idleSeconds,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                daemonThreadFactory(name));
+                threads, threads, idleSeconds, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

@@ -164,13 +164,10 @@ final class HostRequests implements ConnectionRequests {
         }
         if (!endIfNotServing(group)) {
             ClientGateway gateway = replica.gateway();
+            NodeId leader = gateway.leader().orElse(NodeId.NONE);
             connection.send(
                     number,
-                    new Joined(
-                            founding,
-                            endpoint.readsMax(gateway),
-                            endpoint.commandBytesMax(gateway),
-                            gateway.leader().orElse(NodeId.NONE)));
+                    new Joined(founding, endpoint.readsMax(gateway), endpoint.commandBytesMax(gateway), leader));
         }
     }
 

@@ -93,13 +93,9 @@ public final class MemberTls {
         this.probeTimeoutMillis = limits.connectTimeoutMillis() + limits.helloTimeoutMillis();
         int tasksMax =
                 QUEUED_TASKS_PER_CONNECTION * (limits.unidentifiedConnectionsMax() + PeerRegistry.UNKNOWN_NODES_MAX);
-        this.handshakes = new ThreadPoolExecutor(
-                1,
-                1,
-                0,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(tasksMax),
-                EventLoops.daemonThreadFactory("paxos-" + node + "-tls"));
+        var threads = EventLoops.daemonThreadFactory("paxos-" + node + "-tls");
+        this.handshakes =
+                new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(tasksMax), threads);
         this.reloads =
                 new ScheduledThreadPoolExecutor(1, EventLoops.daemonThreadFactory("paxos-" + node + "-tls-reload"));
     }

@@ -38,13 +38,12 @@ record LayoutListings(LayoutReport report, boolean confirmed) {
             row.put("reachable", yesOrNo(!report.unreachable().contains(host.node())));
             row.put("replicas", Integer.toString(load.replicas()));
             row.put("leads", Integer.toString(load.leads()));
+            long lost = report.groups().stream()
+                    .filter(group -> group.lostVotes().contains(host.node()) && !report.hasFailed(group, host.node()))
+                    .count();
             row.put(
                     "lost_votes",
-                    Long.toString(report.groups().stream()
-                                    .filter(group -> group.lostVotes().contains(host.node())
-                                            && !report.hasFailed(group, host.node()))
-                                    .count()
-                            + report.failuresOn(host.node()).count()));
+                    Long.toString(lost + report.failuresOn(host.node()).count()));
             row.put("placement", host.votesOnPlacement() ? "voter" : "learner");
             row.put("witness", yesOrNo(report.witnesses().contains(host.node())));
             rows.add(row);

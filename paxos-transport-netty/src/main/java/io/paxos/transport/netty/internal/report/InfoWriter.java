@@ -32,12 +32,10 @@ public final class InfoWriter {
 
     /** Adds a field with named parts. The text has the form {@code a=1,b=2}. */
     public void parts(String name, Map<?, ?> parts) {
-        add(
-                name,
-                parts,
-                parts.entrySet().stream()
-                        .map(part -> part.getKey() + "=" + format(part.getValue()))
-                        .collect(Collectors.joining(",")));
+        String joined = parts.entrySet().stream()
+                .map(part -> part.getKey() + "=" + format(part.getValue()))
+                .collect(Collectors.joining(","));
+        add(name, parts, joined);
     }
 
     /** Returns the reply to {@code INFO}. */

@@ -50,13 +50,8 @@ public record TlsCredentials(
             checkIo(!own.isEmpty(), fileNames + " do not belong together");
             List<X509Certificate> chain = CertificateChains.build(own, certificates, clock.instant());
             CaTrust trust = new CaTrust(cas, clock);
-            return new TlsCredentials(
-                    files,
-                    chain,
-                    cas,
-                    CertificateChains.firstToExpire(chain, cas),
-                    trust,
-                    newContext(key, chain, trust));
+            X509Certificate firstToExpire = CertificateChains.firstToExpire(chain, cas);
+            return new TlsCredentials(files, chain, cas, firstToExpire, trust, newContext(key, chain, trust));
         } catch (GeneralSecurityException | RuntimeException unusable) { // a damaged key can fail in the arithmetic
             throw new IOException(fileNames + " cannot be used: " + FailureText.of(unusable), unusable);
         }
