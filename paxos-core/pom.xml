@@ -33,7 +33,9 @@
       **/cost/ThreadCosts*</test.shared>
     <test.slow>io/paxos/*Test.java, **/facade/**/*Test.java, **/Planted*Test.java, **/ExploredBugsTest.java,
       **/*CheckTest.java, **/CheckFindingsTest.java, **/TestHostClusterTest.java,
-      **/SaturatedPromotionTest.java</test.slow>
+      **/SaturatedPromotionTest.java, **/*CrashTest.java, **/*CrashPointsTest.java, **/*DamageTest.java,
+      **/*ScenesTest.java, **/InterruptedChangesTest.java, **/DefaultModelTest.java, **/ReductionTest.java,
+      **/Keyed*StateMachineTest.java, **/FailStopTest.java, **/WindowsNodeTest.java</test.slow>
     <test.simulations>**/*SimulationTest.java, **/*InRunsTest.java, **/explore/*Test.java,
       **/RecordedSeedsTest.java</test.simulations>
   </properties>

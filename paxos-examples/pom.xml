@@ -25,7 +25,9 @@
     <rocksdb.jar>rocksdbjni-${rocksdb.version}</rocksdb.jar>
     <spring-boot.version>4.2.0</spring-boot.version>
     <test.slow>**/simulate/*Test.java, **/wallet/*Test.java, **/sqlite/*Test.java, **/MonitoringTest.java,
-      **/Group*Test.java, **/*SplitTest.java, **/CrossSlot*Test.java, **/ChangingOwnersTest.java</test.slow>
+      **/Group*Test.java, **/*SplitTest.java, **/CrossSlot*Test.java, **/ChangingOwnersTest.java,
+      **/manual/*PageTest.java, **/SecuredServerTest.java, **/NodeLogTest.java, **/LogCommandsTest.java,
+      **/DiskKvCheckTest.java, **/LockServiceTest.java</test.slow>
     <it.exclusive>**/NewLeaderIT.java, **/FullDiskIT.java, **/RealClientsIT.java, **/LargeBurstsIT.java</it.exclusive>
   </properties>
 
