@@ -3,6 +3,7 @@ package io.paxos.internal.group;
 
 import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.base.GroupRange;
@@ -16,7 +17,6 @@ import io.paxos.internal.group.exchange.TransactionReply;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.CurrentSlot;
-import io.paxos.internal.node.apply.EntryTimes;
 import io.paxos.internal.node.apply.EventOverflowException;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.message.Skip;

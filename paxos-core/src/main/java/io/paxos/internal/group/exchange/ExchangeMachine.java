@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.group.exchange;
 
+import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.GroupRange;
-import io.paxos.internal.node.apply.EntryTimes;
 import io.paxos.internal.node.failure.FailedCall;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

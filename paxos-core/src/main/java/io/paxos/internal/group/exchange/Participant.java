@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.group.exchange;
 
+import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.group.exchange.ExchangeCommand.Request;
 import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
 import io.paxos.internal.group.exchange.ExchangeCommand.Seniority;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
-import io.paxos.internal.node.apply.EntryTimes;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;

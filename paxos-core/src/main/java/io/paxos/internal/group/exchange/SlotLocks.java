@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.group.exchange;
 
+import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.base.FieldBuffer;
-import io.paxos.internal.node.apply.EntryTimes;
 import io.paxos.model.HashSlotRange;
 import java.util.Collection;
 import java.util.Comparator;

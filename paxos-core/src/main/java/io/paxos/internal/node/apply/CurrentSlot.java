@@ -2,6 +2,7 @@
 package io.paxos.internal.node.apply;
 
 import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoredSlot;

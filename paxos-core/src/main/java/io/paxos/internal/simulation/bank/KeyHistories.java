@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.bank;
 
-import io.paxos.internal.node.apply.EntryTimes;
+import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.model.ClusterId;

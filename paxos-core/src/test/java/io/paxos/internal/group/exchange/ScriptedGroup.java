@@ -3,9 +3,9 @@ package io.paxos.internal.group.exchange;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.GroupRange;
-import io.paxos.internal.node.apply.EntryTimes;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.model.Command;
 import io.paxos.model.GroupMessage;

@@ -469,7 +469,9 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
             throw tooManyReads();
         }
         try {
-            return enqueueRead(log, limiter, level, query, deadlineMillis).get(); } catch (ExecutionException failed) { if (failed.getCause() instanceof PaxosException refused) {
+            return enqueueRead(log, limiter, level, query, deadlineMillis).get();
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof PaxosException refused) {
                 throw refused;
             }
             throw new IllegalStateException("the future of a read failed unexpectedly", failed);

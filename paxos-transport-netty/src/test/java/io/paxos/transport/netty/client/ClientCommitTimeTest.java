@@ -124,7 +124,10 @@ class ClientCommitTimeTest {
                 Throwable refusal =
                         assertThrows(CompletionException.class, late::join).getCause();
                 assertEquals(ReadRefusal.TIME_PASSED, ((ReadAtTimeException) refusal).reason());
- assertThrows(ReadAtTimeException.class, () -> client.queryAndWait(ReadLevel.at(times.get(0)), Accounts.get(ANN), Duration.ofSeconds(10)));
+                assertThrows(
+                        ReadAtTimeException.class,
+                        () -> client.queryAndWait(
+                                ReadLevel.at(times.get(0)), Accounts.get(ANN), Duration.ofSeconds(10)));
 
                 ReadLevel tomorrow = ReadLevel.at(answers.time().plus(Duration.ofDays(1)));
                 var early = client.group(1).query(tomorrow, Accounts.get(ANN), Duration.ofMillis(200));
