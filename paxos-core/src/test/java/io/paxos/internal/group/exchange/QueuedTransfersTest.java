@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.group.exchange.ExchangeCommand.Advance;
 import io.paxos.internal.group.exchange.ExchangeCommand.Replies;
 import io.paxos.internal.group.exchange.ExchangeCommand.Requests;
 import java.util.List;
@@ -67,5 +68,30 @@ final class QueuedTransfersTest {
 
         assertTrue(cluster.submit("200 command"));
         assertEquals(List.of(), cluster.group(3).applied);
+    }
+
+    @Test
+    void anIdleGroupGetsOneSlotWhenAWaitIsDue() {
+        cluster.fail(2);
+        cluster.begin("100 stays", "200 a");
+        cluster.begin("100 waits", "300 b");
+        cluster.runFor(2);
+        assertEquals(List.of(), cluster.logged);
+
+        cluster.runFor(1);
+
+        assertEquals(List.of(new Advance()), cluster.logged);
+        assertEquals(List.of(0L, 1L), committedAndAborted(1));
+    }
+
+    @Test
+    void aCourierOfUpgradedTablesUsesVersion2WhateverItsHostKnows() {
+        cluster.hasOldHost = true;
+
+        cluster.begin("100 a", "200 b");
+        cluster.runFor(1);
+
+        assertTrue(cluster.group(2).tables.isUpgraded());
+        assertEquals(List.of(1L, 0L), committedAndAborted(1));
     }
 }

@@ -353,4 +353,98 @@ final class WaitingPartsTest {
         assertEquals(List.of(10L), group.appliedMillis);
         assertEquals(List.of(waiter), lockOwners());
     }
+
+    @Test
+    void aPauseRefusesTheWaitersThatHoldALockInAnotherGroup() {
+        transfer("1 a");
+        assertEquals(Status.QUEUED, request(5, Step.LOCK, "1 b"));
+        assertEquals(Status.QUEUED, request(6, Step.DECIDE, "1 c"));
+
+        group.log(new Pause(100, List.of(1)));
+
+        assertEquals(Status.CONFLICT, request(5, Step.LOCK, "1 b"));
+        assertEquals(Status.QUEUED, request(6, Step.DECIDE, "1 c"));
+    }
+
+    @Test
+    void aDecidingPartOfSeveralHashSlotsJoinsTheEndOfTheQueue() {
+        Position first = transfer("1 a");
+        Position second = transfer("1 b");
+        assertEquals(Status.QUEUED, request(5, Step.DECIDE, "1 c", "2 c"));
+
+        commit(first);
+
+        assertEquals(List.of(second), lockOwners());
+    }
+
+    @Test
+    void aClaimKeepsNewWaitersAwayButNotEarlierOnes() {
+        Position first = transfer("1 a");
+        assertEquals(Status.QUEUED, request(5, Step.LOCK, "1 b"));
+        var claiming = new Request(new Position(6, 0), Step.PREPARE, commands("1 c"), null, new Seniority(1, 1));
+        group.log(new Requests(LOWER, new Position(1, 0), List.of(claiming)));
+
+        assertEquals(Status.CONFLICT, request(7, Step.LOCK, "1 d"));
+        commit(first);
+        assertEquals(Status.PREPARED, request(5, Step.LOCK, "1 b"));
+    }
+
+    @Test
+    void aDecisionWithoutResultsStillCommitsTheFirstPart() {
+        Position large = transfer("1 a");
+        Position broken = transfer("2 b");
+
+        answer(3, large, Step.DECIDE, Status.RESULTS_GONE);
+        answer(3, broken, Step.DECIDE, Status.BROKEN);
+
+        assertEquals(List.of(Step.COMMIT, Step.COMMIT), dueSteps(ExchangeCommand.OWN_GROUP));
+    }
+
+    @Test
+    void noGroupVotesWhileTheOwnPartWaits() {
+        Position first = transfer("1 a");
+        submit(null, List.of(1), "1 b");
+        assertEquals(List.of(), dueSteps(1));
+
+        commit(first);
+
+        assertEquals(List.of(Step.PREPARE), dueSteps(1));
+    }
+
+    @Test
+    void aTurnComesOnceAfterTheReplicaHasAppliedTheRequestAndTheLockHasEnded() {
+        var exchange = new Exchange(true);
+        Runnable publish = () -> exchange.publish(group.tables, group.slot, group.timeMillis);
+        List<String> turns = new ArrayList<>();
+        Position first = transfer("1 a");
+        assertEquals(Status.QUEUED, request(5, Step.DECIDE, "1 b"));
+        var queued = new QueuedRequest(new TransactionId(LOWER.group(), new Position(5, 0)), group.slot);
+
+        exchange.awaitTurn(queued, () -> turns.add("early"));
+        exchange.awaitTurn(queued, () -> turns.add("cancelled")).run();
+        publish.run();
+        assertEquals(List.of(), turns);
+
+        commit(first);
+        publish.run();
+        publish.run();
+        exchange.awaitTurn(queued, () -> turns.add("late"));
+        assertEquals(List.of("early", "late"), turns);
+    }
+
+    @Test
+    void onlyADelegatedTransactionWithALockAwaitsADecision() {
+        Position locked = transfer("1 a");
+        transfer("1 queued");
+        submit(null, List.of(1), "2 votes");
+        group.timeMillis = 1;
+        transfer("3 later");
+
+        List<Position> undecided = group.tables.coordinator().status().open().stream()
+                .filter(each -> each.awaitsDecisionSince(0))
+                .map(ExchangeStatus.Coordinated::id)
+                .toList();
+
+        assertEquals(List.of(locked), undecided);
+    }
 }

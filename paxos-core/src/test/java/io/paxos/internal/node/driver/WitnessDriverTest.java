@@ -190,4 +190,27 @@ class WitnessDriverTest {
         assertTrue(sentBy(a, Message.StateHashes.class).findAny().isPresent());
         assertEquals(List.of(), sentBy(w, Message.StateHashes.class).toList());
     }
+
+    @Test
+    void aWitnessThatHasLostItsSnapshotStillServesItsLog() {
+        start(false);
+        a.takesSnapshots = true;
+        b.takesSnapshots = true;
+        for (int i = 0; i < 3; i++) {
+            a.submit("trimmed", 500);
+            cluster.nodes.forEach(node -> node.driver.snapshots().takeNow());
+            cluster.run(2_000);
+        }
+        cluster.down.add(2);
+        cluster.settle();
+        a.submit("missed", 500);
+        cluster.run(1_000);
+        assertTrue(w.driver.snapshots().floor() > 0);
+
+        cluster.down.clear();
+        cluster.down.add(1);
+        cluster.restartWitness(3, 2);
+
+        cluster.runUntil("B has the command from W", () -> b.applied().contains("missed"));
+    }
 }

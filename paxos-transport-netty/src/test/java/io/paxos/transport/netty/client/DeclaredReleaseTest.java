@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -214,6 +215,28 @@ class DeclaredReleaseTest {
             client.close(Duration.ZERO);
             var closed = assertInstanceOf(TransactionOutcome.Refused.class, waiting.join());
             assertEquals(TransactionOutcome.Reason.CLOSED, closed.reason());
+        }
+    }
+
+    @Test
+    void aReadThatTimesOutDoesNotCountAsAMissingRelease() throws Exception {
+        try (var cluster = newAndOldGroup();
+                var endpoint = serve(cluster);
+                PaxosClient client =
+                        clientOf(endpoint).keys(new Accounts()::keys).connect()) {
+            var unused = cluster.host(1).log(2).submit(("add " + IN_OLD + " much").getBytes(UTF_8));
+            cluster.await(
+                    "group 2 has failed", () -> !cluster.host(1).waitingGroups().isEmpty());
+            assertEquals(1, balanceAfter(client, Accounts.add(IN_NEW, 1)));
+
+            var outcomes = Stream.of(50, 400)
+                    .map(millis -> client.transaction().add(addTwice(IN_OLD)).commit(Duration.ofMillis(millis)))
+                    .toList();
+
+            for (var outcome : outcomes) {
+                var refused = assertInstanceOf(TransactionOutcome.Refused.class, outcome.join());
+                assertEquals(TransactionOutcome.Reason.UNAVAILABLE, refused.reason());
+            }
         }
     }
 

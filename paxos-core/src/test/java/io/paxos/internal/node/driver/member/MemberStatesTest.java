@@ -57,10 +57,8 @@ class MemberStatesTest {
         public void mustStop(String reason) {}
     }
 
-    /** After a rollback of the library, the member sends no report that could replace the old one. */
-    @Test
-    void aReleaseIsKnownOnlyForTheProcessThatReportedIt() {
-        MemberStates states = new MemberStates(
+    private MemberStates newStates() {
+        return new MemberStates(
                 SELF,
                 3,
                 wantsReply -> new Message.MemberState(3, 0, true, wantsReply),
@@ -68,6 +66,12 @@ class MemberStatesTest {
                 (to, message) -> asked.add(to),
                 releases -> {},
                 Timing.DEFAULT);
+    }
+
+    /** After a rollback of the library, the member sends no report that could replace the old one. */
+    @Test
+    void aReleaseIsKnownOnlyForTheProcessThatReportedIt() {
+        MemberStates states = newStates();
         states.setFullMembers(OTHERS);
         states.onReport(
                 new MemberStates.Report(N2, 1, new Message.MemberState(2, 0, true, false), OptionalInt.of(0), 0),
@@ -113,5 +117,17 @@ class MemberStatesTest {
 
     private static Map<NodeId, Integer> releasesAt(TurnedNode node) {
         return node.driver.status().cluster().members().releases().byNode();
+    }
+
+    @Test
+    void aReportThatLacksItsLimitDoesNotReplaceACompleteOne() {
+        MemberStates states = newStates();
+        var state = new Message.MemberState(3, 0, true, false);
+        var holding = new MemberStates.Report(N2, 1, state, OptionalInt.of(1), 0);
+        states.onReport(holding, OTHERS);
+
+        states.onReport(new MemberStates.Report(N2, 1, state, OptionalInt.empty(), 1), OTHERS);
+
+        assertEquals(holding, states.reportOf(N2.node()));
     }
 }
