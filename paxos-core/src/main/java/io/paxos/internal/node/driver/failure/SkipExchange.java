@@ -58,10 +58,14 @@ public final class SkipExchange {
         parts.workers.recover(new ApplyTask.StoreSkips(skips, floor.getAsLong()));
     }
 
-    /** On a witness, records the decisions among newly chosen slots. They may be fed much later. */
+    /** On a witness, stores the decisions among newly chosen slots. Without a snapshot, it never feeds them. */
     void awaitDecisionsIn(List<Proposal> chosen) {
         for (Proposal slot : chosen) {
-            awaitedSlot = SkipCodec.decidedIn(slot) == null ? awaitedSlot : slot.slot();
+            Skip decided = SkipCodec.decidedIn(slot);
+            if (decided != null) {
+                awaitedSlot = slot.slot();
+                store(List.of(decided));
+            }
         }
     }
 
