@@ -56,6 +56,9 @@ public final class ReleaseGate {
     /** Why the client may not use the log, according to the last answer, or null. */
     private @Nullable String denial;
 
+    /** Names the failure of the last read, or is empty. */
+    private String readFailure = "";
+
     ReleaseGate(RemoteReads reads) {
         this.reads = reads;
     }
@@ -65,7 +68,8 @@ public final class ReleaseGate {
             return true;
         }
         if (lastAnsweredRead > required.earlierReads) {
-            String lack = Objection.lacksRelease(required.release, REMEDY).reason();
+            String lack = Objection.lacksRelease(required.release, REMEDY + readFailure)
+                    .reason();
             command.complete(new Refused(Reason.INVALID, denial != null ? denial : lack));
         } else if (openRead == null) {
             begunReads++;
@@ -89,6 +93,7 @@ public final class ReleaseGate {
         // A node of version 0.4.0 passes the query to its state machine, which may throw.
         if (failure == null || !failure.isTransient()) {
             lastAnsweredRead = begunReads;
+            readFailure = failure == null ? "" : "; the read of that release failed: " + failure.getMessage();
             denial = failure != null && PendingRead.isDenial(answer) ? failure.getMessage() : null;
         }
         return true;
