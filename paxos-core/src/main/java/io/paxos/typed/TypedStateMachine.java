@@ -98,8 +98,9 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
      * <p>The entries have the times of {@link io.paxos.CheckContext}, and the commands are applied with the same ones.
      * So their success may depend on the time. It must not depend on the position or the session, which can change.
      *
-     * <p>Until all members have run library 0.5.0, and outside a node, the commands are tried twice instead: at agreed
-     * time 0, and after 100 years. A refusal at either time counts.
+     * <p>A log switches to real times at its first message or transaction while all members are known to run library
+     * 0.5.0 or later. In a lone log, they must all be reachable then. Before that, and outside a node, the commands are
+     * tried twice: at agreed time 0, and after 100 years. A refusal at either time counts.
      *
      * @param attempt applies a command, and returns its result only if that is a refusal
      * @param undo restores the state from before the first command

@@ -4,6 +4,7 @@ package io.paxos.typed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.paxos.CheckContext;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
@@ -43,8 +44,12 @@ class AgreedReleaseInMachinesTest {
 
     @Test
     void theTrialOfATransactionSeesTheAgreedRelease() {
-        assertEquals(Optional.empty(), machine.check(List.of(COMMAND), 2));
-        assertEquals(Optional.of("at 3"), machine.check(List.of(COMMAND), 3));
+        assertEquals(
+                Optional.empty(),
+                CheckContext.runAt(entry.withAgreedRelease(2), () -> machine.check(List.of(COMMAND))));
+        assertEquals(
+                Optional.of("at 3"),
+                CheckContext.runAt(entry.withAgreedRelease(3), () -> machine.check(List.of(COMMAND))));
     }
 
     @Test

@@ -45,7 +45,7 @@ final class LockQueueMutants {
     static List<Mutant> ofWaits() {
         return List.of(
                 Mutant.of("waiter-overtakes", "V15", "a part takes a lock before an earlier waiter")
-                        .in("WaitingParts", " || queue.hasEarlier(part)", "")
+                        .in("WaitingParts", " || (part.needsLock() && queue.hasEarlier(part))", "")
                         .caughtBy(TEST + "noPartTakesALockBeforeAnEarlierWaiter", "a retry hides the fault"),
                 Mutant.of("waits-downwards", "V15", "two transactions wait for each other")
                         .in("ExchangeCommand", "parts.get(i - 1).group < parts.get(i).group", "parts.get(i).group > 0")
@@ -64,7 +64,8 @@ final class LockQueueMutants {
                                 TEST + "aSplitGoesBeforeTheWaitersAndRefusesThoseOfItsChild",
                                 "that test needs no seed"),
                 Mutant.of("delegation-without-bound", "V15", "a failed group keeps any number of locks in another")
-                        .in("Coordinator", "delegated < limits.delegatedMax()", "true")
-                        .caughtBy(TEST + "oneGroupDecidesAtMost64TransactionsOfAnother", "that test needs no seed"));
+                        .in("Coordinator", "parts.size() < limits.openPerGroupMax()", "true")
+                        .caughtBy(
+                                TEST + "oneGroupDecidesOnlyItsShareOfTheOpenTransactions", "that test needs no seed"));
     }
 }

@@ -120,25 +120,25 @@ class CrossSlotRefusalsTest {
         return hosts.host(2).layout().group(1).orElseThrow().voters().equals(KvHosts.nodes(2)) ? 1 : 2;
     }
 
-    /** The group on n1 hangs, so it does not vote. The lock is on n2, which lacks the option. */
+    /** The group on n2 hangs, so it does not decide. The lock is on n1, which lacks the option. */
     @Test
     void unknownOutcomeEndsItsConnectionAndItsLockStopsOnlyItsKeys() throws Exception {
         CompletableFuture<Boolean> release = new CompletableFuture<>();
         try (KvHosts hosts = new KvHosts(home, 2, "--groups=2", "--replicas=1", "--election-timeout=500ms,3s")) {
-            hosts.embed(1, "--cross-slot", "--timeout-millis=1000");
-            hosts.embed(2);
+            hosts.embed(2, "--cross-slot", "--timeout-millis=1000");
+            hosts.embed(1);
             hosts.awaitReady();
-            int local = groupOnSecondHost(hosts);
-            String key = hosts.tagOf(local);
-            String other = hosts.tagOf(3 - local);
+            assertEquals(2, groupOnSecondHost(hosts));
+            String key = hosts.tagOf(1);
+            String other = hosts.tagOf(2);
             String free = OptionParser.text(KeySlots.anyKeyIn(new HashSlotRange(HashSlots.of(key) ^ 1, 1)));
-            KvCluster.await("a transaction", () -> hosts.ask(1, "MSET " + key + " 0 " + other + " 0")
+            KvCluster.await("a transaction", () -> hosts.ask(2, "MSET " + key + " 0 " + other + " 0")
                     .equals("+OK"));
-            try (RespSocket client = hosts.connect(1);
-                    RespSocket plain = hosts.connect(2)) {
+            try (RespSocket client = hosts.connect(2);
+                    RespSocket plain = hosts.connect(1)) {
                 CompletableFuture<Boolean> hangs = new CompletableFuture<>();
-                var unused = hosts.host(1)
-                        .group(3 - local)
+                var unused = hosts.host(2)
+                        .group(2)
                         .orElseThrow()
                         .node()
                         .read(ReadLevel.LOCAL, () -> hangs.complete(true) && release.join());
@@ -155,7 +155,7 @@ class CrossSlotRefusalsTest {
                 String once = "ONCE " + key + "me 1 INCR " + key;
                 assertStartsWith("-DECLINED sequence 1", plain.ask(once));
                 plain.send("GET " + key);
-                assertEquals(":1", hosts.ask(2, "INCR " + free));
+                assertEquals(":1", hosts.ask(1, "INCR " + free));
 
                 release.complete(true);
                 assertEquals("$1 5", plain.reply());

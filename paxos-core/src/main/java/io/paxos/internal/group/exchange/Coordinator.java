@@ -12,6 +12,7 @@ import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
 import io.paxos.model.Position;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -133,16 +134,15 @@ public final class Coordinator {
                 : Step.LOCK;
     }
 
-    /** Bounds the locks that stay here while the group is down. */
+    /** Bounds the locks that stay here while the group is down. The oldest request times out first. */
     private boolean mayDecideMore(int group) {
-        int delegated = 0;
-        for (OpenPart part : unfinished.getOrDefault(group, new TreeMap<>()).values()) {
-            if (part.transaction.hasTimedOut(part.index)) {
-                return false;
-            }
-            delegated += part.transaction.step() == Step.DECIDE ? 1 : 0;
-        }
-        return delegated < limits.delegatedMax();
+        Collection<OpenPart> parts =
+                unfinished.getOrDefault(group, new TreeMap<>()).values();
+        return parts.size() < limits.openPerGroupMax()
+                && parts.stream()
+                        .filter(OpenPart::isDue)
+                        .limit(1)
+                        .noneMatch(part -> part.transaction.hasTimedOut(part.index));
     }
 
     synchronized void add(OpenTransaction transaction) {

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.group.exchange;
 
+import io.paxos.internal.group.exchange.ExchangeCommand.Pause;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
 import io.paxos.model.Position;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -15,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe, except where a method states otherwise.
  */
 public final class Exchange {
+    /** Outlasts the time after which a read that still waits can ask again. */
+    private static final int READ_PAUSE_MILLIS = 150;
+
     /** After this slot and this much more time, the lock queue needs an {@link ExchangeCommand.Advance}. */
     public record QueueTimer(long slot, long delayMillis) {}
 
@@ -26,12 +32,13 @@ public final class Exchange {
     private volatile @Nullable ExchangeTables tables;
     private volatile Runnable courier = () -> {};
     private volatile boolean isWakeWanted;
-    private volatile boolean isPauseWanted;
+    private volatile @Nullable Pause wantedPause;
     private volatile @Nullable QueueTimer queueTimer;
 
     // Guarded by this object.
     private final TreeMap<Position, List<Consumer<TransactionReply>>> waiters = new TreeMap<>();
     private final List<AwaitedTurn> turns = new ArrayList<>();
+    private Set<TransactionId> stillWaiting = Collections.emptySortedSet();
     private long appliedSlot;
     private long agreedTimeMillis;
     private ExchangeAges ages = new ExchangeAges(() -> 0);
@@ -72,10 +79,8 @@ public final class Exchange {
                 }
                 return outcome != null;
             });
+            showQueue(current == null || current.waiting.isEmpty() ? null : current.waiting);
             turns.removeIf(turn -> hasCome(turn) && answers.add(turn.action));
-            queueTimer = current == null || current.waiting.isEmpty()
-                    ? null
-                    : new QueueTimer(slot, current.waiting.dueMillis(timeMillis) - timeMillis);
             if (current != null) {
                 current.coordinator.forgetOldOutcomes();
             }
@@ -85,6 +90,13 @@ public final class Exchange {
             isWakeWanted = false;
             courier.run();
         }
+    }
+
+    private void showQueue(@Nullable WaitingParts queue) {
+        stillWaiting = queue == null ? Collections.emptySortedSet() : queue.stillWaiting(agreedTimeMillis);
+        queueTimer = queue == null
+                ? null
+                : new QueueTimer(appliedSlot, queue.dueMillis(agreedTimeMillis) - agreedTimeMillis);
     }
 
     // ---- outcomes ----
@@ -135,9 +147,7 @@ public final class Exchange {
     }
 
     private boolean hasCome(AwaitedTurn turn) {
-        ExchangeTables current = tables;
-        return turn.request.slot() <= appliedSlot
-                && (current == null || !current.waiting.isWaiting(turn.request.id(), agreedTimeMillis));
+        return turn.request.slot() <= appliedSlot && !stillWaiting.contains(turn.request.id());
     }
 
     /** Returns null while no part waits for a lock. */
@@ -164,25 +174,29 @@ public final class Exchange {
         return current != null
                 && (current.coordinator.hasOpenTransactions()
                         || current.outbox.hasDueMessages()
-                        || !current.waiting.isEmpty()
+                        || queueTimer != null
                         || current.locks.hasLocks());
     }
 
-    void requestPause() {
-        if (!isPauseWanted) {
-            isPauseWanted = true;
+    /** Asks for a moment without locks, because a read of these hash slots has met a young one. */
+    void requestPause(ExchangeTables current, List<Integer> hashSlots) {
+        if (wantedPause == null) {
+            // Next to an old lock, a pause cannot end with the last lock. The queue itself leaves no gap.
+            boolean needsDuration = current.isUpgraded() && current.locks.hasOldLock(List.of(), presentTimeMillis());
+            boolean fits = Integer.BYTES * hashSlots.size() <= ExchangeCodec.SLACK_BYTES;
+            wantedPause = needsDuration ? new Pause(READ_PAUSE_MILLIS, fits ? hashSlots : List.of()) : new Pause(0);
             courier.run();
         }
     }
 
-    /** Returns whether a read has asked for a {@link ExchangeCommand.Pause}. */
-    public boolean isPauseWanted() {
-        return isPauseWanted;
+    /** Returns the pause that a read has asked for, or null. */
+    public @Nullable Pause wantedPause() {
+        return wantedPause;
     }
 
     /** Lets a read that still waits ask again. */
     public void onPauseEnded() {
-        isPauseWanted = false;
+        wantedPause = null;
     }
 
     // ---- operators ----

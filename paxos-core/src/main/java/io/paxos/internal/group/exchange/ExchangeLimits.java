@@ -22,7 +22,6 @@ package io.paxos.internal.group.exchange;
  * @param claimsMax the number of {@link LockClaims}
  * @param waitersMax the number of parts in the {@link LockQueue}
  * @param waiterBytesMax the size of their commands
- * @param delegatedMax the number of transactions that one other group has yet to decide. Their locks outlast its outage
  * @param orderedPartsMax the number of parts that lock one after another. With more, the first locks would become old
  */
 public record ExchangeLimits(
@@ -43,10 +42,10 @@ public record ExchangeLimits(
         int claimsMax,
         int waitersMax,
         int waiterBytesMax,
-        int delegatedMax,
+
         int orderedPartsMax) {
 
     public static final ExchangeLimits STANDARD = new ExchangeLimits(
             16_384, 16 << 20, 4, 1_024, 256 << 10, 4_096, 1_024, 32 << 20, 8_192, 8 << 20, 1 << 20, 2 << 20, 16 << 20,
-            2 << 20, 32, 1_024, 16 << 20, 64, 16);
+            2 << 20, 32, 1_024, 16 << 20, 16);
 }

@@ -8,11 +8,11 @@ import io.paxos.model.Position;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The parts of transactions that wait for a lock to end. A waiter has no effect, so it may be refused at any time.
- * Thread-safe.
+ * Used only by the applying thread.
  *
  * <p>No waiter takes a lock before an earlier one with which it shares a hash slot. A deciding part takes no lock, and
  * runs whenever its hash slots have none. Its entry only keeps new locks away until its request arrives again.
@@ -62,20 +62,20 @@ final class LockQueue {
         this.limits = limits;
     }
 
-    synchronized boolean isEmpty() {
+    boolean isEmpty() {
         return waiters.isEmpty();
     }
 
-    synchronized boolean isFull() {
+    boolean isFull() {
         return waiters.size() >= limits.waitersMax()
                 || waiters.stream().mapToLong(Waiter::bytes).sum() >= limits.waiterBytesMax();
     }
 
-    synchronized List<Waiter> select(Predicate<Waiter> condition) {
-        return waiters.stream().filter(condition).toList();
+    Stream<Waiter> stream() {
+        return waiters.stream();
     }
 
-    synchronized boolean contains(Waiter part) {
+    boolean contains(Waiter part) {
         return !waiters.isEmpty() && waiters.stream().anyMatch(each -> each.is(part.coordinator, part.transaction));
     }
 
@@ -83,16 +83,16 @@ final class LockQueue {
      * A deciding part of one hash slot goes first, because its transaction holds a lock in another group. Such parts
      * enter only during a lock, so they cannot keep the next lock away. Parts of several hash slots could.
      */
-    synchronized void add(Waiter part) {
+    void add(Waiter part) {
         waiters.add(!part.needsLock && part.hashSlots.size() == 1 ? 0 : waiters.size(), part);
     }
 
-    synchronized void remove(Sender coordinator, Position transaction) {
+    void remove(Sender coordinator, Position transaction) {
         waiters.removeIf(each -> each.is(coordinator, transaction));
     }
 
     /** Returns whether an earlier waiter shares a hash slot with the part. All are earlier than a new part. */
-    synchronized boolean hasEarlier(Waiter part) {
+    boolean hasEarlier(Waiter part) {
         if (waiters.isEmpty()) {
             return false;
         }
@@ -104,7 +104,7 @@ final class LockQueue {
     }
 
     /** Returns the waiters that share no hash slot with an earlier one. */
-    synchronized List<Waiter> heads() {
+    List<Waiter> heads() {
         List<Waiter> heads = new ArrayList<>();
         var taken = new BitSet();
         for (Waiter each : waiters) {
@@ -117,11 +117,11 @@ final class LockQueue {
     }
 
     /** Returns the agreed time of the next refusal, or {@code Long.MAX_VALUE}. */
-    synchronized long firstDeadlineMillis() {
+    long firstDeadlineMillis() {
         return waiters.stream().mapToLong(Waiter::untilMillis).min().orElse(Long.MAX_VALUE);
     }
 
-    synchronized void writeTo(FieldBuffer out) {
+    void writeTo(FieldBuffer out) {
         out.putList(waiters, each -> {
             ExchangeCodec.writeSender(each.coordinator, out).putPosition(each.transaction);
             out.putList(each.hashSlots, out::putInt).putBoolean(each.needsLock);
@@ -129,7 +129,7 @@ final class LockQueue {
         });
     }
 
-    synchronized void readFrom(FieldBuffer in) {
+    void readFrom(FieldBuffer in) {
         waiters.addAll(in.getList(() -> new Waiter(
                 ExchangeCodec.readSender(in),
                 in.getPosition(),

@@ -95,7 +95,7 @@ final class Participant {
                 && !locks.isPaused(hashSlots, nowMillis)
                 && claims.admits(hashSlots, seniority, nowMillis)
                 && locks.admits(hashSlots, nowMillis);
-        if (seniority != null && !isFree && !hasOldLock(hashSlots, nowMillis)) {
+        if (seniority != null && !isFree && !locks.hasOldLock(hashSlots, nowMillis)) {
             claims.add(seniority, hashSlots, nowMillis);
         } else if (seniority != null) {
             claims.remove(seniority);
@@ -131,11 +131,6 @@ final class Participant {
             List<byte[]> commands, List<Integer> hashSlots, int firstEntry, ExchangeMachine machine) {
         TransactionReply refusal = refusalOf(commands, hashSlots, machine);
         return refusal == null ? apply(commands, firstEntry, machine, null, null) : refusal;
-    }
-
-    boolean hasOldLock(List<Integer> hashSlots, long nowMillis) {
-        SlotLocks.Lock oldest = locks.oldestOn(hashSlots);
-        return oldest != null && !oldest.isYoung(nowMillis);
     }
 
     /** In version 1, runs a transaction that has no other part. It needs no lock, and reserves like a command. */

@@ -4,6 +4,7 @@ package io.paxos.internal.group.exchange;
 import io.paxos.model.HashSlots;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,7 +126,7 @@ public final class ReadGuard {
         if (hashSlots.size() == 1 ? lock != null && lock.slot() <= firstSlot : lock != null || isStateAhead) {
             wait = new Wait(firstSlot, hashSlots);
             if (lock != null && hashSlots.size() != 1 && lock.isYoung(exchange.presentTimeMillis())) {
-                exchange.requestPause();
+                exchange.requestPause(Objects.requireNonNull(tables), hashSlots);
             }
         }
     }

@@ -113,6 +113,11 @@ public final class SlotLocks {
         return oldest;
     }
 
+    boolean hasOldLock(List<Integer> hashSlots, long nowMillis) {
+        Lock oldest = oldestOn(hashSlots);
+        return oldest != null && !oldest.isYoung(nowMillis);
+    }
+
     synchronized @Nullable Lock oldestIn(HashSlotRange range) {
         return older(
                 byHashSlot.get(WHOLE_GROUP),

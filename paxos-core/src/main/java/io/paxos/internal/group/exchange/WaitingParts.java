@@ -11,11 +11,15 @@ import io.paxos.internal.group.exchange.LockQueue.Waiter;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
 import io.paxos.model.Position;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rules of version 2 for a part that has no lock yet: it waits in the {@link LockQueue}, or goes to the
- * {@link Participant}. Used only by the applying thread, except where a method states otherwise.
+ * {@link Participant}. Used only by the applying thread.
  *
  * <pre>
  *   unknown ── meets a lock ──▶ queued ── timeout, or ABORT ──▶ refused
@@ -112,8 +116,12 @@ final class WaitingParts {
     }
 
     private boolean mustWait(Waiter part, long nowMillis) {
+        return meetsLock(part, nowMillis) || (part.needsLock() && queue.hasEarlier(part));
+    }
+
+    private boolean meetsLock(Waiter part, long nowMillis) {
         return part.needsLock()
-                ? nowMillis < locks.freeFromMillis(part.hashSlots()) || queue.hasEarlier(part)
+                ? nowMillis < locks.freeFromMillis(part.hashSlots())
                 : locks.oldestOn(part.hashSlots()) != null;
     }
 
@@ -121,7 +129,7 @@ final class WaitingParts {
         if (queue.contains(part)) {
             return QUEUED;
         }
-        if (participant.hasOldLock(part.hashSlots(), nowMillis)) {
+        if (locks.hasOldLock(part.hashSlots(), nowMillis)) {
             return Participant.CONFLICT;
         }
         if (queue.isFull()) {
@@ -153,24 +161,33 @@ final class WaitingParts {
         finalReplies.removeBelow(from, oldestOpen);
     }
 
-    /** Refuses the overdue waiters, and checks and locks the own parts whose turn has come. */
+    /** Ends the waits that are due. Each refusal can bring the turn of a later waiter. */
     void advance(ExchangeMachine machine) {
-        long nowMillis = machine.agreedTimeMillis();
-        boolean mayHaveNewHead = !queue.isEmpty();
-        while (mayHaveNewHead) {
-            mayHaveNewHead = false;
-            for (Waiter part : queue.select(each -> mustLeave(each, nowMillis))) {
-                close(part.coordinator(), part.transaction(), Participant.CONFLICT);
-            }
-            for (Waiter part : queue.heads()) {
-                if (part.isOwn() && nowMillis >= locks.freeFromMillis(part.hashSlots())) {
-                    List<byte[]> commands = coordinator.ownCommandsOf(part.transaction());
-                    TransactionReply vote = participant.checkAndLock(part.id(), commands, part.hashSlots(), machine);
-                    close(Sender.OWN, part.transaction(), vote);
-                    mayHaveNewHead |= vote.status() != Status.PREPARED;
-                }
+        boolean hasRefused = !queue.isEmpty();
+        while (hasRefused) {
+            hasRefused = lockOwnHeads(machine) || refuseFirstOverdue(machine.agreedTimeMillis());
+        }
+    }
+
+    /** Checks and locks the own parts whose turn has come. Returns whether it has refused one. */
+    private boolean lockOwnHeads(ExchangeMachine machine) {
+        boolean hasRefused = false;
+        for (Waiter part : queue.heads()) {
+            if (part.isOwn() && machine.agreedTimeMillis() >= locks.freeFromMillis(part.hashSlots())) {
+                List<byte[]> commands = coordinator.ownCommandsOf(part.transaction());
+                TransactionReply vote = participant.checkAndLock(part.id(), commands, part.hashSlots(), machine);
+                close(Sender.OWN, part.transaction(), vote);
+                hasRefused |= vote.status() != Status.PREPARED;
             }
         }
+        return hasRefused;
+    }
+
+    private boolean refuseFirstOverdue(long nowMillis) {
+        Optional<Waiter> overdue =
+                queue.stream().filter(part -> mustLeave(part, nowMillis)).findFirst();
+        overdue.ifPresent(part -> close(part.coordinator(), part.transaction(), Participant.CONFLICT));
+        return overdue.isPresent();
     }
 
     /** A pause ends at the time of a read. A transaction that waited for it would hold its other locks then. */
@@ -183,20 +200,24 @@ final class WaitingParts {
     long dueMillis(long nowMillis) {
         long dueMillis = queue.firstDeadlineMillis();
         for (Waiter part : queue.heads()) {
-            if (part.isOwn() || mustWait(part, nowMillis)) {
+            if (part.isOwn() || meetsLock(part, nowMillis)) {
                 dueMillis = Math.min(dueMillis, locks.freeFromMillis(part.hashSlots()));
             }
         }
         return dueMillis;
     }
 
-    /** Returns whether a repeated request would still find its part waiting. Any thread may call this. */
-    boolean isWaiting(TransactionId id, long nowMillis) {
-        return !queue.select(part -> part.id().equals(id) && mustWait(part, nowMillis))
-                .isEmpty();
+    /** Returns the parts of other groups that a repeated request would still find waiting. */
+    Set<TransactionId> stillWaiting(long nowMillis) {
+        Set<TransactionId> heads =
+                queue.heads().stream().map(Waiter::id).collect(Collectors.toCollection(TreeSet::new));
+        return queue.stream()
+                .filter(part -> !part.isOwn())
+                .filter(part -> meetsLock(part, nowMillis) || (part.needsLock() && !heads.contains(part.id())))
+                .map(Waiter::id)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Any thread may call this. */
     boolean isEmpty() {
         return queue.isEmpty();
     }

@@ -192,9 +192,10 @@ final class Courier {
 
     /** Any replica can have a waiting read, so this does not depend on the leadership. */
     private void pauseLocksIfWanted() {
-        if (pauseEndsMillis == Long.MAX_VALUE && exchange.isPauseWanted()) {
+        Pause wanted = exchange.wantedPause();
+        if (pauseEndsMillis == Long.MAX_VALUE && wanted != null) {
             pauseEndsMillis = nowMillis + SlotLocks.WAIT_MILLIS / 20;
-            submit(group, new Pause(0), outcome -> {});
+            submit(group, wanted, outcome -> {});
         }
         if (pauseEndsMillis != Long.MAX_VALUE && !waitsUntil(pauseEndsMillis)) {
             pauseEndsMillis = Long.MAX_VALUE;

@@ -35,7 +35,6 @@ final class DrawnLimits {
                 maybeTiny(random, 2, standard.claimsMax()),
                 maybeTiny(random, 4, standard.waitersMax()),
                 maybeTiny(random, 200, standard.waiterBytesMax()),
-                maybeTiny(random, 2, standard.delegatedMax()),
                 maybeTiny(random, 3, standard.orderedPartsMax()));
     }
 

@@ -17,7 +17,7 @@ class ExchangeProgressTest {
      * An outbox is full at 4 messages, and has its hard limit at 8. A coordinator takes 8 transactions, or 4,000 bytes.
      */
     private static final ExchangeLimits SMALL = new ExchangeLimits(
-            4, 4_000, 2, 16, 64 << 10, 8, 4, 4_000, 8, 4_000, 1_000, 2_000, 4_000, 2_000, 4, 64, 64_000, 4, 16);
+            4, 4_000, 2, 16, 64 << 10, 8, 4, 4_000, 8, 4_000, 1_000, 2_000, 4_000, 2_000, 4, 64, 64_000, 16);
 
     private static final String LARGE = "x".repeat(1_500);
 

@@ -52,6 +52,17 @@ final class QueuedTransfersTest {
     }
 
     @Test
+    void manyPayersOfOneAccountShareOneSlotOfItsGroup() {
+        for (int payer = 100; payer < 200; payer++) {
+            cluster.begin(payer + " pays", "200 receives");
+        }
+        cluster.runFor(1);
+
+        assertEquals(List.of(100L, 0L), committedAndAborted(1));
+        assertEquals(2, cluster.group(2).slot);
+    }
+
+    @Test
     void onlyTheFirstLockWaitsForADecidingGroupThatIsDown() {
         cluster.fail(3);
         cluster.begin("200 stays", "300 a");

@@ -4,6 +4,8 @@ package io.paxos.internal.group.exchange;
 import static io.paxos.internal.group.exchange.ScriptedGroup.commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.base.GroupRange;
@@ -20,10 +22,10 @@ import io.paxos.internal.group.exchange.ExchangeCommand.Step;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
 import io.paxos.model.HashSlotRange;
+import io.paxos.model.HashSlots;
 import io.paxos.model.Position;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -246,10 +248,47 @@ final class WaitingPartsTest {
     }
 
     @Test
-    void oneGroupDecidesAtMost64TransactionsOfAnother() {
-        IntStream.rangeClosed(0, 64).forEach(key -> transfer(key + " a"));
+    void oneGroupDecidesOnlyItsShareOfTheOpenTransactions() {
+        group.tables = new ExchangeTables(
+                0, new ExchangeLimits(9, 999, 2, 9, 999, 9, 2, 999, 9, 999, 99, 99, 999, 999, 9, 9, 999, 9));
+        transfer("1 a");
+        transfer("1 waits");
+        transfer("2 b");
 
-        assertEquals(64, dueSteps(3).indexOf(Step.LOCK));
+        assertEquals(List.of(Step.DECIDE, Step.LOCK), dueSteps(3));
+    }
+
+    @Test
+    void aWaiterWhoseTurnComesAtItsDeadlineGetsItsLock() {
+        Position stuck = transfer("1 a");
+        transfer("1 b", "2 b");
+        Position last = transfer("2 c");
+
+        advanceTo(2_000);
+
+        assertEquals(List.of(stuck, last), lockOwners());
+    }
+
+    @Test
+    void aReadOfSeveralKeysGetsAMomentWithoutLocksNextToAnOldLock() {
+        List<byte[]> keys = commands("x", "y");
+        int hot = HashSlots.of(keys.get(0));
+        submit(null, List.of(4), "1 stuck");
+        group.timeMillis = 5_000;
+        Position holder = transfer(hot + " a");
+        transfer(hot + " b");
+        var exchange = new Exchange(true);
+        exchange.publish(group.tables, group.slot, group.timeMillis);
+        Runnable read = () -> exchange.reads().name(keys);
+        assertNotNull(exchange.reads().run(() -> {}, null, group.slot, group.slot));
+        assertNull(exchange.wantedPause(), "a read of the old lock's key pauses nothing");
+        assertNotNull(exchange.reads().run(read, null, group.slot, group.slot));
+
+        group.log(exchange.wantedPause());
+        commit(holder);
+
+        exchange.publish(group.tables, group.slot, group.timeMillis);
+        assertNull(exchange.reads().run(read, null, group.slot, group.slot));
     }
 
     @Test
@@ -297,7 +336,7 @@ final class WaitingPartsTest {
     @Test
     void aFullQueueRefusesOnlyThePartsThatMustWait() {
         group.tables = new ExchangeTables(
-                0, new ExchangeLimits(9, 999, 2, 9, 999, 9, 9, 999, 9, 999, 99, 99, 999, 999, 9, 2, 100, 9, 9));
+                0, new ExchangeLimits(9, 999, 2, 9, 999, 9, 9, 999, 9, 999, 99, 99, 999, 999, 9, 2, 100, 9));
         Position first = transfer("1 a");
         transfer("1 " + "b".repeat(100));
         assertEquals(Status.OVERLOADED, request(5, Step.DECIDE, "1 c"));
