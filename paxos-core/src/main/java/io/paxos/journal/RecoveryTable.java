@@ -15,7 +15,6 @@ import io.paxos.journal.RecoveryCase.SegmentState;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The decisions of {@link Recovery}. Every {@link RecoveryCase} matches exactly one row. Users see the names of the
@@ -277,9 +276,11 @@ enum RecoveryTable {
 
     /** Returns the only row that matches. */
     static RecoveryTable rowFor(RecoveryCase recoveryCase) {
-        return Stream.of(values())
-                .filter(row -> row.matches(recoveryCase))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("the recovery table has no row for " + recoveryCase));
+        for (RecoveryTable row : values()) {
+            if (row.matches(recoveryCase)) {
+                return row;
+            }
+        }
+        throw new IllegalStateException("the recovery table has no row for " + recoveryCase);
     }
 }
