@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe, except where a method states otherwise.
  */
 public final class Exchange {
-    /** Outlasts the time after which a read that still waits can ask again. */
+    /** Long enough for most locks to end. A read that still waits afterwards asks again. */
     private static final int READ_PAUSE_MILLIS = 150;
 
     /** After this slot and this much more time, the lock queue needs an {@link ExchangeCommand.Advance}. */

@@ -11,7 +11,6 @@ import io.paxos.internal.group.exchange.LockQueue.Waiter;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
 import io.paxos.model.Position;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -165,7 +164,7 @@ final class WaitingParts {
     void advance(ExchangeMachine machine) {
         boolean hasRefused = !queue.isEmpty();
         while (hasRefused) {
-            hasRefused = lockOwnHeads(machine) || refuseFirstOverdue(machine.agreedTimeMillis());
+            hasRefused = lockOwnHeads(machine) || refuseOverdue(machine.agreedTimeMillis());
         }
     }
 
@@ -183,11 +182,16 @@ final class WaitingParts {
         return hasRefused;
     }
 
-    private boolean refuseFirstOverdue(long nowMillis) {
-        Optional<Waiter> overdue =
-                queue.stream().filter(part -> mustLeave(part, nowMillis)).findFirst();
-        overdue.ifPresent(part -> close(part.coordinator(), part.transaction(), Participant.CONFLICT));
-        return overdue.isPresent();
+    /** The parts that meet a lock leave first, because the others may have waited only for them. */
+    private boolean refuseOverdue(long nowMillis) {
+        List<Waiter> overdue =
+                queue.stream().filter(part -> mustLeave(part, nowMillis)).toList();
+        List<Waiter> locked =
+                overdue.stream().filter(part -> meetsLock(part, nowMillis)).toList();
+        for (Waiter part : locked.isEmpty() ? overdue : locked) {
+            close(part.coordinator(), part.transaction(), Participant.CONFLICT);
+        }
+        return !overdue.isEmpty();
     }
 
     /** A pause ends at the time of a read. A transaction that waited for it would hold its other locks then. */

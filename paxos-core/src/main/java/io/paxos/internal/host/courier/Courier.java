@@ -194,7 +194,8 @@ final class Courier {
     private void pauseLocksIfWanted() {
         Pause wanted = exchange.wantedPause();
         if (pauseEndsMillis == Long.MAX_VALUE && wanted != null) {
-            pauseEndsMillis = nowMillis + SlotLocks.WAIT_MILLIS / 20;
+            // A reader that polls must leave half of the time to the writers.
+            pauseEndsMillis = nowMillis + Math.max(SlotLocks.WAIT_MILLIS / 20, 2L * wanted.millis());
             submit(group, wanted, outcome -> {});
         }
         if (pauseEndsMillis != Long.MAX_VALUE && !waitsUntil(pauseEndsMillis)) {
