@@ -64,7 +64,10 @@ final class ExchangeMutants {
                         .in(
                                 PARTICIPANT,
                                 "return raiseFirstPreparable(coordinator, new",
-                                "return true | raiseFirstPreparable(coordinator, new"),
+                                "return true | raiseFirstPreparable(coordinator, new")
+                        .caughtBy(
+                                "TransactionTablesTest#anAbortThatOvertakesItsPrepareLeavesNoLock",
+                                "only version 1 has this rule, and runs leave it early"),
                 Mutant.of("snapshot-without-locks", "M11", "a replica that has installed a snapshot knows no lock")
                         .in("SlotLocks", "locks.forEach(table::lock);", ""),
                 Mutant.of("store-without-tape", "M11", "a store's replay loses the messages of ordinary commands")

@@ -2,7 +2,6 @@
 package io.paxos.internal.simulation.bank;
 
 import io.paxos.internal.base.admission.WitnessGate;
-import io.paxos.internal.group.exchange.ExchangeCommand.Step;
 import io.paxos.internal.group.exchange.ExchangeStatus;
 import io.paxos.internal.group.sender.TransactionItem;
 import io.paxos.internal.group.sender.TransactionRun;
@@ -34,7 +33,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,7 +98,9 @@ final class ExchangeScenes {
         this.isEnabledEarly = random.nextInt(8) > 0;
         this.accounts = random.nextBoolean() ? KeyedCommand.KEYS : random.nextInt(3, KeyedCommand.KEYS);
         if (random.nextInt(4) == 0) { // Transactions then begin in version 1 of the exchange, and end in version 2.
-            hosts.delayLibraryUpgrade(random.nextLong(1, 30_000 * timeoutMillis));
+            hosts.setLooksOlder(true);
+            hosts.scheduler()
+                    .after(random.nextLong(1, hosts.config().faultPhaseMicros() + 2), () -> hosts.setLooksOlder(false));
         }
     }
 
@@ -371,16 +371,6 @@ final class ExchangeScenes {
             }
         }
         return null;
-    }
-
-    /** Returns whether a coordinator keeps a lock until this group has decided. */
-    boolean awaitsDecisionOf(int last) {
-        return hosts.checks().groups().stream()
-                .flatMap(group -> fullVotersOf(group).stream())
-                .flatMap(replica -> Stream.ofNullable(replica.exchange().status()))
-                .flatMap(status -> status.transactions().open().stream())
-                .anyMatch(each ->
-                        each.step() == Step.DECIDE && each.awaitedGroups().contains(last));
     }
 
     private List<SimulatedProcess> fullVotersOf(SimulatedGroup<?, ?, ?> group) {

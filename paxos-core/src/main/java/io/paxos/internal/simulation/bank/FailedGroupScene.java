@@ -16,8 +16,7 @@ import java.util.stream.IntStream;
 
 /**
  * Fails one group after all other faults. Another group sends it a message, splits, and then tries transactions with
- * it. {@code FailuresStayLocal}: meanwhile, parent and child still exchange messages, and commit transactions. The
- * exception is a key that stays locked because the failed group decides its transaction.
+ * it. {@code FailuresStayLocal}: meanwhile, parent and child still exchange messages, and commit transactions.
  */
 record FailedGroupScene(
         HostCluster hosts,
@@ -67,10 +66,11 @@ record FailedGroupScene(
         if (hasSplit) {
             require(succeeds(() -> send(ofChild, ofParent)), "no message of a child reaches its parent");
             require(succeeds(() -> send(ofParent, ofChild)), "no message of a parent reaches its child");
+            // These attempts must use votes. If the failed group decided, the parent's key would stay locked.
+            hosts.setLooksOlder(true);
             IntStream.range(0, REFUSED_TRANSACTIONS).forEach(attempt -> commit(ofParent, ofFailed));
-            require(
-                    bank.awaitsDecisionOf(ownerOf(ofFailed)) || succeeds(() -> commit(ofParent, ofChild)),
-                    "no transaction of two healthy groups commits");
+            hosts.setLooksOlder(false);
+            require(succeeds(() -> commit(ofParent, ofChild)), "no transaction of two healthy groups commits");
         }
         failed.unmute();
     }

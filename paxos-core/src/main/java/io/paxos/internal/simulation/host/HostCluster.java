@@ -82,7 +82,7 @@ public final class HostCluster {
     private long stallsEndMicros;
     private boolean hasFaults = true;
     private long lastCallId;
-    private int frameVersion = FrameCodec.VERSION_MAX;
+    private boolean looksOlder;
 
     /** Creates one group. It receives this cluster, because the constructor has not returned yet. */
     interface GroupFactory {
@@ -336,16 +336,16 @@ public final class HostCluster {
     }
 
     int frameVersion() {
-        return hasFaults ? frameVersion : FrameCodec.VERSION_MAX;
+        return looksOlder ? FrameCodec.RELEASE_VERSION - 1 : FrameCodec.VERSION_MAX;
     }
 
-    /** Until this time, or the end of the faults, the hosts look to each other like those of release 0.4.0. */
-    public void delayLibraryUpgrade(long micros) {
-        frameVersion = FrameCodec.RELEASE_VERSION - 1;
-        scheduler.after(micros, () -> frameVersion = FrameCodec.VERSION_MAX);
+    /** Sets whether the hosts look to each other like those of release 0.4.0. The end of the faults resets it. */
+    public void setLooksOlder(boolean isOlder) {
+        looksOlder = isOlder;
     }
 
     public void endFaults() {
+        looksOlder = false;
         hasFaults = false;
         beatFaults.end();
         if (wallClocks != null) {

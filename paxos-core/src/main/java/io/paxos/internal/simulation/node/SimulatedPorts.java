@@ -46,10 +46,11 @@ final class SimulatedPorts implements DriverPorts {
 
     @Override
     public void send(NodeId to, Frame frame) {
-        boolean isLost = frame.message() instanceof Message.MemberState
-                && cluster.upgrades().automaticReleaseMax() == 0
-                && !cluster.config().has(FaultClass.PREFERRED_LEADERS)
-                && !cluster.config().has(FaultClass.MEMBERSHIP);
+        boolean isLost =
+                (frame.message() instanceof Message.MemberState || frame.message() instanceof Message.LimitedState)
+                        && cluster.upgrades().automaticReleaseMax() == 0
+                        && !cluster.config().has(FaultClass.PREFERRED_LEADERS)
+                        && !cluster.config().has(FaultClass.MEMBERSHIP);
         if (!process.isDead() && !isLost) {
             cluster.logObserver().onSent(node, frame.message());
 
