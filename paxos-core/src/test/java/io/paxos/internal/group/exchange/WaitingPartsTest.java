@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The tables of group 2 in version 2. It gets requests from group 1, and coordinates transactions with higher groups. */
+/** The tables of group 2 in version 2. Group 1 sends requests, and higher groups get them. */
 final class WaitingPartsTest {
 
     private static final Sender LOWER = new Sender(1, 0);
