@@ -26,9 +26,7 @@ final class SkipMutants {
                         .caughtBy("StoreReplayTest#aReplayDoesNotSkipACommandThatTheStoreHasApplied", SCRIPTED),
                 Mutant.of("witness-forgets-skip", "C1", "a witness serves a skipped command without its skip")
                         .in("ChosenValueDispatcher", "failures.skips().beforeApply(chosen);", "")
-                        .caughtBy(
-                                "BrokenStateMachinesTest#aWitnessThatCrashesBeforeItHasStoredASkipFindsItInItsLog",
-                                SCRIPTED),
+                        .caughtBy("BrokenStateMachinesTest#aWitnessStoresASkipThatItOnlyReplays", SCRIPTED),
                 Mutant.of("witness-serves-before-storing", "C1", "a witness serves a command while it stores its skip")
                         .in("FailureRecovery", "skips.awaitDecisionsIn(chosen);", "")
                         .caughtBy("BrokenStateMachinesTest#aWitnessServesNoCommandWhileItStoresASkip", SCRIPTED),

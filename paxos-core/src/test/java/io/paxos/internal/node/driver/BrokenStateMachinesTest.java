@@ -124,6 +124,19 @@ class BrokenStateMachinesTest {
         assertNewMemberSkipsToo(skipping);
     }
 
+    /** The other members announce their skips to a restarted one. Here those messages are lost. */
+    @Test
+    void aWitnessStoresASkipThatItOnlyReplays() {
+        TurnedCluster skipping = skipWithWitness(true);
+        skipping.lost = skipping.lost.or(sent -> sent.to().number() == 3
+                && sent.frame().message() instanceof Message.StoredSkips skips
+                && skips.wantsReply());
+
+        skipping.restartWitness(3, 2);
+
+        assertNewMemberSkipsToo(skipping);
+    }
+
     @Test
     void divergedReplicaStopsAtTheNextComparisonAndTheOthersContinue() {
         TurnedNode leader = cluster.settle();
