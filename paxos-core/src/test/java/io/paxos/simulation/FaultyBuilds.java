@@ -40,6 +40,10 @@ final class FaultyBuilds implements Upgrades {
     /** The skips in all runs of this JVM, which show that the runs reach them. */
     static final LongAdder SKIPS = new LongAdder();
 
+    // How long the operator waits for a voter without a state, and then keeps it stopped, in election timeouts.
+    private static final int WAIT_TIMEOUTS = 3;
+    private static final int STOP_TIMEOUTS = 10;
+
     /** Where a command throws. */
     private enum Mistake {
         NONE,
@@ -259,10 +263,27 @@ final class FaultyBuilds implements Upgrades {
             if (force) {
                 forced.add(position);
             }
+            if (mustForce && log.nowMicros() > endMicros + WAIT_TIMEOUTS * timeoutMicros()) {
+                stopVotersWithoutState();
+            }
             long timeoutMillis = timeoutMicros() / 1_000 * (mustForce ? 5 : 1 + random.nextInt(5));
             process.enqueue(driver -> driver.failures()
                     .skip(new SkipRequest(
                             position, view.failure().checksumText(), force, timeoutMillis, outcome -> {})));
+        }
+    }
+
+    /** The manual's advice: waiting members cannot copy their stores, and force overrides only a stopped voter. */
+    private void stopVotersWithoutState() {
+        for (SimulatedNode node : log.nodes()) {
+            SimulatedProcess process = node.process();
+            if (process != null
+                    && !node.isReplica()
+                    && node.hasStore()
+                    && process.appliedSlot() < process.status().floor()) {
+                node.crash(false);
+                log.scheduler().after(STOP_TIMEOUTS * timeoutMicros(), node::start);
+            }
         }
     }
 
