@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * Readers of the log get the times of the slot that has applied the command.
  *
  * <p>So reading a time changes the behaviour of a state machine. In a running cluster, begin with it only at a new
- * {@link #agreedRelease}. A group keeps the times only once all hosts are known to run library 0.5.0 or later.
+ * {@link #agreedRelease}. A lock keeps times and release only once all hosts are known to run library 0.5.0 or later.
  */
 public final class CheckContext {
 
@@ -37,7 +37,7 @@ public final class CheckContext {
         return inputs().showTimes().commitTime();
     }
 
-    /** Returns the present {@link Entry#agreedRelease}, whose rules apply. It can rise before the commit. */
+    /** Returns the {@link Entry#agreedRelease} that the commands will get, even if it rises before the commit. */
     public static int agreedRelease() {
         return inputs().agreedRelease();
     }

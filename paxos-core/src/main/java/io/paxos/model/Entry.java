@@ -70,7 +70,8 @@ public record Entry(
      * command that gets 1 here, before it reports a result. It continues after a restart with the setting, and
      * that command then still gets 1.
      *
-     * <p>The release can rise between the check of a transaction and its commit, so do not refuse a part because of it.
+     * <p>The command of a transaction gets the release of its check. Other hash slots may have seen a higher one by
+     * then. See {@code CheckContext}.
      *
      * @return 1 or more; always 1 if the entry comes from a reader
      */

@@ -95,8 +95,8 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
      * Implements {@link TransactionalTypedStateMachine#checkTogether} by trying the commands in order. Their events and
      * messages are discarded, and too many of them refuse the command.
      *
-     * <p>The entries have the times of {@link io.paxos.CheckContext}, and the commands are applied with the same ones.
-     * So their success may depend on the time. It must not depend on the position or the session, which can change.
+     * <p>The entries have the times and the release of {@link io.paxos.CheckContext}, and {@code apply} gets the same.
+     * So success may depend on those. It must not depend on the position or the session, which can change.
      *
      * <p>A log switches to real times at its first message or transaction while all members are known to run library
      * 0.5.0 or later. In a lone log, they must all be reachable then. Before that, and outside a node, the commands are

@@ -3,10 +3,10 @@ package io.paxos.internal.group;
 
 import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.base.EmittedEvents;
-import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.base.LockedInputs;
 import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand;
 import io.paxos.internal.group.exchange.ExchangeLimits;
@@ -204,15 +204,18 @@ final class ExchangeApplier implements ExchangeMachine {
     }
 
     @Override
-    public @Nullable EntryTimes timesOfLastCheck() {
-        boolean keepsTimes = tablesInUse().isUpgraded()
-                && tape.answer(() -> hasCheckReadTimes, FieldBuffer::putBoolean, FieldBuffer::getBoolean);
-        return keepsTimes ? openSlot().times() : null;
+    public @Nullable LockedInputs inputsOfLastCheck() {
+        if (!tablesInUse().isUpgraded()) {
+            return null;
+        }
+        boolean keepsTimes = tape.answer(() -> hasCheckReadTimes, FieldBuffer::putBoolean, FieldBuffer::getBoolean);
+        return new LockedInputs(
+                openSlot().agreedRelease(), keepsTimes ? openSlot().times() : null);
     }
 
     @Override
     public Execution apply(
-            int entry, byte[] command, FailedCall.Kind kind, int resultBytesMax, @Nullable EntryTimes times) {
+            int entry, byte[] command, FailedCall.Kind kind, int resultBytesMax, @Nullable LockedInputs inputs) {
         skipUpTo(entry);
         nextEntry++;
         Position position = openSlot().nextPosition();
@@ -222,7 +225,7 @@ final class ExchangeApplier implements ExchangeMachine {
         }
         openSlot().onExecuted();
         Execution execution = tape.answer(
-                () -> call(position, command, kind, resultBytesMax, times),
+                () -> call(position, command, kind, resultBytesMax, inputs),
                 (out, done) -> out.putOptional(done.result(), out::putBytes)
                         .putOptional(done.overflow(), out::putConstant)
                         .putBoolean(done.isRefused()),
@@ -235,9 +238,13 @@ final class ExchangeApplier implements ExchangeMachine {
     }
 
     private Execution call(
-            Position position, byte[] command, FailedCall.Kind kind, int resultBytesMax, @Nullable EntryTimes times) {
+            Position position,
+            byte[] command,
+            FailedCall.Kind kind,
+            int resultBytesMax,
+            @Nullable LockedInputs inputs) {
         try {
-            byte[] result = openSlot().apply(position, session, command, kind, times);
+            byte[] result = openSlot().apply(position, session, command, kind, inputs);
             return new Execution(
                     result.length <= resultBytesMax ? result : null,
                     null,

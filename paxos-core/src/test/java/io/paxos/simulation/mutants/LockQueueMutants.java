@@ -39,7 +39,11 @@ final class LockQueueMutants {
                 Mutant.of("decision-passes-lock", "M11", "the last part changes a key that is locked")
                         .in("WaitingParts", ": locks.oldestOn(part.hashSlots()) != null", ": false"),
                 Mutant.of("applied-at-later-time", "M11", "a part is applied with other times than its check has read")
-                        .in("Participant", "locks.timesOf(id)", "null"));
+                        .in("Participant", "locks.inputsOf(id)", "null"),
+                Mutant.of("applied-at-later-release", "M11", "a part is applied at a later release than its check")
+                        .in("CurrentSlot", "inputs.agreedRelease()", "agreedRelease()")
+                        .caughtBy(
+                                "LockedPartTest#aPartKeepsTheReleaseOfItsTrialAfterARise", "that test needs no seed"));
     }
 
     static List<Mutant> ofWaits() {

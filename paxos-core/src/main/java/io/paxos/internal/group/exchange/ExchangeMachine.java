@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.group.exchange;
 
-import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.base.LockedInputs;
 import io.paxos.internal.node.failure.FailedCall;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,16 +40,16 @@ public interface ExchangeMachine {
     @Nullable
     String check(List<byte[]> commands);
 
-    /** Returns the times that the last check has read. Returns null if it has read none, and in version 1. */
+    /** Returns null in version 1, whose locks keep no inputs. */
     @Nullable
-    EntryTimes timesOfLastCheck();
+    LockedInputs inputsOfLastCheck();
 
     /**
      * Applies a command, and adds its messages to the outbox.
      *
      * @param entry its index in {@link ExchangeCommand#entries}; it must rise from call to call
      * @param kind decides what a skip needs, if the state machine throws
-     * @param times null for those of the current slot
+     * @param inputs null for those of the current slot
      */
-    Execution apply(int entry, byte[] command, FailedCall.Kind kind, int resultBytesMax, @Nullable EntryTimes times);
+    Execution apply(int entry, byte[] command, FailedCall.Kind kind, int resultBytesMax, @Nullable LockedInputs inputs);
 }

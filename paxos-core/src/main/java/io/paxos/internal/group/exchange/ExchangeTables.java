@@ -77,7 +77,7 @@ public final class ExchangeTables {
         this.waiting = new WaitingParts(participant, coordinator, locks, limits);
         if (isVersion2) {
             outbox.readHoldsFrom(in);
-            locks.readTimesFrom(in);
+            locks.readVersion2From(in);
             waiting.readFrom(in);
             upgrade();
         }
@@ -428,7 +428,7 @@ public final class ExchangeTables {
         coordinator.writeTo(out);
         if (isUpgraded) {
             outbox.writeHoldsTo(out);
-            locks.writeTimesTo(out);
+            locks.writeVersion2To(out);
             waiting.writeTo(out);
         }
         byte[] section = out.toArray();

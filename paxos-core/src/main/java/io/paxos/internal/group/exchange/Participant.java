@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.group.exchange;
 
-import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.base.LockedInputs;
 import io.paxos.internal.group.exchange.ExchangeCommand.Request;
 import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
 import io.paxos.internal.group.exchange.ExchangeCommand.Seniority;
@@ -122,7 +122,7 @@ final class Participant {
             return refusal;
         }
         locks.lock(new SlotLocks.Lock(
-                id, hashSlots, machine.slot(), machine.agreedTimeMillis(), machine.timesOfLastCheck()));
+                id, hashSlots, machine.slot(), machine.agreedTimeMillis(), machine.inputsOfLastCheck()));
         return PREPARED;
     }
 
@@ -181,7 +181,7 @@ final class Participant {
         }
         GroupRange range = machine.range();
         HashSlotRange only = range == null || locks.isWithin(id, range.owned()) ? null : range.owned();
-        TransactionReply reply = apply(commands, firstEntry, machine, only, locks.timesOf(id));
+        TransactionReply reply = apply(commands, firstEntry, machine, only, locks.inputsOf(id));
         locks.unlock(id, machine.agreedTimeMillis());
         if (id.coordinator() == ExchangeCommand.OWN_GROUP) {
             return reply;
@@ -200,7 +200,7 @@ final class Participant {
             int firstEntry,
             ExchangeMachine machine,
             @Nullable HashSlotRange only,
-            @Nullable EntryTimes times) {
+            @Nullable LockedInputs inputs) {
         List<byte[]> results = new ArrayList<>(commands.size());
         String failure = null;
         int bytesLeft = limits.partResultBytesMax();
@@ -210,7 +210,7 @@ final class Participant {
                 continue;
             }
             ExchangeMachine.Execution execution =
-                    machine.apply(firstEntry + i, commands.get(i), FailedCall.Kind.PART, bytesLeft, times);
+                    machine.apply(firstEntry + i, commands.get(i), FailedCall.Kind.PART, bytesLeft, inputs);
             if (execution.overflow() != null) {
                 failure = "a command has no result: " + execution.overflow().describe();
             } else if (execution.isRefused()) {

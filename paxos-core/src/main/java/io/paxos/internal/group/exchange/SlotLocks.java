@@ -3,6 +3,7 @@ package io.paxos.internal.group.exchange;
 
 import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.base.LockedInputs;
 import io.paxos.model.HashSlotRange;
 import java.util.Collection;
 import java.util.Comparator;
@@ -38,14 +39,14 @@ public final class SlotLocks {
      *
      * @param slot the slot of the log that has taken it
      * @param sinceMillis the agreed time of that slot
-     * @param times the times with which the part must be applied, or null if its check has read none
+     * @param inputs null if tables of version 1 have taken the lock
      */
     public record Lock(
             TransactionId owner,
             List<Integer> hashSlots,
             long slot,
             long sinceMillis,
-            @Nullable EntryTimes times) {
+            @Nullable LockedInputs inputs) {
         boolean isYoung(long nowMillis) {
             return nowMillis - sinceMillis < WAIT_MILLIS;
         }
@@ -90,9 +91,9 @@ public final class SlotLocks {
         return byOwner.containsKey(owner);
     }
 
-    /** Returns the {@link Lock#times} of an owner that has a lock. */
-    synchronized @Nullable EntryTimes timesOf(TransactionId owner) {
-        return Objects.requireNonNull(byOwner.get(owner)).times;
+    /** Returns the {@link Lock#inputs} of an owner that has a lock. */
+    synchronized @Nullable LockedInputs inputsOf(TransactionId owner) {
+        return Objects.requireNonNull(byOwner.get(owner)).inputs;
     }
 
     /** Returns whether the owner's lock names its hash slots, and all are in the range. */
@@ -241,17 +242,19 @@ public final class SlotLocks {
     }
 
     /** Writes the fields that version 2 adds. */
-    synchronized void writeTimesTo(FieldBuffer out) {
+    synchronized void writeVersion2To(FieldBuffer out) {
         for (Lock lock : all()) {
-            out.putOptional(lock.times, times -> out.putLong(times.commitMicros()));
+            out.putOptional(lock.inputs, inputs -> out.putInt(inputs.agreedRelease())
+                    .putOptional(inputs.times(), times -> out.putLong(times.commitMicros())));
         }
         out.putList(pauses.entrySet(), each -> out.putInt(each.getKey()).putLong(each.getValue()));
     }
 
-    synchronized void readTimesFrom(FieldBuffer in) {
+    synchronized void readVersion2From(FieldBuffer in) {
         for (Lock old : all()) {
-            EntryTimes times = in.getOptional(() -> new EntryTimes(old.sinceMillis, in.getLong()));
-            lock(new Lock(old.owner, old.hashSlots, old.slot, old.sinceMillis, times));
+            LockedInputs inputs = in.getOptional(() ->
+                    new LockedInputs(in.getInt(), in.getOptional(() -> new EntryTimes(old.sinceMillis, in.getLong()))));
+            lock(new Lock(old.owner, old.hashSlots, old.slot, old.sinceMillis, inputs));
         }
         in.getList(() -> Map.entry(in.getInt(), in.getLong()))
                 .forEach(each -> pauses.put(each.getKey(), each.getValue()));

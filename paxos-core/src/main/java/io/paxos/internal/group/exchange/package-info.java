@@ -22,7 +22,7 @@
  * <td>{@code Participant}</td><td>A command invalidates the check</td></tr>
  * <tr><td>A linearizable read waits for a lock</td>
  * <td>{@code ReadGuard}</td><td>A read undoes what an earlier one has seen</td></tr>
- * <tr><td>A part is applied with the times that its check has read</td>
+ * <tr><td>A part is applied with the release of its check, and the times that the check has read</td>
  * <td>{@code Participant}</td><td>A deadline passes, and the part refuses itself</td></tr>
  * <tr><td>A participant's first reply is final</td>
  * <td>{@code WaitingParts}</td><td>A late request commits twice</td></tr>

@@ -3,6 +3,7 @@ package io.paxos.internal.node.apply;
 
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.EntryTimes;
+import io.paxos.internal.base.LockedInputs;
 import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoredSlot;
@@ -152,12 +153,13 @@ public final class CurrentSlot {
     /**
      * Calls the state machine, and records its result, events and messages.
      *
-     * @param times null for those of this slot
+     * @param inputs null for those of this slot
      * @throws EventOverflowException if the library has ended the command without a result
      */
     public byte[] apply(
-            Position position, SessionId session, byte[] command, FailedCall.Kind kind, @Nullable EntryTimes times) {
-        EmittedEvents emitted = EmittedEvents.at(agreedRelease());
+            Position position, SessionId session, byte[] command, FailedCall.Kind kind, @Nullable LockedInputs inputs) {
+        EmittedEvents emitted = EmittedEvents.at(inputs == null ? agreedRelease() : inputs.agreedRelease());
+        EntryTimes times = inputs == null ? null : inputs.times();
         long agreedMillis = times == null ? agreedTimeMillis : times.agreedMillis();
         Instant time = times == null ? commitTime : CommitTimes.toInstant(times.commitMicros());
         byte[] result;

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.base.LockedInputs;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.model.Command;
 import io.paxos.model.GroupMessage;
@@ -104,14 +105,14 @@ final class ScriptedGroup implements ExchangeMachine {
     }
 
     @Override
-    public EntryTimes timesOfLastCheck() {
-        return tables.isUpgraded() ? new EntryTimes(timeMillis, slot) : null;
+    public LockedInputs inputsOfLastCheck() {
+        return tables.isUpgraded() ? new LockedInputs(2, new EntryTimes(timeMillis, slot)) : null;
     }
 
     @Override
-    public Execution apply(int entry, byte[] command, FailedCall.Kind kind, int resultBytesMax, EntryTimes times) {
+    public Execution apply(int entry, byte[] command, FailedCall.Kind kind, int resultBytesMax, LockedInputs inputs) {
         entries.add(entry);
-        appliedMillis.add(times == null ? timeMillis : times.agreedMillis());
+        appliedMillis.add(inputs == null ? timeMillis : inputs.times().agreedMillis());
         if (new String(command, UTF_8).endsWith("undone")) {
             return new Execution(null, EventOverflow.UNDONE, false);
         }

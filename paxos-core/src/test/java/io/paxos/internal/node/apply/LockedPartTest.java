@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.apply;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.facade.node.StateMachineAdapter;
+import io.paxos.internal.group.exchange.ExchangeCodec;
+import io.paxos.internal.group.exchange.ExchangeCommand.Request;
+import io.paxos.internal.group.exchange.ExchangeCommand.Requests;
+import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
+import io.paxos.internal.group.exchange.ExchangeCommand.Step;
+import io.paxos.model.Ballot;
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
+import io.paxos.model.Entry;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.model.Proposal;
+import io.paxos.model.SessionId;
+import io.paxos.typed.Codec;
+import io.paxos.typed.Codecs;
+import io.paxos.typed.Transition;
+import io.paxos.typed.ValueMachine;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The inputs of a part that is checked in one slot, and applied in a later one. */
+class LockedPartTest {
+    private static final MemberId SELF = new MemberId(new NodeId(1), new Incarnation(11));
+    private static final SessionId OWN = SessionId.ofNode(SELF);
+    private static final byte[] COMMAND = Codec.STRING.encode("pay");
+
+    private final List<Integer> releases = new ArrayList<>();
+
+    private static Command command(Command.Kind kind, long sequence, byte[] payload) {
+        return new Command(kind, OWN, 1, sequence, 0, payload);
+    }
+
+    private static Command request(long sequence, Step step) {
+        var request = new Request(Position.FIRST, step, List.of(COMMAND), null, null);
+        var all = new Requests(new Sender(1, 0), Position.FIRST, List.of(request));
+        return command(Command.Kind.EXCHANGE, sequence, ExchangeCodec.encode(all, true));
+    }
+
+    private static void apply(LogApplier log, Command... commands) {
+        var batch = new Batch(0, 0, 0, List.of(commands));
+        log.apply(List.of(new Proposal(log.applied() + 1, new Ballot(1, SELF), batch.encode())));
+    }
+
+    /** Locks at release 2, raises the release to 3, commits, and then applies an ordinary command. */
+    private static void commitAfterARise(Application application) {
+        LogApplier log = Appliers.of(application, OWN, 1);
+        apply(log, command(Command.Kind.SESSION_OPEN, 1, new byte[0]), rise(2, 2), request(3, Step.LOCK));
+        apply(log, rise(4, 3));
+        assertDoesNotThrow(
+                () -> log.rules().readSections(ByteBuffer.wrap(log.rules().encodeSections())));
+        apply(log, request(5, Step.COMMIT), command(Command.Kind.COMMAND, 6, COMMAND));
+    }
+
+    private static Command rise(long sequence, int release) {
+        return command(
+                Command.Kind.AGREED_RELEASE,
+                sequence,
+                FieldBuffer.empty().putInt(release).toArray());
+    }
+
+    @Test
+    void aPartKeepsTheReleaseOfItsTrialAfterARise() {
+        var machine = ValueMachine.of(
+                        Codecs.of(Codec.STRING, Codec.STRING), "", Codec.STRING, (state, command, entry) -> {
+                            releases.add(entry.agreedRelease());
+                            return new Transition<>(state, entry.agreedRelease() < 3 ? "paid" : "refused");
+                        })
+                .withTransactions("refused"::equals)
+                .withRelease(3, command -> 1);
+
+        commitAfterARise(StateMachineAdapter.of(machine, Path.of("unused")));
+
+        assertEquals(List.of(2, 2, 3), releases, "the trial, the part, and the ordinary command");
+    }
+
+    /** During an upgrade, the check of one replica asks for the release, while that of another does not. */
+    @Test
+    void aPartKeepsItsReleaseAlthoughItsCheckHasNotAskedForIt() {
+        commitAfterARise(new Application() {
+            @Override
+            public byte[] apply(Entry entry) {
+                releases.add(entry.agreedRelease());
+                return new byte[0];
+            }
+
+            @Override
+            public int release() {
+                return 3;
+            }
+        });
+
+        assertEquals(List.of(2, 3), releases);
+    }
+}
