@@ -77,12 +77,13 @@ class CheckContextTest {
     }
 
     @Test
-    void aMessageWithADeadlineArrivesInALoneLog() {
+    void aMessageWithADeadlineArrivesInALoneLogWhileAMemberIsDown() {
         var numbers = Codecs.of(Codec.LONG, Codec.LONG);
         try (var cluster =
                 TestCluster.of(3, () -> ValueMachine.of(numbers, 0L, Codec.LONG, CheckContextTest::countInTime)
                         .withTransactions(result -> result < 0))) {
-            var log = numbers.on(cluster.node(1));
+            cluster.stop(cluster.followers().get(0));
+            var log = numbers.on(cluster.leader());
 
             assertEquals(0, log.submit(0L).join());
 

@@ -99,8 +99,9 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
      * So success may depend on those. It must not depend on the position or the session, which can change.
      *
      * <p>A log switches to real times at its first message or transaction while all members are known to run library
-     * 0.5.0 or later. In a lone log, they must all be reachable then. Before that, and outside a node, the commands are
-     * tried twice: at agreed time 0, and after 100 years. A refusal at either time counts.
+     * 0.5.0 or later. Before that, and outside a node, the commands are tried twice: at agreed time 0, and after 100
+     * years. A refusal at either time counts. At agreed release 1, the leader of a lone log knows only the members
+     * that it has reached since its start.
      *
      * @param attempt applies a command, and returns its result only if that is a refusal
      * @param undo restores the state from before the first command

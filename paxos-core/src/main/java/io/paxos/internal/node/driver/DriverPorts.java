@@ -29,7 +29,7 @@ public interface DriverPorts {
         return FrameCodec.VERSION_MAX;
     }
 
-    /** Whether the transport seems to reach the node. Only then is its {@link #frameVersion} meaningful. */
+    /** Whether the transport seems to reach the node. Otherwise its {@link #frameVersion} is the last one, or 1. */
     default boolean isReachable(NodeId node) {
         return true;
     }

@@ -4,6 +4,7 @@ package io.paxos.internal.node.driver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.node.client.CommandOutcome;
@@ -203,5 +204,21 @@ class ReleaseAgreementTest {
         restart(1, 3);
 
         assertInstanceOf(CommandOutcome.Applied.class, outcomeOfCommandOf(3));
+    }
+
+    @Test
+    void theLastConnectionOrARiseShowsTheLibraryOfAnAbsentMember() {
+        for (int agreed : List.of(1, 2)) {
+            upgrade(agreed);
+            assertEquals(List.of(agreed, agreed, agreed), agreedAfterAWhile());
+            TurnedNode node = cluster.node(1);
+            node.reachable = peer -> peer.number() != 3;
+
+            assertTrue(node.driver.agreement().allRunThisLibrary());
+            for (int unknownOrOld : List.of(1, 5)) {
+                node.frameVersions = peer -> peer.number() == 3 ? unknownOrOld : 6;
+                assertEquals(agreed > 1, node.driver.agreement().allRunThisLibrary());
+            }
+        }
     }
 }

@@ -170,9 +170,16 @@ public final class ReleaseAgreement {
                 : AgreedRelease.PENDING;
     }
 
-    /** Returns whether all members are reachable, and run library 0.5.0 or later. */
+    /**
+     * Returns whether all members are known to run library 0.5.0 or later. An absent member counts with its last
+     * connection. A rise needs no connection as proof, because an older library stops there.
+     */
     public boolean allRunThisLibrary() {
-        return absent().isEmpty() && outdated().isEmpty();
+        return applied.getAsInt() > 1 || members.others().stream().noneMatch(this::mayBeOutdated);
+    }
+
+    private boolean mayBeOutdated(NodeId node) {
+        return parts.ports.frameVersion(node) < FrameCodec.RELEASE_VERSION;
     }
 
     private List<NodeId> absent() {
@@ -184,7 +191,7 @@ public final class ReleaseAgreement {
     private List<NodeId> outdated() {
         return members.others().stream()
                 .filter(parts.ports::isReachable)
-                .filter(node -> parts.ports.frameVersion(node) < FrameCodec.RELEASE_VERSION)
+                .filter(this::mayBeOutdated)
                 .toList();
     }
 }
