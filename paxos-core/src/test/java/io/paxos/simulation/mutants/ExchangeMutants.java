@@ -34,10 +34,11 @@ final class ExchangeMutants {
                         .in(OPEN, "replies.stream().allMatch(", "replies.stream().anyMatch("),
                 Mutant.of("unlock-before-apply", "M11", "the coordinator releases its own lock at the decision")
                         .in(
-                                TABLES,
+                                "TransactionSteps",
                                 "if (abort != null) {",
                                 "if (coordinator.isOwnCommitDue(answer.transaction())) {"
-                                        + " locks.unlock(new TransactionId(0, answer.transaction()), nowMillis); }"
+                                        + " participant.abort(new TransactionId(0, answer.transaction()),"
+                                        + " null, nowMillis); }"
                                         + " if (abort != null) {")
                         .in(
                                 PARTICIPANT,
@@ -110,9 +111,9 @@ final class ExchangeMutants {
     private static List<Mutant> ofMessages() {
         return List.of(
                 Mutant.of("repeated-message", "M12", "a second delivery applies a message again")
-                        .in(TABLES, "!inbox.isRepeated(delivery.sender(), message)", "true"),
+                        .in("Inbox", "!isRepeated(delivery.sender(), message)", "true"),
                 Mutant.of("message-passes-lock", "M12", "a message changes a key that a transaction has locked")
-                        .in(TABLES, "locks.passOrReserve(hashSlots, machine.agreedTimeMillis()) != null", "false")
+                        .in("Inbox", "locks.passOrReserve(hashSlots, machine.agreedTimeMillis()) != null", "false")
                         .caughtBy(
                                 "TransactionTablesTest#aMessageWaitsForTheLockOfItsKey",
                                 "few messages arrive during a lock and change its outcome"),
@@ -129,7 +130,7 @@ final class ExchangeMutants {
                                 "delivery-for-other-range",
                                 "M12",
                                 "a delivery without an earlier message makes that look repeated")
-                        .in(TABLES, "!range.owned().equals(delivery.route().hashSlots())", "false")
+                        .in("Inbox", "!range.owned().equals(delivery.route().hashSlots())", "false")
                         .caughtBy(
                                 MESSAGE_TEST + "aDeliveryForOtherHashSlotsIsNotTaken",
                                 "it needs a courier that knows of a split's end before the parent does"),

@@ -62,6 +62,10 @@ public final class Coordinator {
         open.values().stream().filter(each -> each.step() == Step.ABORT).forEach(this::dropCommands);
     }
 
+    synchronized boolean isUpgraded() {
+        return isUpgraded;
+    }
+
     private void dropCommands(OpenTransaction aborted) {
         openBytes -= aborted.bytes();
         aborted.dropCommands();
@@ -359,13 +363,11 @@ public final class Coordinator {
         outcomes.writeParticipantsTo(out);
     }
 
-    static Coordinator readFrom(FieldBuffer in, ExchangeLimits limits) {
-        Coordinator coordinator = new Coordinator(limits);
-        coordinator.committedCount = in.getLong();
-        coordinator.abortedCount = in.getLong();
-        in.getList(() -> OpenTransaction.readFrom(in)).forEach(coordinator::add);
-        coordinator.outcomes.readFrom(in);
-        coordinator.outcomes.readParticipantsFrom(in);
-        return coordinator;
+    synchronized void readFrom(FieldBuffer in) {
+        committedCount = in.getLong();
+        abortedCount = in.getLong();
+        in.getList(() -> OpenTransaction.readFrom(in)).forEach(this::add);
+        outcomes.readFrom(in);
+        outcomes.readParticipantsFrom(in);
     }
 }

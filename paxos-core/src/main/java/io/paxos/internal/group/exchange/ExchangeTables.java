@@ -4,34 +4,26 @@ package io.paxos.internal.group.exchange;
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.base.GroupSections;
-import io.paxos.internal.group.exchange.ExchangeCommand.Answer;
 import io.paxos.internal.group.exchange.ExchangeCommand.Delivery;
 import io.paxos.internal.group.exchange.ExchangeCommand.Lookup;
 import io.paxos.internal.group.exchange.ExchangeCommand.NarrowHold;
-import io.paxos.internal.group.exchange.ExchangeCommand.Part;
 import io.paxos.internal.group.exchange.ExchangeCommand.Pause;
 import io.paxos.internal.group.exchange.ExchangeCommand.Receipt;
 import io.paxos.internal.group.exchange.ExchangeCommand.Replies;
-import io.paxos.internal.group.exchange.ExchangeCommand.Request;
 import io.paxos.internal.group.exchange.ExchangeCommand.Requests;
-import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
-import io.paxos.internal.group.exchange.ExchangeCommand.Step;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.internal.group.exchange.ExchangeCommand.Unlock;
-import io.paxos.internal.group.exchange.TransactionReply.Status;
 import io.paxos.internal.node.apply.Admission;
-import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Decline;
 import io.paxos.model.Position;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's replicated state for messages and transactions, and the rules that change it. Only the applying thread may
- * change it. The tables begin in version 1 of the format, until an {@link #upgrade}.
+ * A group's replicated state for messages and transactions. Passes each command to its table. Only the applying thread
+ * may change it. The tables begin in version 1 of the format, until an {@link #upgrade}.
  */
 public final class ExchangeTables {
     private static final byte[] NO_RESULT = new byte[0];
@@ -44,6 +36,7 @@ public final class ExchangeTables {
     final WaitingParts waiting;
     private final Inbox inbox;
     private final Participant participant;
+    private final TransactionSteps transactions;
     private volatile boolean isUpgraded;
 
     /** Creates the tables of a group that has exchanged nothing. See {@link #identity}. */
@@ -52,35 +45,19 @@ public final class ExchangeTables {
     }
 
     public ExchangeTables(long identity, ExchangeLimits limits) {
-        this(identity, limits, new Outbox(limits), new Inbox());
+        this(identity, limits, new Outbox(limits));
     }
 
-    private ExchangeTables(long identity, ExchangeLimits limits, Outbox outbox, Inbox inbox) {
+    private ExchangeTables(long identity, ExchangeLimits limits, Outbox outbox) {
         this.identity = identity;
         this.limits = limits;
         this.outbox = outbox;
-        this.inbox = inbox;
         this.locks = new SlotLocks();
+        this.inbox = new Inbox(outbox, locks);
         this.participant = new Participant(locks, limits);
         this.coordinator = new Coordinator(limits);
         this.waiting = new WaitingParts(participant, coordinator, locks, limits);
-    }
-
-    private ExchangeTables(FieldBuffer in, ExchangeLimits limits, boolean isVersion2) {
-        this.identity = in.getLong();
-        this.limits = limits;
-        this.outbox = Outbox.readFrom(in, limits);
-        this.inbox = Inbox.readFrom(in);
-        this.locks = SlotLocks.readFrom(in);
-        this.participant = Participant.readFrom(in, locks, limits);
-        this.coordinator = Coordinator.readFrom(in, limits);
-        this.waiting = new WaitingParts(participant, coordinator, locks, limits);
-        if (isVersion2) {
-            outbox.readHoldsFrom(in);
-            locks.readVersion2From(in);
-            waiting.readFrom(in);
-            upgrade();
-        }
+        this.transactions = new TransactionSteps(participant, coordinator, waiting, outbox, limits);
     }
 
     /**
@@ -188,7 +165,8 @@ public final class ExchangeTables {
 
     /** Returns the tables with which a child begins. All transactions stay with the parent. */
     public ExchangeTables forChild() {
-        var child = new ExchangeTables(identity, limits, outbox.forChild(), inbox.forChild());
+        var child = new ExchangeTables(identity, limits, outbox.forChild());
+        inbox.passTo(child.inbox);
         if (isUpgraded) {
             child.upgrade();
         }
@@ -208,14 +186,14 @@ public final class ExchangeTables {
     private byte[] execute(Position position, ExchangeCommand command, ExchangeMachine machine) {
         long nowMillis = machine.agreedTimeMillis();
         if (command instanceof Submission submission) {
-            return submit(position, submission, machine).encode();
+            return transactions.submit(position, submission, machine).encode();
         } else if (command instanceof Requests requests) {
-            return ExchangeCodec.encodeReplies(answer(requests, machine));
+            return ExchangeCodec.encodeReplies(transactions.answer(requests, machine));
         } else if (command instanceof Delivery delivery) {
-            Position last = receive(delivery, machine);
+            Position last = inbox.receive(delivery, machine);
             return last == null ? NO_RESULT : ExchangeCodec.encodePosition(last);
         } else if (command instanceof Replies replies) {
-            replies.answers().forEach(answer -> onAnswer(replies.participant(), answer, nowMillis));
+            replies.answers().forEach(answer -> transactions.onAnswer(replies.participant(), answer, nowMillis));
         } else if (command instanceof Receipt receipt) {
             outbox.confirm(receipt.route(), receipt.last());
         } else if (command instanceof Lookup lookup) {
@@ -245,100 +223,6 @@ public final class ExchangeTables {
         return new byte[] {1};
     }
 
-    private TransactionReply submit(Position id, Submission submission, ExchangeMachine machine) {
-        List<Part> parts = submission.parts();
-        String obstacle = outbox.isFull() ? Decline.OUTBOX_FULL.describe() : coordinator.obstacleOf(parts);
-        List<byte[]> own = parts.get(0).commands();
-        TransactionReply reply;
-        if (obstacle != null) {
-            reply = TransactionReply.of(Status.OVERLOADED, obstacle);
-        } else if (isUpgraded) {
-            reply = waiting.submit(id, submission, machine);
-        } else if (parts.size() == 1) {
-            reply = participant.runAlone(own, machine);
-        } else {
-            var request = new Request(id, Step.PREPARE, own, null, submission.seniority());
-            reply = prepareInVersion1(new TransactionId(ExchangeCommand.OWN_GROUP, id), request, machine);
-        }
-        if (reply.status() != Status.PREPARED && reply.status() != Status.QUEUED) {
-            coordinator.count(reply);
-            return reply;
-        }
-        Step first = coordinator.firstStepOf(submission);
-        coordinator.add(new OpenTransaction(id, machine.agreedTimeMillis(), submission, first, reply));
-        return TransactionReply.of(Status.PENDING);
-    }
-
-    private void onAnswer(int group, Answer answer, long nowMillis) {
-        Request abort = coordinator.onAnswer(group, answer);
-        if (abort != null) {
-            participant.abort(
-                    new TransactionId(ExchangeCommand.OWN_GROUP, abort.transaction()), abort.seniority(), nowMillis);
-        }
-    }
-
-    private List<TransactionReply> answer(Requests all, ExchangeMachine machine) {
-        boolean isOwn = all.coordinator().group() == ExchangeCommand.OWN_GROUP;
-        if (!isOwn) {
-            participant.closeBelow(all.coordinator(), all.oldestOpen(), machine.agreedTimeMillis());
-            waiting.forgetBelow(all.coordinator(), all.oldestOpen());
-        }
-        List<TransactionReply> replies = new ArrayList<>();
-        long replyBytes = 0;
-        int entry = 0;
-        for (Request request : all.requests()) {
-            var id = new TransactionId(all.coordinator().group(), request.transaction());
-            if (isOwn) {
-                commitOwnPart(id, request, entry, machine);
-            } else {
-                TransactionReply reply = answer(all.coordinator(), request, entry, machine);
-                boolean fits =
-                        replyBytes < limits.replyBytesMax() || reply.results().isEmpty();
-                replies.add(fits ? reply : TransactionReply.of(Status.PENDING));
-                replyBytes += reply.bytes();
-            }
-            entry += request.entries().size();
-        }
-        return replies;
-    }
-
-    private TransactionReply answer(Sender from, Request request, int entry, ExchangeMachine machine) {
-        var id = new TransactionId(from.group(), request.transaction());
-        boolean isLate = !isUpgraded && !participant.passes(from, id.position());
-        if (request.step() == Step.COMMIT) {
-            return participant.commit(id, request.commands(), entry, machine);
-        } else if (request.step() == Step.ABORT) {
-            participant.abort(id, request.seniority(), machine.agreedTimeMillis());
-            return isUpgraded ? waiting.abort(from, id.position()) : TransactionReply.of(Status.ABORTED);
-        } else if (isLate) {
-            return participant.repeatVote(id);
-        }
-        TransactionReply obstacle = obstacleTo(request);
-        if (isUpgraded) {
-            return waiting.answer(from, request, obstacle, entry, machine);
-        }
-        return obstacle != null ? obstacle : prepareInVersion1(id, request, machine);
-    }
-
-    private @Nullable TransactionReply obstacleTo(Request request) {
-        if (outbox.isFull()) {
-            return TransactionReply.of(Status.OVERLOADED, Decline.OUTBOX_FULL.describe());
-        }
-        return request.rejection() == null ? null : TransactionReply.of(Status.INVALID, request.rejection());
-    }
-
-    private TransactionReply prepareInVersion1(TransactionId id, Request request, ExchangeMachine machine) {
-        return participant.prepare(id, request, machine.hashSlotsOf(request.commands()), false, machine);
-    }
-
-    /** A courier sends this request together with the last vote, so the decision may be another one. */
-    private void commitOwnPart(TransactionId id, Request request, int entry, ExchangeMachine machine) {
-        if (request.step() == Step.COMMIT && coordinator.isOwnCommitDue(id.position())) {
-            TransactionReply reply = participant.commit(id, request.commands(), entry, machine);
-            onAnswer(id.coordinator(), new Answer(id.position(), Step.COMMIT, reply), machine.agreedTimeMillis());
-        }
-    }
-
     private int unlock(Unlock order, long nowMillis) {
         if (order.releasesOutbox()) {
             outbox.release();
@@ -347,72 +231,6 @@ public final class ExchangeTables {
         return group < 1 || group == Integer.MAX_VALUE
                 ? 0
                 : locks.unlockAll(TransactionId.firstOf(group), TransactionId.firstOf(group + 1), nowMillis);
-    }
-
-    /**
-     * Takes the messages in order, until one must wait. Returns the last one that needs no further delivery.
-     *
-     * <p>The delivery must be made for exactly the group's hash slots. Otherwise it could lack an earlier message,
-     * which would later look like a repeated one.
-     */
-    private @Nullable Position receive(Delivery delivery, ExchangeMachine machine) {
-        GroupRange range = machine.range();
-        if (range != null && !range.owned().equals(delivery.route().hashSlots())) {
-            return null;
-        }
-        Position last = null;
-        for (int entry = 0; entry < delivery.messages().size(); entry++) {
-            Envelope message = delivery.messages().get(entry);
-            if (!inbox.isRepeated(delivery.sender(), message)) {
-                if (!take(delivery, entry, machine)) {
-                    break;
-                }
-                inbox.record(delivery.sender(), message);
-            }
-            last = message.number();
-        }
-        if (last != null && delivery.route().isSender()) {
-            outbox.confirm(delivery.route(), last);
-        }
-        return last;
-    }
-
-    /** Applies or refuses a message. Returns false if it must wait for a lock, a split or space in the outbox. */
-    private boolean take(Delivery delivery, int entry, ExchangeMachine machine) {
-        Envelope message = delivery.messages().get(entry);
-        GroupRange range = machine.range();
-        if (range != null
-                && message.to().isHashSlot()
-                && !range.served().contains(message.to().code())) {
-            return false;
-        }
-        if (message.type() == Envelope.Type.RELEASE) {
-            outbox.release();
-            return true;
-        }
-        if (!delivery.route().isSender() && !outbox.hasSpaceAt(delivery.pressure())) {
-            return false;
-        }
-        boolean isRefused = message.type() == Envelope.Type.REJECTED;
-        if (!isRefused) {
-            List<byte[]> command = List.of(message.command());
-            List<Integer> hashSlots = machine.hashSlotsOf(command);
-            boolean isServed = range == null || range.servesHashSlots(hashSlots);
-            if ((range != null && !isServed && range.isChanging())
-                    || locks.passOrReserve(hashSlots, machine.agreedTimeMillis()) != null) {
-                return false;
-            }
-            FailedCall.Kind kind =
-                    message.type() == Envelope.Type.REFUND ? FailedCall.Kind.REFUND : FailedCall.Kind.MESSAGE;
-            isRefused = !isServed
-                    || (message.type() == Envelope.Type.COMMAND && machine.check(command) != null)
-                    || machine.apply(entry, message.command(), kind, -1, null).isUndone();
-        }
-        if (isRefused) {
-            int sender = delivery.route().isSender() ? 0 : delivery.sender().group();
-            outbox.refuse(machine.slot(), message, Envelope.Target.ofGroup(sender));
-        }
-        return true;
     }
 
     // ---- snapshots ----
@@ -452,6 +270,21 @@ public final class ExchangeTables {
         }
         ByteBuffer section = tables.slice(tables.position(), length);
         tables.position(tables.position() + length);
-        return FieldBuffer.read(section, in -> new ExchangeTables(in, limits, isVersion2));
+        return FieldBuffer.read(section, in -> readFrom(in, limits, isVersion2));
+    }
+
+    private static ExchangeTables readFrom(FieldBuffer in, ExchangeLimits limits, boolean isVersion2) {
+        var tables = new ExchangeTables(in.getLong(), limits, Outbox.readFrom(in, limits));
+        tables.inbox.readFrom(in);
+        tables.locks.readFrom(in);
+        tables.participant.readFrom(in);
+        tables.coordinator.readFrom(in);
+        if (isVersion2) {
+            tables.outbox.readHoldsFrom(in);
+            tables.locks.readVersion2From(in);
+            tables.waiting.readFrom(in);
+            tables.upgrade();
+        }
+        return tables;
     }
 }

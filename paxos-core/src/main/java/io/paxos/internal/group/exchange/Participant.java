@@ -244,11 +244,9 @@ final class Participant {
         claims.writeTo(out);
     }
 
-    static Participant readFrom(FieldBuffer in, SlotLocks locks, ExchangeLimits limits) {
-        Participant participant = new Participant(locks, limits);
-        ExchangeCodec.readPositions(in, participant.firstPreparable);
-        participant.kept.readFrom(in);
-        participant.claims.readFrom(in);
-        return participant;
+    void readFrom(FieldBuffer in) {
+        ExchangeCodec.readPositions(in, firstPreparable);
+        kept.readFrom(in);
+        claims.readFrom(in);
     }
 }

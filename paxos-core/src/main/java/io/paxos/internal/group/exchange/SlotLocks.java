@@ -260,12 +260,11 @@ public final class SlotLocks {
                 .forEach(each -> pauses.put(each.getKey(), each.getValue()));
     }
 
-    static SlotLocks readFrom(FieldBuffer in) {
-        SlotLocks locks = of(in.getList(
-                () -> new Lock(TransactionId.readFrom(in), in.getList(in::getInt), in.getLong(), in.getLong(), null)));
+    synchronized void readFrom(FieldBuffer in) {
+        in.getList(() -> new Lock(TransactionId.readFrom(in), in.getList(in::getInt), in.getLong(), in.getLong(), null))
+                .forEach(this::lock);
         in.getList(() -> Map.entry(in.getInt(), new Reservation(in.getLong(), in.getLong())))
-                .forEach(each -> locks.reservations.put(each.getKey(), each.getValue()));
-        locks.pausedUntilMillis = in.getLong();
-        return locks;
+                .forEach(each -> reservations.put(each.getKey(), each.getValue()));
+        pausedUntilMillis = in.getLong();
     }
 }

@@ -27,7 +27,7 @@
  * <tr><td>A participant's first reply is final</td>
  * <td>{@code WaitingParts}</td><td>A late request commits twice</td></tr>
  * <tr><td>A delivery has all unconfirmed messages for exactly the target's hash slots</td>
- * <td>{@code ExchangeTables}</td><td>A message is skipped as repeated</td></tr>
+ * <td>{@code Inbox}</td><td>A message is skipped as repeated</td></tr>
  * <tr><td>A child sends to a group only after its parent's earlier messages to that group</td>
  * <td>{@code Outbox}</td><td>A key's messages change their order</td></tr>
  * <tr><td>Couriers have sessions of their own</td>
