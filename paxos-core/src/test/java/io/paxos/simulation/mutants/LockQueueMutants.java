@@ -49,7 +49,7 @@ final class LockQueueMutants {
     static List<Mutant> ofWaits() {
         return List.of(
                 Mutant.of("waiter-overtakes", "V15", "a part takes a lock before an earlier waiter")
-                        .in("WaitingParts", " || (part.needsLock() && queue.hasEarlier(part))", "")
+                        .in("WaitingParts", " || (part.needsLock() && hasEarlier.test(part))", "")
                         .caughtBy(TEST + "noPartTakesALockBeforeAnEarlierWaiter", "a retry hides the fault"),
                 Mutant.of("waits-downwards", "V15", "two transactions wait for each other")
                         .in("ExchangeCommand", "parts.get(i - 1).group < parts.get(i).group", "parts.get(i).group > 0")

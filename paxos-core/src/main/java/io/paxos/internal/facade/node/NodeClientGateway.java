@@ -30,7 +30,9 @@ import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
 import io.paxos.transport.RestartHazard;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -139,40 +141,41 @@ public final class NodeClientGateway implements ClientGateway {
 
     @Override
     public boolean submit(List<Command> commands) {
-        boolean hasTransaction = false;
+        List<Command> accepted = new ArrayList<>(commands.size());
         for (Command command : commands) {
             requireClient(command.session(), command.boot());
             if (!CommandRules.of(command.kind()).mayComeFrom(CommandRules.Sender.CLIENT)) {
                 throw new IllegalArgumentException("kind: a client cannot send " + command);
             }
             AllowedRange.require("command", command.payload().length, "bytes", 0, commandBytesMax());
-            if (!passesChecks(command)) {
+            Command checked = checkAndMark(command);
+            if (checked == null) {
                 return false;
             }
-            hasTransaction |= command.kind() == Command.Kind.TRANSACTION;
+            accepted.add(checked);
         }
-        return commands.isEmpty()
-                || sessions.submit(
-                        hasTransaction ? commands.stream().map(this::mark).toList() : List.copyOf(commands));
+        return accepted.isEmpty() || sessions.submit(accepted);
     }
 
-    private Command mark(Command command) {
-        HostTransactions host = hostTransactions;
-        if (host == null || command.kind() != Command.Kind.TRANSACTION) {
-            return command;
-        }
-        var submission = (Submission) ExchangeCodec.decode(command);
-        return ExchangeCodec.withPayload(command, host.exchange.marks().encode(submission));
+    /** Returns the command for the log, or null if the client must send it again. Throws if it is refused. */
+    private @Nullable Command checkAndMark(Command command) {
+        return switch (CommandRules.of(command.kind()).content()) {
+            case NOTHING -> command;
+            case ONE_COMMAND -> passes(validator.check(command.payload())) ? command : null;
+            case CARRIED_COMMANDS -> {
+                List<Submission> decoded = new ArrayList<>(1);
+                Objection objection = objectionToTransaction(command, decoded::add);
+                yield passes(new CommandValidator.Verdict(objection, 0, null)) ? mark(command, decoded.get(0)) : null;
+            }
+        };
     }
 
-    /** Returns false if the client must send the command again. Throws if the command is refused. */
-    private boolean passesChecks(Command command) {
-        CommandValidator.Verdict verdict =
-                switch (CommandRules.of(command.kind()).content()) {
-                    case NOTHING -> CommandValidator.Verdict.VALID;
-                    case ONE_COMMAND -> validator.check(command.payload());
-                    case CARRIED_COMMANDS -> new CommandValidator.Verdict(objectionToTransaction(command), 0, null);
-                };
+    private Command mark(Command command, Submission decoded) {
+        HostTransactions host = Objects.requireNonNull(hostTransactions);
+        return ExchangeCodec.withPayload(command, host.exchange.marks().encode(decoded));
+    }
+
+    private static boolean passes(CommandValidator.Verdict verdict) {
         InvalidCommandException refusal = verdict.refusal();
         if (refusal != null) {
             throw new IllegalArgumentException(refusal.getMessage(), refusal);
@@ -187,7 +190,7 @@ public final class NodeClientGateway implements ClientGateway {
 
     @Override
     public Optional<String> validateTransaction(Command transaction) {
-        return reasonOf(objectionToTransaction(transaction));
+        return reasonOf(objectionToTransaction(transaction, decoded -> {}));
     }
 
     /** {@link #submit} makes the client repeat an undecided command. */
@@ -197,7 +200,7 @@ public final class NodeClientGateway implements ClientGateway {
                 .map(Objection::reason);
     }
 
-    private @Nullable Objection objectionToTransaction(Command transaction) {
+    private @Nullable Objection objectionToTransaction(Command transaction, Consumer<Submission> onDecoded) {
         HostTransactions host = hostTransactions;
         if (host == null) {
             return Objection.invalid("a transaction needs groups, but this cluster has one log");
@@ -207,11 +210,13 @@ public final class NodeClientGateway implements ClientGateway {
         }
         var rules = new ExchangeValidator(
                 command -> validator.check(command).objection(), exchange.isTransactional(), commandBytesMax());
-        return rules.objectionTo(
-                transaction,
-                decoded -> decoded instanceof Submission submission
-                        ? host.exchange.releases().objectionTo(submission.parts())
-                        : null);
+        return rules.objectionTo(transaction, decoded -> {
+            if (!(decoded instanceof Submission submission)) {
+                return null;
+            }
+            onDecoded.accept(submission);
+            return host.exchange.releases().objectionTo(submission.parts());
+        });
     }
 
     @Override

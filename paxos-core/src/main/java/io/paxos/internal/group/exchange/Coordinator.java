@@ -252,9 +252,10 @@ public final class Coordinator {
 
     /** Counts the outcome of an attempt. */
     synchronized void count(TransactionReply outcome) {
-        switch (outcome.status()) {
-            case COMMITTED, RESULTS_GONE, BROKEN -> committedCount++;
-            default -> abortedCount++;
+        if (outcome.isApplied()) {
+            committedCount++;
+        } else {
+            abortedCount++;
         }
     }
 

@@ -3,6 +3,7 @@ package io.paxos.internal.group.exchange;
 
 import io.paxos.internal.group.exchange.ExchangeCommand.Pause;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
+import io.paxos.internal.node.time.ReadTime;
 import io.paxos.model.Position;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -183,7 +184,7 @@ public final class Exchange {
         if (wantedPause == null) {
             // Next to an old lock, a pause cannot end with the last lock. The queue itself leaves no gap.
             boolean needsDuration = current.isUpgraded() && current.locks.hasOldLock(List.of(), presentTimeMillis());
-            boolean fits = Integer.BYTES * hashSlots.size() <= ExchangeCodec.SLACK_BYTES;
+            boolean fits = hashSlots.size() <= ReadTime.PAUSE_HASH_SLOTS_MAX;
             wantedPause = needsDuration ? new Pause(READ_PAUSE_MILLIS, fits ? hashSlots : List.of()) : new Pause(0);
             courier.run();
         }

@@ -13,6 +13,7 @@ import io.paxos.model.Position;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +95,7 @@ final class WaitingParts {
         var part = new Waiter(
                 from, request.transaction(), hashSlots, !decides, request.bytes(), nowMillis + HOLDER_WAIT_MILLIS);
         if (decides) {
-            return mustWait(part, nowMillis)
+            return mustWait(part, queue::hasEarlier, nowMillis)
                     ? enqueue(part, nowMillis)
                     : participant.checkAndApply(commands, hashSlots, entry, machine);
         }
@@ -109,13 +110,13 @@ final class WaitingParts {
         if (!queue.contains(part) && !participant.passesClaims(part.hashSlots(), seniority, nowMillis)) {
             return Participant.CONFLICT;
         }
-        return mustWait(part, nowMillis)
+        return mustWait(part, queue::hasEarlier, nowMillis)
                 ? enqueue(part, nowMillis)
                 : participant.checkAndLock(part.id(), commands, part.hashSlots(), machine);
     }
 
-    private boolean mustWait(Waiter part, long nowMillis) {
-        return meetsLock(part, nowMillis) || (part.needsLock() && queue.hasEarlier(part));
+    private boolean mustWait(Waiter part, Predicate<Waiter> hasEarlier, long nowMillis) {
+        return meetsLock(part, nowMillis) || (part.needsLock() && hasEarlier.test(part));
     }
 
     private boolean meetsLock(Waiter part, long nowMillis) {
@@ -216,8 +217,7 @@ final class WaitingParts {
         Set<TransactionId> heads =
                 queue.heads().stream().map(Waiter::id).collect(Collectors.toCollection(TreeSet::new));
         return queue.stream()
-                .filter(part -> !part.isOwn())
-                .filter(part -> meetsLock(part, nowMillis) || (part.needsLock() && !heads.contains(part.id())))
+                .filter(part -> !part.isOwn() && mustWait(part, each -> !heads.contains(each.id()), nowMillis))
                 .map(Waiter::id)
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -16,9 +16,6 @@ public final class LockPauses {
     /** A pause outlasts its read by this time, because the leader's clock can lag. */
     private static final int SLACK_MILLIS = 20;
 
-    /** A command with this number fits into the smallest slot. A read of more hash slots pauses the whole group. */
-    private static final int HASH_SLOTS_MAX = 128;
-
     private static final int WHOLE_GROUP = -1;
 
     /** See {@link io.paxos.internal.node.apply.LogRules#pauseCommand}. */
@@ -38,7 +35,7 @@ public final class LockPauses {
     }
 
     void add(ReadTime read) {
-        boolean isWhole = read.hashSlots().isEmpty() || read.hashSlots().size() > HASH_SLOTS_MAX;
+        boolean isWhole = read.hashSlots().isEmpty() || read.hashSlots().size() > ReadTime.PAUSE_HASH_SLOTS_MAX;
         for (int hashSlot : isWhole ? List.of(WHOLE_GROUP) : read.hashSlots()) {
             wantedMicros.merge(hashSlot, read.micros(), Math::max);
         }
@@ -50,7 +47,7 @@ public final class LockPauses {
         }
         boolean isWhole = wantedMicros.containsKey(WHOLE_GROUP);
         List<Integer> next = wantedMicros.keySet().stream()
-                .limit(isWhole ? 1 : HASH_SLOTS_MAX)
+                .limit(isWhole ? 1 : ReadTime.PAUSE_HASH_SLOTS_MAX)
                 .toList();
         Map<Integer, Long> covered = wantedMicros.headMap(next.get(next.size() - 1), true);
         long leftMicros = clock.waitMicrosFor(Collections.max(covered.values()));

@@ -16,6 +16,9 @@ public record ReadTime(long micros, boolean pausesLocks, List<Integer> hashSlots
     /** The longest time for which one read may keep new locks out. */
     public static final int PAUSE_MILLIS_MAX = 1_000;
 
+    /** A command with this number fits into the smallest slot. A read of more hash slots pauses the whole group. */
+    public static final int PAUSE_HASH_SLOTS_MAX = 128;
+
     public ReadTime {
         AllowedRange.require("time", micros, "microseconds", 1, CommitTimes.MICROS_MAX);
     }

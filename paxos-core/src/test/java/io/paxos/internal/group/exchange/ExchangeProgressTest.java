@@ -255,7 +255,7 @@ class ExchangeProgressTest {
     }
 
     @Test
-    void healthyGroupsNeedNeitherAFollowerNorVersion2() {
+    void nextToAnOldHostTheLeadersFinishAllWorkInVersion1() {
         cluster.hasOldHost = true;
         cluster.submit("100 sends 20 of 200 note");
         cluster.split(1, 7);
