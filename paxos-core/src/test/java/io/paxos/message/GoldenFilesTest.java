@@ -34,6 +34,15 @@ class GoldenFilesTest {
     }
 
     @Test
+    void aNodeWithoutALimitOfItsReleaseReportsZero() throws IOException {
+        var message = new Message.LimitedState(0, new Message.MemberState(88, 89, true, false));
+        byte[] golden = GoldenFile.read("wire", "limited-state-unset.hex");
+
+        assertEquals(GoldenFile.print(golden), GoldenFile.print(SampleFrames.encoded(message)));
+        assertEquals(SampleFrames.frame(message), FrameCodec.decode(ByteBuffer.wrap(golden)));
+    }
+
+    @Test
     void theBatchIsWrittenAsInItsFileAndReadBack() throws IOException {
         byte[] golden = GoldenFile.read("wire", "batch.hex");
         assertEquals(
@@ -58,7 +67,12 @@ class GoldenFilesTest {
     @Test
     void everyKindHasAFileAndNoFileIsUnused() throws IOException, URISyntaxException {
         TreeSet<String> expected = new TreeSet<>(List.of(
-                "batch.hex", "batch-v2.hex", "bundle.hex", "membership-flexible.hex", "membership-majority.hex"));
+                "batch.hex",
+                "batch-v2.hex",
+                "bundle.hex",
+                "limited-state-unset.hex",
+                "membership-flexible.hex",
+                "membership-majority.hex"));
         for (MessageKind kind : MessageKind.values()) {
             expected.add(fileOf(kind));
         }

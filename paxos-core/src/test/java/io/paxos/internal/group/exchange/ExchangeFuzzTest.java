@@ -152,6 +152,18 @@ final class ExchangeFuzzTest {
         assertEquals(10, ExchangeCommand.class.getPermittedSubclasses().length, "a new command needs a sample");
     }
 
+    @Test
+    void theReplyToAQueuedPartKeepsItsBytes() throws IOException {
+        byte[] golden = GoldenFile.read("exchange", "replies-v2.hex");
+        ScriptedGroup group = new ScriptedGroup();
+        group.log(new Advance());
+
+        assertArrayEquals(golden, group.log(WAITING));
+        assertEquals(
+                TransactionReply.Status.QUEUED,
+                ExchangeCodec.decodeReplies(golden).get(1).status());
+    }
+
     private static void check(byte[] bytes, UnaryOperator<byte[]> decodeAndEncode) {
         byte[] encoded;
         try {

@@ -4,13 +4,22 @@ package io.paxos.internal.node.apply;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.build.GoldenFile;
+import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.base.LockedInputs;
 import io.paxos.internal.facade.node.StateMachineAdapter;
+import io.paxos.internal.group.GroupRules;
 import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand.Request;
 import io.paxos.internal.group.exchange.ExchangeCommand.Requests;
 import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
 import io.paxos.internal.group.exchange.ExchangeCommand.Step;
+import io.paxos.internal.group.exchange.ExchangeLimits;
+import io.paxos.internal.group.exchange.ExchangeTables;
+import io.paxos.internal.group.exchange.SlotLocks;
+import io.paxos.internal.group.exchange.TransactionId;
+import io.paxos.internal.node.failure.SkipTable;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
@@ -25,6 +34,7 @@ import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
 import io.paxos.typed.Transition;
 import io.paxos.typed.ValueMachine;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -103,5 +113,27 @@ class LockedPartTest {
         });
 
         assertEquals(List.of(2, 3), releases);
+    }
+
+    /** The sample is a record of a store, which every later release must replay. */
+    @Test
+    void theReplayOfAStoreRebuildsTheInputsOfALock() throws IOException {
+        Application application = Entry::command;
+        var rules = new GroupRules(application);
+        var skips = new SkipTable();
+        var slot = new CurrentSlot(application, rules, new EventRecording(skips), skips);
+        var tables = new ReplicatedTables();
+        tables.agreedRelease = 2;
+        tables.commitMicros = 6;
+        slot.begin(4, 5, tables, GoldenFile.read("exchange", "tape-v2.hex"));
+        rules.beginSlot(slot);
+
+        rules.apply(slot.nextPosition(), request(1, Step.LOCK));
+
+        var rebuilt = ExchangeTables.readSection(ByteBuffer.wrap(rules.encodeSections()), ExchangeLimits.STANDARD);
+        var inputs = new LockedInputs(2, new EntryTimes(5, 6));
+        assertEquals(
+                List.of(new SlotLocks.Lock(new TransactionId(1, Position.FIRST), List.of(7), 4, 5, inputs)),
+                rebuilt.locks().all());
     }
 }
