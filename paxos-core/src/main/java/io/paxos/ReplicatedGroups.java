@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
  */
 public interface ReplicatedGroups {
 
-    /** Returns the log of the group that owns the key; see {@link io.paxos.model.HashSlots}. */
+    /**
+     * Returns the log of the group that owns the key; see {@link io.paxos.model.HashSlots}. The commands of one hash
+     * slot keep their order. Others can overtake a command that waits for a split or a {@link Transaction}.
+     */
     ReplicatedLog forKey(byte[] key);
 
     /** Same as {@link #forKey(byte[])}, for the key's UTF-8 bytes. */

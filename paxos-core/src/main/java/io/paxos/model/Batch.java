@@ -40,6 +40,9 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
     private static final int TIME_OFFSET = 2 + 4;
     private static final int FEATURE_LEVEL_OFFSET = TIME_OFFSET + 8;
 
+    /** The kind's code for a command with a predecessor. That replaces the boot number, which is 1 for a client. */
+    private static final byte DEFERRABLE_CODE = 15;
+
     public Batch {
         commands = List.copyOf(commands);
         AllowedRange.require("batch", commands.size(), "commands", 1, COMMANDS_MAX);
@@ -81,9 +84,11 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
 
     /** Writes one command in the layout that is used in batches and for forwarding commands to the leader. */
     public static void encode(Command command, ByteBuffer out) {
-        out.put(command.kind().code());
+        boolean isDeferrable = command.predecessor() != 0;
+        out.put(isDeferrable ? DEFERRABLE_CODE : command.kind().code());
         out.putLong(command.session().owner()).putLong(command.session().tag());
-        out.putLong(command.boot()).putLong(command.sequence()).putLong(command.acknowledgedBelow());
+        out.putLong(isDeferrable ? command.predecessor() : command.boot());
+        out.putLong(command.sequence()).putLong(command.acknowledgedBelow());
         out.putInt(command.payload().length).put(command.payload());
     }
 
@@ -94,9 +99,10 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
      */
     public static Command decodeCommand(ByteBuffer in) {
         try {
-            Command.Kind kind = Command.Kind.ofCode(in.get());
+            byte code = in.get();
+            Command.Kind kind = code == DEFERRABLE_CODE ? Command.Kind.COMMAND : Command.Kind.ofCode(code);
             SessionId session = new SessionId(in.getLong(), in.getLong());
-            long boot = in.getLong();
+            long bootOrPredecessor = in.getLong();
             long sequence = in.getLong();
             long acknowledgedBelow = in.getLong();
             int length = in.getInt();
@@ -106,7 +112,9 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
             }
             byte[] payload = new byte[length];
             in.get(payload);
-            return new Command(kind, session, boot, sequence, acknowledgedBelow, payload);
+            return code == DEFERRABLE_CODE
+                    ? Command.deferrable(session, sequence, acknowledgedBelow, bootOrPredecessor, payload)
+                    : new Command(kind, session, bootOrPredecessor, sequence, acknowledgedBelow, payload);
         } catch (BufferUnderflowException | IllegalArgumentException malformed) {
             throw new CorruptValueException("command: " + malformed);
         }

@@ -46,7 +46,7 @@ public final class Command {
         AGREED_RELEASE(13),
 
         /** Decides that all replicas leave out an earlier command, at which their state machines have thrown. */
-        SKIP(14);
+        SKIP(14); // Batch uses the code 15.
 
         private static final Kind[] ALL = values();
 
@@ -80,6 +80,7 @@ public final class Command {
     private final long boot;
     private final long sequence;
     private final long acknowledgedBelow;
+    private final long predecessor;
     private final byte[] payload;
 
     /**
@@ -89,6 +90,17 @@ public final class Command {
      * @param payload the command's bytes, which are not copied
      */
     public Command(Kind kind, SessionId session, long boot, long sequence, long acknowledgedBelow, byte[] payload) {
+        this(kind, session, boot, sequence, acknowledgedBelow, 0, payload);
+    }
+
+    private Command(
+            Kind kind,
+            SessionId session,
+            long boot,
+            long sequence,
+            long acknowledgedBelow,
+            long predecessor,
+            byte[] payload) {
         if (boot < 0 || sequence < 0 || acknowledgedBelow < 0) {
             throw new IllegalArgumentException("command: boot " + boot + ", sequence " + sequence
                     + " and acknowledged-below " + acknowledgedBelow + " must not be negative");
@@ -101,7 +113,25 @@ public final class Command {
         this.boot = boot;
         this.sequence = sequence;
         this.acknowledgedBelow = acknowledgedBelow;
+        this.predecessor = predecessor;
         this.payload = payload;
+    }
+
+    /** Returns a client's command for the state machine that has a {@link #predecessor}. */
+    @Internal
+    public static Command deferrable(
+            SessionId session, long sequence, long acknowledgedBelow, long predecessor, byte[] payload) {
+        if (session.owner() != 0 || predecessor < 1 || predecessor >= sequence) {
+            throw new IllegalArgumentException(
+                    "command: " + sequence + " of session " + session + " cannot have the predecessor " + predecessor);
+        }
+        return new Command(Kind.COMMAND, session, 1, sequence, acknowledgedBelow, predecessor, payload);
+    }
+
+    /** Returns a command of the same kind and with the same numbers. */
+    @Internal
+    public Command with(SessionId otherSession, byte[] otherPayload) {
+        return new Command(kind, otherSession, boot, sequence, acknowledgedBelow, predecessor, otherPayload);
     }
 
     /** A command that belongs to no session and does nothing. */
@@ -134,6 +164,15 @@ public final class Command {
         return acknowledgedBelow;
     }
 
+    /**
+     * Returns the sequence number of the earlier command that this one must not overtake, or 1 if there is none. The
+     * log may then {@linkplain Decline#DEFERRED defer} this command. Returns 0 if the log must never defer it.
+     */
+    @Internal
+    public long predecessor() {
+        return predecessor;
+    }
+
     /** Returns the payload without copying it. Do not modify it. */
     public byte[] payload() {
         return payload;
@@ -152,6 +191,7 @@ public final class Command {
                 && boot == that.boot
                 && sequence == that.sequence
                 && acknowledgedBelow == that.acknowledgedBelow
+                && predecessor == that.predecessor
                 && Arrays.equals(payload, that.payload);
     }
 

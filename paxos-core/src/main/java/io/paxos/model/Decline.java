@@ -9,7 +9,10 @@ import java.nio.charset.StandardCharsets;
 public enum Decline {
     LOCKED(1, "a transaction has locked one of the command's keys for too long; try again, and see transaction list"),
     OUTBOX_FULL(2, "the group's outbox is full, because other groups do not take its messages; try again later"),
-    SKIPPED(4, "the cluster has skipped the command, because the state machine threw");
+    SKIPPED(4, "the cluster has skipped the command, because the state machine threw"),
+
+    /** The command or its {@link Command#predecessor} must wait. Its sender repeats it with a new sequence number. */
+    DEFERRED(5, LOCKED.description);
 
     private final byte code;
     private final String description;
@@ -37,10 +40,12 @@ public enum Decline {
 
     /** Reads the output of {@link #encode}. Any other bytes count as {@link #LOCKED}. */
     public static Decline decode(byte[] bytes) {
-        if (bytes.length > 0 && bytes[0] == SKIPPED.code) {
-            return SKIPPED;
+        for (Decline cause : values()) {
+            if (bytes.length > 0 && bytes[0] == cause.code && (bytes.length == 1 || cause == SKIPPED)) {
+                return cause;
+            }
         }
-        return bytes.length == 1 && bytes[0] == OUTBOX_FULL.code ? OUTBOX_FULL : LOCKED;
+        return LOCKED;
     }
 
     /** Returns the explanation of an encoded cause. */

@@ -3,6 +3,8 @@ package io.paxos.session;
 
 import io.paxos.model.SessionId;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,9 @@ final class Session {
     /** The last command that was declined, or null. It outlasts its cached result. */
     @Nullable
     SessionResult declined;
+
+    /** The deferred commands that a later command may still name as its predecessor, in ascending order. */
+    final List<Long> deferred = new ArrayList<>();
 
     /** The {@link #lastSkippedSequence} of the previous boot. */
     long previousBootRefusedSequence;

@@ -27,6 +27,9 @@ final class SessionCodec {
     /** The level of a table in which a command was declined. */
     private static final int DECLINED_LEVEL = 6;
 
+    /** The level of a table in which a session has deferred commands. */
+    private static final int DEFERRED_LEVEL = 11;
+
     private static final int CLOSED = 1;
 
     private SessionCodec() {}
@@ -50,10 +53,8 @@ final class SessionCodec {
     }
 
     static void write(List<Session> sessions, DataOutput out) throws IOException {
-        boolean hasDeclined = sessions.stream().anyMatch(each -> each.declined != null);
-        boolean hasRefusals = hasDeclined
-                || sessions.stream().anyMatch(each -> each.refusal != null || each.previousBootRefusedSequence > 0);
-        out.writeInt(hasDeclined ? -DECLINED_LEVEL : hasRefusals ? -REFUSALS_LEVEL : -LEVEL);
+        int level = sessions.stream().mapToInt(SessionCodec::levelOf).max().orElse(LEVEL);
+        out.writeInt(-level);
         out.writeInt(sessions.size());
         for (Session session : sessions) {
             out.writeLong(session.id.owner());
@@ -71,20 +72,33 @@ final class SessionCodec {
             for (SessionResult result : session.results) {
                 writeResult(result, out);
             }
-            if (hasRefusals) {
+            if (level >= REFUSALS_LEVEL) {
                 out.writeLong(session.previousBootRefusedSequence);
                 out.writeLong(session.refusedSequence());
                 if (session.refusal != null) {
                     writeResult(session.refusal, out);
                 }
             }
-            if (hasDeclined) {
+            if (level >= DECLINED_LEVEL) {
                 out.writeLong(session.declined == null ? 0 : session.declined.sequence());
                 if (session.declined != null) {
                     writeResult(session.declined, out);
                 }
             }
+            if (level == DEFERRED_LEVEL) {
+                out.writeByte(session.deferred.size());
+                for (long sequence : session.deferred) {
+                    out.writeLong(sequence);
+                }
+            }
         }
+    }
+
+    private static int levelOf(Session session) {
+        if (session.declined != null) {
+            return session.deferred.isEmpty() ? DECLINED_LEVEL : DEFERRED_LEVEL;
+        }
+        return session.refusal != null || session.previousBootRefusedSequence > 0 ? REFUSALS_LEVEL : LEVEL;
     }
 
     private static void writeResult(SessionResult result, DataOutput out) throws IOException {
@@ -100,7 +114,7 @@ final class SessionCodec {
     static void read(DataInput in, Predicate<Session> sink) throws IOException {
         int countOrNegatedLevel = in.readInt();
         long level = countOrNegatedLevel < 0 ? -(long) countOrNegatedLevel : 1;
-        if (level > LEVEL && level != REFUSALS_LEVEL && level != DECLINED_LEVEL) {
+        if (level > LEVEL && level != REFUSALS_LEVEL && level != DECLINED_LEVEL && level != DEFERRED_LEVEL) {
             throw new IOException("session table: level " + level + " is unknown to this version");
         }
         int count = level == 1 ? countOrNegatedLevel : in.readInt();
@@ -119,10 +133,13 @@ final class SessionCodec {
                 long refusedSequence = in.readLong();
                 session.refusal = refusedSequence == 0 ? null : readResult(refusedSequence, in);
             }
-            long declinedSequence = level == DECLINED_LEVEL ? in.readLong() : 0;
+            long declinedSequence = level >= DECLINED_LEVEL ? in.readLong() : 0;
             session.declined = declinedSequence == 0 ? null : readResult(declinedSequence, in);
+            for (int left = level == DEFERRED_LEVEL ? in.readUnsignedByte() : 0; left > 0; left--) {
+                session.deferred.add(in.readLong());
+            }
             boolean valid = session.boot >= 1 && session.last >= 1 && !session.id.isNone();
-            if (!valid || !sink.test(session)) {
+            if (!valid || session.deferred.size() > SessionTable.DEFERRED_MAX || !sink.test(session)) {
                 throw new IOException("session table: entry " + i + " of " + count + ", session " + session.id
                         + " at boot " + session.boot + " with sequence " + session.last + " is invalid");
             }

@@ -2,6 +2,8 @@
 package io.paxos.session;
 
 import io.paxos.model.BytesPreview;
+import io.paxos.model.Decline;
+import io.paxos.model.Internal;
 import io.paxos.model.Position;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +85,12 @@ public record SessionResult(
             }
             throw new IllegalArgumentException("session result status: " + code + " is unknown to this version");
         }
+    }
+
+    /** Returns whether the sender must repeat the command; see {@link Decline#DEFERRED}. */
+    @Internal
+    public boolean isDeferral() {
+        return status == Status.DECLINED && Decline.decode(result) == Decline.DEFERRED;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.paxos.session;
 
 import io.paxos.model.Command;
 import io.paxos.model.Decline;
+import io.paxos.model.Internal;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionResult.Status;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated session table, which makes each command take effect at most once. Holds each session's last sequence
@@ -50,6 +52,9 @@ public final class SessionTable {
 
     /** A gap at this sequence announces that the next one follows a lock. Clients of 0.4.0 ignore it as outdated. */
     public static final long LOCK_ENDED_GAP = 1;
+
+    /** Maximum number of a session's deferred commands that are unacknowledged, and have no deferred successor. */
+    static final int DEFERRED_MAX = 64;
 
     /** Maximum number of client sessions, including closed ones that are still in the table. */
     public static final int CLIENT_SESSIONS_MAX = 65_536;
@@ -175,6 +180,10 @@ public final class SessionTable {
             return Verdict.GAP;
         }
         session.last++;
+        if (!session.deferred.isEmpty()) {
+            // Only an accepted command may do this. The commands in a gap can still name these predecessors.
+            session.deferred.removeIf(sequence -> sequence < command.acknowledgedBelow());
+        }
         return Verdict.APPLY;
     }
 
@@ -233,6 +242,27 @@ public final class SessionTable {
         currentSession.declined = declined;
         cacheAndEvict(declined);
         return declined;
+    }
+
+    /** Returns whether the command that was just accepted would overtake its deferred predecessor. */
+    @Internal
+    public boolean followsDeferred(Command command) {
+        return !currentSession.deferred.isEmpty() && currentSession.deferred.contains(command.predecessor());
+    }
+
+    /**
+     * Declines the command that was just accepted, so that its sender repeats it. Returns null if the command does not
+     * permit that, or the session has too many such commands. A command that {@link #followsDeferred} always fits.
+     */
+    @Internal
+    public @Nullable SessionResult tryDefer(Position position, Command command) {
+        List<Long> deferred = currentSession.deferred;
+        deferred.remove(Long.valueOf(command.predecessor()));
+        if (command.predecessor() == 0 || deferred.size() >= DEFERRED_MAX) {
+            return null;
+        }
+        deferred.add(command.sequence());
+        return declined(position, Decline.DEFERRED);
     }
 
     /** Takes back the acceptance of a command that must wait. The session's later commands then follow a gap. */

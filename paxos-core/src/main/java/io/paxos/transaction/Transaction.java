@@ -21,7 +21,11 @@ import java.util.concurrent.CompletableFuture;
  *   <tr><td>Another transaction</td>
  *       <td>Waits in a queue for up to 2 s, and is then repeated. There is no deadlock. With more than 16 groups, it is
  *       repeated at once, and after three attempts the oldest goes first</td></tr>
- *   <tr><td>A command</td><td>Waits, and so do the later commands of its host or client for that group</td></tr>
+ *   <tr><td>A command of {@code forKey}, or one that is routed by its keys</td>
+ *       <td>Waits, and so do the sender's later such commands for that hash slot. If one pipeline meets more than 64
+ *       locked hash slots of a group at once, the next row applies</td></tr>
+ *   <tr><td>A command for a numbered group, or for a local replica</td>
+ *       <td>Waits, and so do the later commands of its host or client for that group</td></tr>
  *   <tr><td>A command, at a lock older than 2 s</td>
  *       <td>Is refused as {@code OVERLOADED}, and the later ones continue</td></tr>
  *   <tr><td>A message or a split</td><td>Waits, and so do later messages from the same group</td></tr>
@@ -29,8 +33,7 @@ import java.util.concurrent.CompletableFuture;
  * </table>
  *
  * <p>A command or read without keys waits until its group has no lock, and stops new transactions there meanwhile. So
- * call {@code HostedGroup.requireKeys} in a direct read. If a key is busy with transactions, send its other commands as
- * transactions too, because those delay no later command.
+ * call {@code HostedGroup.requireKeys} in a direct read. 
  *
  * <p>The {@code add} methods copy their arrays, and return this object. They throw {@link IllegalStateException} after
  * the first {@link #commit}.

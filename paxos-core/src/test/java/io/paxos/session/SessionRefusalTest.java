@@ -3,9 +3,15 @@ package io.paxos.session;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.GoldenFile;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.Decline;
 import io.paxos.model.HashSlotRange;
@@ -19,11 +25,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Commands that a split or a lock refuses. Every later release must read the samples of levels 5 and 6. */
+/** Commands that a split or a lock refuses. Every later release must read the samples of levels 5, 6 and 11. */
 class SessionRefusalTest {
 
     private static final SessionId CLIENT = new SessionId(0, 7);
@@ -71,6 +78,50 @@ class SessionRefusalTest {
         return LongStream.rangeClosed(2, 5)
                 .mapToObj(each -> table.fateOf(NODE, 1, each))
                 .toList();
+    }
+
+    private Command accept(long sequence, long acknowledgedBelow, long predecessor) {
+        Command command = Command.deferrable(CLIENT, sequence, acknowledgedBelow, predecessor, new byte[0]);
+        assertEquals(Verdict.APPLY, table.judge(command, 0));
+        return command;
+    }
+
+    @Test
+    void aDeferralCountsUntilAnAcceptedCommandAcknowledgesIt() throws IOException {
+        open(CLIENT, 1);
+        assertTrue(table.tryDefer(POSITION, accept(2, 2, 1)).isDeferral());
+        assertEquals(Verdict.GAP, judge(CLIENT, 9, 3));
+        assertArrayEquals(GoldenFile.read("exchange", "sessions-v11.hex"), reload());
+
+        assertFalse(table.followsDeferred(accept(3, 2, 1)));
+        table.applied(POSITION, new byte[0]);
+        assertTrue(table.followsDeferred(accept(4, 2, 2)));
+        table.applied(POSITION, new byte[0]);
+        assertFalse(table.followsDeferred(accept(5, 3, 2)));
+    }
+
+    @Test
+    void atTheLimitOfDeferralsOnlySuccessorsAreDeferred() {
+        open(CLIENT, 1);
+        long next = 2 + SessionTable.DEFERRED_MAX;
+        LongStream.range(2, next).forEach(each -> assertNotNull(table.tryDefer(POSITION, accept(each, 2, 1))));
+
+        assertNull(table.tryDefer(POSITION, accept(next, 2, 1)));
+        table.postpone();
+        assertNotNull(table.tryDefer(POSITION, accept(next, 2, 2)));
+    }
+
+    @Test
+    void aCommandKeepsItsPredecessorInTheLog() throws IOException {
+        byte[] sample = GoldenFile.read("exchange", "deferrable-command.hex");
+        Command command = Command.deferrable(CLIENT, 5, 2, 3, new byte[] {9});
+        ByteBuffer encoded = ByteBuffer.allocate(command.encodedLength());
+        Batch.encode(command.with(CLIENT, command.payload()), encoded);
+
+        assertArrayEquals(sample, encoded.array());
+        assertEquals(command, Batch.decodeCommand(ByteBuffer.wrap(sample)));
+        assertThrows(IllegalArgumentException.class, () -> Command.deferrable(CLIENT, 5, 2, 5, sample));
+        assertThrows(IllegalArgumentException.class, () -> Command.deferrable(NODE, 5, 2, 3, sample));
     }
 
     @Test

@@ -40,6 +40,7 @@ public final class GroupRules implements LogRules {
     private final Exchange exchange;
     private final ExchangeApplier applier;
     private final TimedReads timedReads;
+    private final boolean isGroup;
 
     /** Creates the rules of a log that is no group of a host. */
     public GroupRules(Application application) {
@@ -57,6 +58,7 @@ public final class GroupRules implements LogRules {
     private GroupRules(Application application, @Nullable GroupName group, ExchangeLimits limits) {
         this.application = application;
         this.limits = limits;
+        this.isGroup = group != null;
         this.ranges = new RangeKeeper(application);
         this.exchange = new Exchange(application.isTransactional());
         this.applier = new ExchangeApplier(application, tables, group, limits);
@@ -104,6 +106,11 @@ public final class GroupRules implements LogRules {
             applier.sendRecorded(position);
         }
         return admission;
+    }
+
+    @Override
+    public boolean allowsDeferrals() {
+        return isGroup && tables.exchange != null && tables.exchange.isUpgraded();
     }
 
     @Override

@@ -46,6 +46,25 @@ final class LockQueueMutants {
                                 "LockedPartTest#aPartKeepsTheReleaseOfItsTrialAfterARise", "that test needs no seed"));
     }
 
+    static List<Mutant> ofDeferrals() {
+        return List.of(
+                Mutant.of("successor-overtakes", "M11", "a command runs although its predecessor is deferred")
+                        .in("CommandApplier", "tables.sessions.followsDeferred(command)", "false"),
+                Mutant.of("held-key-flows", "M11", "a new command overtakes a deferred one of its hash slot")
+                        .in("DeferredCommands", "key != null && key.commands.add(command)", "false")
+                        .caughtBy(
+                                "DeferredCommandsTest#otherKeysContinueWhileOneKeyReturnsInOrder",
+                                "that test needs no seed"),
+                Mutant.of("repeated-before-results", "M11", "a deferred command is repeated before an earlier one")
+                        .in(
+                                "DeferredCommands",
+                                "lastSequences.getOrDefault(entry.getKey(), 0L) < window.first()",
+                                "window.get(lastSequences.getOrDefault(entry.getKey(), 0L)) == null")
+                        .caughtBy(
+                                "DeferredCommandsTest#aKeyStaysHeldWhileAnEarlierResultIsMissing",
+                                "that test needs no seed"));
+    }
+
     static List<Mutant> ofWaits() {
         return List.of(
                 Mutant.of("waiter-overtakes", "V15", "a part takes a lock before an earlier waiter")

@@ -15,6 +15,7 @@ import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.group.exchange.Exchange;
 import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
+import io.paxos.internal.group.exchange.ExchangeTables;
 import io.paxos.internal.group.exchange.ExchangeValidator;
 import io.paxos.internal.host.relay.RelayedExchange;
 import io.paxos.internal.node.apply.NodeAddress;
@@ -148,7 +149,7 @@ public final class NodeClientGateway implements ClientGateway {
                 throw new IllegalArgumentException("kind: a client cannot send " + command);
             }
             AllowedRange.require("command", command.payload().length, "bytes", 0, commandBytesMax());
-            Command checked = checkAndMark(command);
+            Command checked = command.predecessor() != 0 && !allowsDeferrals() ? null : checkAndMark(command);
             if (checked == null) {
                 return false;
             }
@@ -168,6 +169,12 @@ public final class NodeClientGateway implements ClientGateway {
                 yield passes(new CommandValidator.Verdict(objection, 0, null)) ? mark(command, decoded.get(0)) : null;
             }
         };
+    }
+
+    /** A replica of 0.4.0 would stop at a command with a predecessor. Only this replica's own log excludes one. */
+    private boolean allowsDeferrals() {
+        ExchangeTables tables = exchange.tables();
+        return tables != null && tables.isUpgraded();
     }
 
     private Command mark(Command command, Submission decoded) {

@@ -117,13 +117,7 @@ public final class ExchangeCodec {
 
     /** Returns a command that takes the original's place in its session. */
     public static Command withPayload(Command original, byte[] payload) {
-        return new Command(
-                original.kind(),
-                original.session(),
-                original.boot(),
-                original.sequence(),
-                original.acknowledgedBelow(),
-                payload);
+        return original.with(original.session(), payload);
     }
 
     /** Decodes the payload of a {@code TRANSACTION} or {@code EXCHANGE} command. */

@@ -39,7 +39,7 @@ public final class KeyRouter {
         default void requestRoutes() {}
     }
 
-    private static final int NO_HASH_SLOT = -1;
+    private static final int NO_HASH_SLOT = PendingCommand.NO_ORDERING_KEY;
     private static final int SESSIONS_MAX = 1_024;
     private static final long SCAN_MILLIS = 5;
 
@@ -132,7 +132,9 @@ public final class KeyRouter {
             openCounts[routed.hashSlot]++;
             openGroups[routed.hashSlot] = group;
         }
-        port.send(group, routed.command.copyFor(routed), nowMillis);
+        PendingCommand copy = routed.command.copyFor(routed);
+        copy.setOrderingKey(routed.hashSlot);
+        port.send(group, copy, nowMillis);
     }
 
     private boolean isWayFree(Routed routed, int group, long nowMillis) {

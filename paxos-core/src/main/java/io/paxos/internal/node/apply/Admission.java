@@ -12,7 +12,7 @@ public sealed interface Admission {
     /** The command ends without effect. */
     record Declined(Decline cause) implements Admission {}
 
-    /** The command is skipped, and its session sends it again after its release. */
+    /** The command is deferred if it permits that. Otherwise its whole session waits for its release. */
     non-sealed interface Waits extends Admission {
         /** The applying thread asks this after each batch of slots. */
         boolean isReleased();

@@ -2,6 +2,7 @@
 package io.paxos.internal.node.apply;
 
 import io.paxos.internal.node.failure.SkipTable;
+import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,9 @@ final class AttachedSessions {
 
     /** The sessions whose next command waits for a lock. */
     private final Set<AttachedSession> postponed = new LinkedHashSet<>();
+
+    /** The client sessions that {@link #offerDeferrals} has not reached yet. */
+    private final Set<SessionId> withoutOffer = new LinkedHashSet<>();
 
     /** The total size of the results in {@link #updatedSessions}. */
     private long undeliveredBytes;
@@ -59,6 +64,7 @@ final class AttachedSessions {
 
     void put(AttachedSession session, SessionTable sessions) {
         postponed.remove(clients.put(session.id(), session));
+        withoutOffer.add(session.id());
         resetCache();
         session.reportState(sessions);
     }
@@ -67,6 +73,7 @@ final class AttachedSessions {
         AttachedSession current = clients.get(id);
         if (current != null && current.receiver() == receiver) {
             postponed.remove(clients.remove(id));
+            withoutOffer.remove(id);
             resetCache();
         }
     }
@@ -85,6 +92,21 @@ final class AttachedSessions {
                 notifyReceivers();
             }
         }
+    }
+
+    /**
+     * Notifies each open client session once that its commands may name predecessors. The notice confirms the opening
+     * again, now with the byte 1. Clients of 0.4.0 take it for the result of a renewal.
+     */
+    void offerDeferrals(SessionTable sessions, Position position) {
+        withoutOffer.removeIf(id -> {
+            boolean isOpen = sessions.bootOf(id) != 0;
+            if (isOpen) {
+                var offer = new SessionResult(1, SessionResult.Status.APPLIED, position, new byte[] {1});
+                result(Objects.requireNonNull(clients.get(id)), offer);
+            }
+            return isOpen;
+        });
     }
 
     /** A session that waits for a lock learns of its gap only afterwards, because an earlier retry is useless. */

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class CommandApplier {
     private static final byte[] NO_RESULT = new byte[0];
 
+    /** The wait of a command whose predecessor was deferred. That command is always deferred too. */
+    private static final Admission.Waits AFTER_PREDECESSOR = () -> true;
+
     private final LogRules rules;
     private final CurrentSlot slot;
     private final AttachedSession ownAttachment;
@@ -69,8 +72,13 @@ final class CommandApplier {
     void applyAll(List<Command> commands) {
         tables.sessions.timeIs(slot.agreedTimeMillis());
         rules.beginSlot(slot);
+        Position position = Position.FIRST;
         for (commandIndex = 0; commandIndex < commands.size(); commandIndex++) {
-            applyCommand(slot.nextPosition(), commands.get(commandIndex));
+            position = slot.nextPosition();
+            applyCommand(position, commands.get(commandIndex));
+        }
+        if (rules.allowsDeferrals() && !slot.isRebuilding()) {
+            attached.offerDeferrals(tables.sessions, position);
         }
     }
 
@@ -165,9 +173,10 @@ final class CommandApplier {
 
     private @Nullable SessionResult executeOrdinary(
             Position position, Command command, @Nullable AttachedSession owner) {
-        Admission admission = rules.admit(position, command);
+        Admission admission =
+                tables.sessions.followsDeferred(command) ? AFTER_PREDECESSOR : rules.admit(position, command);
         if (admission != null) {
-            return holdBack(position, admission, owner);
+            return holdBack(position, command, admission, owner);
         }
         Skip skip = slot.takeSkip(position, 0);
         if (skip != null) {
@@ -197,7 +206,8 @@ final class CommandApplier {
         return tables.sessions.applied(position, result);
     }
 
-    private @Nullable SessionResult holdBack(Position position, Admission admission, @Nullable AttachedSession owner) {
+    private @Nullable SessionResult holdBack(
+            Position position, Command command, Admission admission, @Nullable AttachedSession owner) {
         slot.onSkipped(position);
         if (admission instanceof Admission.Fenced fenced) {
             chain.addVerdict(SessionTable.Verdict.FENCED);
@@ -209,6 +219,10 @@ final class CommandApplier {
         chain.addVerdict(SessionTable.Verdict.GAP);
         if (admission instanceof Admission.Declined declined) {
             return tables.sessions.declined(position, declined.cause());
+        }
+        SessionResult deferral = tables.sessions.tryDefer(position, command);
+        if (deferral != null) {
+            return deferral;
         }
         tables.sessions.postpone();
         hasPostponed = true;

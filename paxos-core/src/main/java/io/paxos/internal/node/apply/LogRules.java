@@ -41,6 +41,9 @@ public interface LogRules {
     @Nullable
     Admission admit(Position position, Command command);
 
+    /** Returns whether all replicas know commands with a {@link Command#predecessor}. Once true, it stays so. */
+    boolean allowsDeferrals();
+
     /** Takes the messages that the state machine has just sent from this position. There is at least one. */
     void onMessages(Position position, List<GroupMessage> messages);
 

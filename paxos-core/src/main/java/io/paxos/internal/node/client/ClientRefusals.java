@@ -6,6 +6,7 @@ import io.paxos.internal.base.admission.WitnessGate;
 import io.paxos.internal.node.client.CommandOutcome.Reason;
 import io.paxos.internal.node.client.CommandOutcome.Refused;
 import io.paxos.model.Command;
+import io.paxos.model.Decline;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionTable;
@@ -30,6 +31,7 @@ public final class ClientRefusals {
 
     public static final Refused RELEASE_UNCONFIRMED =
             new Refused(Reason.NO_LEADER, "a group did not confirm in time that it has the release for its part");
+    static final Refused DEFERRED = new Refused(Reason.OVERLOADED, Decline.DEFERRED.describe());
 
     private ClientRefusals() {}
 

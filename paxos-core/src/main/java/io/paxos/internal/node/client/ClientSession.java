@@ -197,6 +197,7 @@ public final class ClientSession {
     }
 
     private void sendQueued(long nowMillis) {
+        commands.releaseDeferred(nowMillis);
         PendingCommand next = commands.peekQueued();
         while (next != null && fitsWindow(next)) {
             commands.removeQueued();
@@ -290,10 +291,10 @@ public final class ClientSession {
                 return;
             }
             switch (result.status()) {
-                case APPLIED, RESULT_GONE -> onApplied(result);
+                case APPLIED, RESULT_GONE -> onApplied(result, nowMillis);
                 case DECLINED -> {
                     lastDeclined = Math.max(lastDeclined, result.sequence());
-                    onApplied(result);
+                    onApplied(result, nowMillis);
                 }
                 case EXPIRED -> openNewSession();
                 case KEY_MOVED -> onFenced(result);
@@ -303,10 +304,13 @@ public final class ClientSession {
         restartAnswerTimeout(nowMillis);
     }
 
-    private void onApplied(SessionResult result) {
+    private void onApplied(SessionResult result, long nowMillis) {
         if (result.sequence() == SessionOpener.SEQUENCE) {
             opener.onOpened();
-        } else if (commands.complete(result.sequence(), CommandOutcome.of(result))) {
+            if (result.result().length > 0) {
+                commands.deferred.onOffered();
+            }
+        } else if (commands.onResult(result, nowMillis)) {
             cursor.onResult();
             windowSizeMax = Math.min(windowSizeMax + 1, settings.commandsMax());
         } else {

@@ -4,6 +4,7 @@ package io.paxos.internal.node.client;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
+import io.paxos.session.SessionResult;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of a client that have no result yet. Commands in flight are in a {@link SequenceWindow}. The others wait
- * in a queue for their sequence number. Each caller receives one outcome, by its deadline. Not thread-safe.
+ * in a queue for their sequence number, or in {@link DeferredCommands}. Each caller receives one outcome, by its
+ * deadline. Not thread-safe.
  */
 final class OpenCommands {
 
@@ -22,24 +24,33 @@ final class OpenCommands {
 
     private final LateOutcomes lateOutcomes = new LateOutcomes();
     private final ArrayDeque<PendingCommand> queue = new ArrayDeque<>();
+    final DeferredCommands deferred = new DeferredCommands();
+    private long submissions;
     private SequenceWindow window = new SequenceWindow(FIRST_SEQUENCE);
     private long nearestDeadlineMillis = NEVER;
 
     void enqueue(PendingCommand command) {
+        command.submissionNumber = submissions++;
         queue.add(command);
         watchDeadline(command);
     }
 
-    /** Returns the next command, if it may be sent now. First removes the commands that their conditions refuse. */
+    /** Returns the next command, if it may be sent now. First removes the commands that are held or refused. */
     @Nullable
     PendingCommand peekQueued() {
-        while (!queue.isEmpty() && !queue.element().tryPass()) {
-            if (!queue.element().isCompleted()) {
-                return null;
+        for (; !queue.isEmpty(); queue.remove()) {
+            PendingCommand next = queue.element();
+            if (deferred.tryHold(next)) {
+                continue;
             }
-            queue.remove();
+            if (next.tryPass()) {
+                return next;
+            }
+            if (!next.isCompleted()) {
+                break;
+            }
         }
-        return queue.peek();
+        return null;
     }
 
     void removeQueued() {
@@ -47,6 +58,8 @@ final class OpenCommands {
     }
 
     void refuseQueued(CommandOutcome.Refused refusal) {
+        deferred.all().forEach(held -> held.complete(refusal));
+        deferred.dropCompleted();
         queue.forEach(queued -> queued.complete(refusal));
         queue.clear();
     }
@@ -56,14 +69,32 @@ final class OpenCommands {
     }
 
     boolean isEmpty() {
-        return queue.isEmpty() && window.isEmpty();
+        return queue.isEmpty() && window.isEmpty() && deferred.isEmpty();
     }
 
     /** Gives the command the next sequence of the session. */
     Command assignSequence(PendingCommand command, SessionId session) {
-        command.assignSequence(session, window.next(), window);
+        command.assignSequence(session, window.next(), window, deferred.link(command, window));
         window.add(command);
         return command.numberedCommand();
+    }
+
+    /** Completes the result's command, or holds it for a repetition. Returns false if it is not in flight. */
+    boolean onResult(SessionResult result, long nowMillis) {
+        PendingCommand command = result.isDeferral() ? window.get(result.sequence()) : null;
+        if (command == null || command.isCompleted() || command.isSessionClose()) {
+            return complete(result.sequence(), CommandOutcome.of(result));
+        }
+        window.remove(result.sequence());
+        deferred.onDeferred(command, nowMillis);
+        return true;
+    }
+
+    /** Queues the deferred commands that are due. */
+    void releaseDeferred(long nowMillis) {
+        if (!deferred.isEmpty()) {
+            deferred.release(queue, window, nowMillis);
+        }
     }
 
     /** Completes the command with this sequence. Returns false if it is not in flight. */
@@ -105,13 +136,14 @@ final class OpenCommands {
     void refuse(long sequence, String detail) {
         requeueFrom(sequence + 1);
         PendingCommand rejected = Objects.requireNonNull(window.removeLast());
+        deferred.unlink(rejected);
         complete(rejected, ClientRefusals.byRejection(rejected.numberedCommand().kind(), detail));
     }
 
     /** Reports a command in flight as unknown, and gives its sequence to a command that closes the session. */
     void replaceBySessionClose(long sequence, SessionId session, String detail) {
         PendingCommand close = PendingCommand.sessionClose();
-        close.assignSequence(session, sequence, window);
+        close.assignSequence(session, sequence, window, 0);
         Objects.requireNonNull(window.replace(sequence, close)).completeAsUnknown(detail);
     }
 
@@ -146,9 +178,10 @@ final class OpenCommands {
             if (command == null || command.isSessionClose()) {
                 continue;
             }
+            deferred.unlink(command);
             if (command.isCompleted()) {
                 lateOutcomes.add(command.numberedCommand(), ClientRefusals.SESSION_ENDED);
-            } else {
+            } else if (!deferred.tryHold(command)) {
                 queue.addFirst(command);
             }
         }
@@ -156,6 +189,7 @@ final class OpenCommands {
 
     private void discardWindow(String detail) {
         lateOutcomes.completeAllQueries();
+        deferred.onSessionEnded();
         for (long sequence = window.first(); sequence < window.next(); sequence++) {
             PendingCommand command = window.get(sequence);
             if (command != null) {
@@ -172,13 +206,9 @@ final class OpenCommands {
             return;
         }
         nearestDeadlineMillis = NEVER;
-        CommandOutcome.Refused refusal = refusalForQueued.get();
-        for (PendingCommand queued : queue) {
-            if (queued.deadlineMillis() <= nowMillis) {
-                queued.complete(refusal);
-            }
-            watchDeadline(queued);
-        }
+        refuseOverdue(deferred.all(), ClientRefusals.DEFERRED, nowMillis);
+        deferred.dropCompleted();
+        refuseOverdue(queue, refusalForQueued.get(), nowMillis);
         queue.removeIf(PendingCommand::isCompleted);
         for (long sequence = window.first(); sequence < window.next(); sequence++) {
             PendingCommand sent = window.get(sequence);
@@ -190,6 +220,15 @@ final class OpenCommands {
                 sent.completeAsUnknown("the command was sent, and no result arrived before the deadline");
             }
             watchDeadline(sent);
+        }
+    }
+
+    private void refuseOverdue(Iterable<PendingCommand> unsent, CommandOutcome.Refused refusal, long nowMillis) {
+        for (PendingCommand command : unsent) {
+            if (command.deadlineMillis() <= nowMillis) {
+                command.complete(refusal);
+            }
+            watchDeadline(command);
         }
     }
 

@@ -15,6 +15,9 @@ public class PendingCommand {
         boolean tryPass(PendingCommand command);
     }
 
+    /** The ordering key of a command that the log must never defer. */
+    public static final int NO_ORDERING_KEY = -1;
+
     private static final byte[] NO_PAYLOAD = {};
 
     private final Command.Kind kind;
@@ -28,6 +31,15 @@ public class PendingCommand {
     private @Nullable Command numberedCommand;
 
     private @Nullable SendCondition condition;
+
+    /** See {@link DeferredCommands}. */
+    int orderingKey = NO_ORDERING_KEY;
+
+    /** The command's place among the submissions to its session. */
+    long submissionNumber;
+
+    /** When the log first deferred the command, or {@code Long.MAX_VALUE}. */
+    long deferredSinceMillis = Long.MAX_VALUE;
 
     /**
      * Creates a command for the state machine.
@@ -74,7 +86,13 @@ public class PendingCommand {
     public PendingCommand copyFor(Consumer<CommandOutcome> receiver) {
         var copy = new PendingCommand(kind, payload, deadlineMillis, receiver);
         copy.condition = condition;
+
         return copy;
+    }
+
+    /** Lets commands with other keys overtake this one while it waits in the log. Call it before the submission. */
+    public void setOrderingKey(int key) {
+        orderingKey = key;
     }
 
     /** Call it before the command is submitted. */
@@ -99,8 +117,11 @@ public class PendingCommand {
         return deadlineMillis;
     }
 
-    void assignSequence(SessionId session, long sequence, SequenceWindow window) {
-        numberedCommand = new Command(kind, session, ClientSession.BOOT, sequence, window.first(), payload);
+    /** @param predecessor see {@link Command#predecessor} */
+    void assignSequence(SessionId session, long sequence, SequenceWindow window, long predecessor) {
+        numberedCommand = predecessor != 0
+                ? Command.deferrable(session, sequence, window.first(), predecessor, payload)
+                : new Command(kind, session, ClientSession.BOOT, sequence, window.first(), payload);
     }
 
     Command numberedCommand() {

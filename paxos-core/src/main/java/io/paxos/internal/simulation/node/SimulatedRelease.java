@@ -71,7 +71,7 @@ record SimulatedRelease(int number) {
 
     private List<SessionResult> unmark(List<SessionResult> results) {
         return results.stream()
-                .map(each -> each.status().isRefusal()
+                .map(each -> each.status().isRefusal() || each.sequence() == 1
                         ? each
                         : new SessionResult(each.sequence(), each.status(), each.position(), unmark(each.result())))
                 .toList();

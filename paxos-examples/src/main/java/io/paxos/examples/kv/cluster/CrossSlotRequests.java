@@ -88,9 +88,14 @@ final class CrossSlotRequests {
         return group == null || GroupOwner.isLeaving(group, routes.self()) ? null : routes.runningVoter(group);
     }
 
-    /** Returns whether a request of one hash slot is relayed. The way changes only while no other is in flight. */
-    boolean choosesRelay(boolean hasReplica, boolean isAlone) {
-        isRelaying = isAlone ? !hasReplica : isRelaying;
+    /**
+     * Returns whether a request of one hash slot is relayed. The way changes only while no other is in flight. In the
+     * replica's own session, a write that waits for a lock would delay the writes of all connections.
+     */
+    boolean choosesRelay(Action action, @Nullable KvReplica replica, boolean isAlone) {
+        if (isAlone) {
+            isRelaying = replica == null || (action instanceof Action.Submit && replica.hasLocks());
+        }
         return isRelaying;
     }
 

@@ -57,6 +57,10 @@ final class KvReplica implements AutoCloseable {
         return hostBytes.addAndGet(growth);
     }
 
+    boolean hasLocks() {
+        return group.hasLocks();
+    }
+
     boolean serves(int hashSlot) {
         return group.servedHashSlots().contains(hashSlot);
     }

@@ -52,15 +52,7 @@ public record StoredSlot(long slot, int valueChecksum, Value results) {
             Command each = commands.get(index);
             if (each.kind() == Command.Kind.COMMAND) {
                 byte[] payload = payloads.getOrDefault(index, NO_PAYLOAD);
-                commands.set(
-                        index,
-                        new Command(
-                                each.kind(),
-                                each.session(),
-                                each.boot(),
-                                each.sequence(),
-                                each.acknowledgedBelow(),
-                                payload));
+                commands.set(index, each.with(each.session(), payload));
             }
         }
         Value results = new Batch(

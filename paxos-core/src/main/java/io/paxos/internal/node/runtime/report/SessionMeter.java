@@ -81,7 +81,7 @@ public final class SessionMeter {
                 highestApplied = Math.max(highestApplied, result.sequence());
             }
             if (result.status() == SessionResult.Status.DECLINED) {
-                onDeclined(result.sequence());
+                onDeclined(result.sequence(), result.isDeferral());
             }
             expired |= result.status() == SessionResult.Status.EXPIRED;
         }
@@ -91,7 +91,7 @@ public final class SessionMeter {
         }
     }
 
-    private void onDeclined(long sequence) {
+    private void onDeclined(long sequence, boolean isDeferral) {
         onAppliedUpTo(sequence - 1);
         highestSequence = Math.max(highestSequence, sequence);
         CommandRun run = runs.peek();
@@ -100,7 +100,11 @@ public final class SessionMeter {
             if (--run.commands == 0) {
                 spare = runs.poll();
             }
-            meter.onRemoteFailed(true, 1);
+            if (isDeferral) {
+                meter.onRemoteSubmitted(-1); // The client submits it again.
+            } else {
+                meter.onRemoteFailed(true, 1);
+            }
         }
     }
 

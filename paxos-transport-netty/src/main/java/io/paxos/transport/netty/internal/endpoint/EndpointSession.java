@@ -111,7 +111,7 @@ final class EndpointSession implements SessionReceiver {
             return sent;
         }
         byte[] payload = sent.kind() == Command.Kind.SESSION_OPEN ? openingInLog(sent.payload(), user) : sent.payload();
-        return new Command(sent.kind(), idInLog, sent.boot(), sent.sequence(), sent.acknowledgedBelow(), payload);
+        return sent.with(idInLog, payload);
     }
 
     private static byte[] openingInLog(byte[] sent, SessionUser user) {

@@ -187,6 +187,30 @@ class ClientTransactionsTest {
     }
 
     @Test
+    void aLockedKeyDelaysOnlyItsOwnCommandsWhichKeepTheirOrder() throws IOException {
+        start(1, endpoint -> {});
+        PaxosClient client = connect();
+        assertEquals(List.of(0L, 0L), balancesIn(deposit(client, 0, 0).commit()));
+        assertEquals(1, Accounts.balanceIn(client.submit(add(AMY, 1)).join()));
+        CompletableFuture<TransactionOutcome> slow =
+                deposit(client, 1, SLOW_AMOUNT).commit();
+        blocked.join();
+
+        var first = client.submit(add(ANN, 10));
+        var second = client.submit(add(ANN, 100));
+        var relayed = hosts.host(1).submit(add(ANN, 0));
+        assertEquals(2, Accounts.balanceIn(client.submit(add(AMY, 1)).join()));
+        assertEquals(3, Accounts.balanceIn(hosts.host(1).submit(add(AMY, 1)).join()));
+        assertFalse(first.isDone() || second.isDone() || relayed.isDone());
+        release.complete(null);
+
+        assertEquals(List.of(1L, 77L), balancesIn(slow));
+        assertEquals(11, Accounts.balanceIn(first.join()));
+        assertEquals(111, Accounts.balanceIn(second.join()));
+        assertEquals(1, Accounts.balanceIn(relayed.join()) % 10);
+    }
+
+    @Test
     void theOutcomeOutlastsATimeoutAndTheCoordinatorsLeader() throws IOException {
         start(3, endpoint -> {});
         PaxosClient client = connect();
