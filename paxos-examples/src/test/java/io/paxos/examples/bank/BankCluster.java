@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Starts and kills the {@link BankProcess}es of one cluster on loopback. Hosts are named n1 to n3. */
 final class BankCluster implements AutoCloseable {
@@ -69,8 +70,12 @@ final class BankCluster implements AutoCloseable {
                 clientPorts.get(host - 1).toString());
     }
 
-    void startClient(String name) throws IOException {
-        start(name, "client", clientAddresses());
+    /** @param hotAccounts the only accounts that the client uses; none for all accounts */
+    void startClient(String name, int... hotAccounts) throws IOException {
+        Stream<String> accounts = IntStream.of(hotAccounts).mapToObj(Integer::toString);
+        start(
+                name,
+                Stream.concat(Stream.of("client", clientAddresses()), accounts).toArray(String[]::new));
     }
 
     private void start(String name, String... arguments) throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.CurrentServer;
+import io.paxos.examples.kv.KvCluster;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,6 +47,65 @@ class BankIT {
         run(12, List.of("client1", "client2", "client3"));
     }
 
+    /** Eight transfers compete for two accounts. The first group holds the lock, and the last one decides. */
+    @Test
+    @Tag("thorough")
+    void hotAccountsSurviveKillsOfTheFirstGroupTheLastGroupAndTheClients() throws Exception {
+        List<String> clients = List.of("client1", "client2");
+        try (BankCluster cluster = new BankCluster(directory, JVM_OPTIONS)) {
+            cluster.startHosts();
+            try (PaxosClient auditor = cluster.connect()) {
+                for (boolean killsFirst : List.of(true, false)) {
+                    audit(auditor);
+                    int last = awaitGroupWithAnotherLeader(auditor);
+                    for (String client : clients) {
+                        cluster.startClient(client, accountIn(auditor, 1), accountIn(auditor, last));
+                        cluster.awaitReady(client);
+                    }
+                    awaitProgress(auditor, audit(auditor));
+
+                    int host = leaderOf(auditor, killsFirst ? 1 : last);
+                    kill(cluster, "n" + host, auditor);
+                    for (String client : clients) {
+                        awaitProgress(auditor, audit(auditor));
+                        kill(cluster, client, auditor);
+                    }
+
+                    auditAfterLastMessage(auditor);
+                    cluster.startHost(host);
+                    cluster.awaitReady("n" + host);
+                }
+            }
+        }
+    }
+
+    /** Returns a group that another host leads than group 1, so that one kill ends only one of the two leaders. */
+    private static int awaitGroupWithAnotherLeader(PaxosClient auditor) {
+        int[] found = new int[1];
+        KvCluster.await("leaders on two hosts", () -> {
+            readEachGroup(auditor, ReadLevel.LINEARIZABLE);
+            found[0] = IntStream.rangeClosed(2, Bank.GROUPS)
+                    .filter(group -> !auditor.group(group)
+                            .leader()
+                            .equals(auditor.group(1).leader()))
+                    .findFirst()
+                    .orElse(0);
+            return found[0] > 0;
+        });
+        return found[0];
+    }
+
+    private static int leaderOf(PaxosClient auditor, int group) {
+        return auditor.group(group).leader().orElseThrow().number();
+    }
+
+    private static int accountIn(PaxosClient auditor, int group) {
+        return IntStream.range(0, Bank.ACCOUNTS)
+                .filter(account -> auditor.groupOf(Bank.keyOf(account)).join() == group)
+                .findFirst()
+                .orElseThrow();
+    }
+
     private void run(int rounds, List<String> clients) throws Exception {
         try (BankCluster cluster = new BankCluster(directory, JVM_OPTIONS)) {
             for (String client : clients) {
@@ -59,10 +119,7 @@ class BankIT {
                 for (int round = 0; round < rounds; round++) {
                     auditAroundProgress(auditor);
                     awaitProgress(auditor, readEachGroup(auditor, ReadLevel.LOCAL));
-                    int host = auditor.group(1 + round % Bank.GROUPS)
-                            .leader()
-                            .orElseThrow()
-                            .number();
+                    int host = leaderOf(auditor, 1 + round % Bank.GROUPS);
                     kill(cluster, "n" + host, auditor);
                     auditAroundProgress(auditor);
                     if (round < rounds - 1) {
@@ -77,17 +134,21 @@ class BankIT {
                 awaitProgress(auditor, readEachGroup(auditor, ReadLevel.LOCAL));
                 clients.forEach(client -> kill(cluster, client, auditor));
 
-                Bank.Totals last = audit(auditor);
-                for (long end = System.nanoTime() + BankCluster.TIMEOUT.toNanos(); last.inTransit() != 0; ) {
-                    assertTrue(System.nanoTime() < end, "messages do not arrive: " + last);
-                    await(auditor, totals -> totals.inTransit() == 0);
-                    last = audit(auditor);
-                }
-                assertEquals(0, last.gain());
-                System.out.println(audits + " audits balanced, after " + last.additions() / 2 + " transactions and "
-                        + last.receipts() + " messages");
+                auditAfterLastMessage(auditor);
             }
         }
+    }
+
+    private void auditAfterLastMessage(PaxosClient auditor) throws InterruptedException {
+        Bank.Totals last = audit(auditor);
+        for (long end = System.nanoTime() + BankCluster.TIMEOUT.toNanos(); last.inTransit() != 0; ) {
+            assertTrue(System.nanoTime() < end, "messages do not arrive: " + last);
+            await(auditor, totals -> totals.inTransit() == 0);
+            last = audit(auditor);
+        }
+        assertEquals(0, last.gain());
+        System.out.println(audits + " audits balanced, after " + last.additions() / 2 + " transactions and "
+                + last.receipts() + " messages");
     }
 
     /** A linearizable read without keys waits until its group has no lock. So its time bounds that of the locks. */

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A host or a client of the {@link Bank}. It prints one line once it works, and ends with its input. A host writes a
@@ -26,7 +27,7 @@ import java.util.stream.IntStream;
  *
  * <pre>
  *   host NUMBER DIRECTORY MEMBER_ADDRESSES CLIENT_PORT
- *   client CLIENT_ADDRESSES
+ *   client CLIENT_ADDRESSES [HOT_ACCOUNT...]
  * </pre>
  */
 public final class BankProcess {
@@ -46,7 +47,10 @@ public final class BankProcess {
         if (arguments[0].equals("host")) {
             runHost(NodeId.parse(arguments[1]), Path.of(arguments[2]), arguments[3], Integer.parseInt(arguments[4]));
         } else {
-            runClient(arguments[1]);
+            int[] hot = Stream.of(arguments).skip(2).mapToInt(Integer::parseInt).toArray();
+            runClient(
+                    arguments[1],
+                    hot.length > 0 ? hot : IntStream.range(0, Bank.ACCOUNTS).toArray());
         }
     }
 
@@ -82,14 +86,13 @@ public final class BankProcess {
         }
     }
 
-    private static void runClient(String addresses) throws IOException {
+    private static void runClient(String addresses, int[] accounts) throws IOException {
         try (PaxosClient client = BankCluster.connect(addresses)) {
-            ThreadLocalRandom random = ThreadLocalRandom.current();
-            BankCluster.transfer(client, random.nextInt(Bank.ACCOUNTS), random.nextInt(Bank.ACCOUNTS))
+            BankCluster.transfer(client, anyOf(accounts), anyOf(accounts))
                     .commit()
                     .join();
             for (int i = 0; i < TRANSACTIONS_IN_FLIGHT; i++) {
-                transferRepeatedly(client);
+                transferRepeatedly(client, accounts);
             }
             PARENT.println(READY + ": " + client);
             System.in.transferTo(OutputStream.nullOutputStream());
@@ -97,13 +100,16 @@ public final class BankProcess {
     }
 
     /** Alternates between a transaction and a message, whatever their outcomes are. */
-    private static void transferRepeatedly(PaxosClient client) {
-        ThreadLocalRandom random = ThreadLocalRandom.current();
-        int from = random.nextInt(Bank.ACCOUNTS);
-        int to = random.nextInt(Bank.ACCOUNTS);
+    private static void transferRepeatedly(PaxosClient client, int[] accounts) {
+        int from = anyOf(accounts);
+        int to = anyOf(accounts);
         var unused = BankCluster.transfer(client, from, to)
                 .commit()
                 .thenCompose(outcome -> client.execute(Bank.send(to, 1 + from % 9, from)))
-                .thenRunAsync(() -> transferRepeatedly(client));
+                .thenRunAsync(() -> transferRepeatedly(client, accounts));
+    }
+
+    private static int anyOf(int[] accounts) {
+        return accounts[ThreadLocalRandom.current().nextInt(accounts.length)];
     }
 }
