@@ -59,7 +59,9 @@ final class AttachedSession {
     }
 
     void add(SessionResult result) {
-        awaited = null;
+        if (result.sequence() > 1) { // An offer or a renewal can arrive while the next command still waits.
+            awaited = null;
+        }
         results.add(result);
     }
 
