@@ -17,11 +17,13 @@ import io.paxos.examples.kv.store.Preconditions;
 import io.paxos.examples.kv.store.StorePair;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -165,6 +167,56 @@ class CrossSlotRefusalsTest {
                 release.complete(true);
             }
         }
+    }
+
+    @Test
+    void aLockSendsWritesThroughTheRelayUnlessTheHostIsCutOff() throws Exception {
+        Semaphore release = new Semaphore(0);
+        try (KvHosts hosts = new KvHosts(home, 5, "--groups=2", "--replicas=3", "--cross-slot")) {
+            hosts.embedAll();
+            hosts.move(1, 1, 2, 3);
+            hosts.move(2, 1, 4, 5);
+            String key = hosts.tagOf(1);
+            String free = OptionParser.text(KeySlots.anyKeyIn(new HashSlotRange(HashSlots.of(key) ^ 1, 1)));
+            String transaction = "MSET " + key + " 5 " + hosts.tagOf(2) + " 5";
+            KvCluster.await("a transaction", () -> hosts.ask(1, transaction).equals("+OK"));
+            try (RespSocket locking = hosts.connect(1);
+                    RespSocket waiting = hosts.connect(1)) {
+                lockFirstGroup(hosts, locking, transaction, release);
+                waiting.send("INCR " + key);
+                for (int count = 1; count <= 3; count++) {
+                    assertEquals(":" + count, hosts.ask(1, "INCR " + free));
+                }
+                release.release(3);
+                assertEquals("+OK :6", locking.reply() + " " + waiting.reply());
+
+                lockFirstGroup(hosts, locking, transaction, release);
+                hosts.stop(2);
+                hosts.stop(3);
+                KvCluster.await(
+                        "a refused read", () -> hosts.ask(1, "GET " + free).startsWith("-CLUSTERDOWN"));
+                assertStartsWith("-CLUSTERDOWN", hosts.ask(1, "INCR " + free));
+            } finally {
+                release.release(3);
+            }
+        }
+    }
+
+    /** Sends a transaction, whose deciding group 2 hangs until each replica gets a permit. */
+    private static void lockFirstGroup(KvHosts hosts, RespSocket client, String transaction, Semaphore release)
+            throws IOException {
+        var first = hosts.host(1).group(1).orElseThrow();
+        KvCluster.await("the end of earlier locks", () -> !first.hasLocks());
+        for (int host : List.of(1, 4, 5)) {
+            var second = hosts.host(host).group(2).orElseThrow();
+            var unused = second.node().read(ReadLevel.LOCAL, () -> {
+                release.acquireUninterruptibly();
+                return true;
+            });
+        }
+        KvCluster.await("the hang", () -> release.getQueueLength() == 3);
+        client.send(transaction);
+        KvCluster.await("the lock", first::hasLocks);
     }
 
     private static void assertStartsWith(String prefix, String reply) {

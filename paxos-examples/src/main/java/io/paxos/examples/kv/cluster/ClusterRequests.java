@@ -220,7 +220,7 @@ public final class ClusterRequests {
         if (relay != null && relay.hasUnknownWrite()) { // this request was held meanwhile
             return CompletableFuture.completedFuture(CrossSlotRequests.AFTER_UNKNOWN);
         }
-        if (relay != null && relay.choosesRelay(action, replica, isAlone)) {
+        if (relay != null && relay.choosesRelay(action, slot, replica, isAlone)) {
             return relay.relay(action, relay.ownWrites.levelFor(requested, slot, null), gate);
         }
         ReadLevel level = relay == null ? requested : relay.ownWrites.levelFor(requested, slot, replica);

@@ -90,11 +90,13 @@ final class CrossSlotRequests {
 
     /**
      * Returns whether a request of one hash slot is relayed. The way changes only while no other is in flight. In the
-     * replica's own session, a write that waits for a lock would delay the writes of all connections.
+     * replica's own session, a write that waits for a lock would delay the writes of all connections. A cut-off
+     * replica keeps its locks, and must still refuse writes at once.
      */
-    boolean choosesRelay(Action action, @Nullable KvReplica replica, boolean isAlone) {
+    boolean choosesRelay(Action action, int slot, @Nullable KvReplica replica, boolean isAlone) {
         if (isAlone) {
-            isRelaying = replica == null || (action instanceof Action.Submit && replica.hasLocks());
+            isRelaying = replica == null
+                    || (action instanceof Action.Submit && replica.hasLocks() && !routes.isCutOff(slot));
         }
         return isRelaying;
     }
