@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * <p>The size of a command's result is known only after the command has run, and the apply thread must not wait for a
  * client. So the queue replaces a result by {@link SessionResult.Status#RESULT_GONE} if it has no space for it. All
  * queues of an endpoint share one capacity, and each may hold as much as is still free. One client thus gets at most
- * half, and leaves space for the others.
+ * half, and leaves space for the others. A refusal always stays, because its replacement would report an effect.
  */
 final class UpdateQueue {
 
@@ -57,7 +57,9 @@ final class UpdateQueue {
         List<SessionResult> admitted = new ArrayList<>(update.results().size());
         for (SessionResult result : update.results()) {
             int bytes = bytesOf(result);
-            if (bytes == 0 || resultBytes.get() <= capacityBytes - allResultBytes.get()) {
+            if (bytes == 0
+                    || result.status().isRefusal()
+                    || resultBytes.get() <= capacityBytes - allResultBytes.get()) {
                 count(bytes);
                 admitted.add(result);
             } else {

@@ -26,6 +26,7 @@ class DeclinedCommandsTest {
             new SessionResult(4, Status.APPLIED, new Position(5, 2), new byte[0]));
 
     private SessionReceiver receiver;
+    private EndpointContext endpoint;
 
     private EmbeddedClient attach(int version) {
         SilentGateway node = new SilentGateway() {
@@ -34,7 +35,8 @@ class DeclinedCommandsTest {
                 receiver = attached;
             }
         };
-        EmbeddedClient client = new EmbeddedClient(node, EndpointLimits.DEFAULT, version);
+        endpoint = EmbeddedClient.newEndpoint(node, EndpointLimits.DEFAULT);
+        EmbeddedClient client = new EmbeddedClient(endpoint, version, 1 << 16);
         client.send(new ClientMessage.Attach(SESSION, 1));
         return client;
     }
@@ -64,6 +66,19 @@ class DeclinedCommandsTest {
             receiver.attached(5, RESULTS);
 
             assertEquals(List.of("2 APPLIED", "VERSION"), summary(client));
+        }
+    }
+
+    @Test
+    void aFullQueueDoesNotReportADeclinedCommandAsApplied() {
+        byte[] cause = Decline.SKIPPED.encode("é".repeat(200));
+        try (EmbeddedClient client = attach(5)) {
+            endpoint.queuedResultBytes().set(Long.MAX_VALUE / 2);
+            receiver.results(List.of(
+                    new SessionResult(2, Status.APPLIED, new Position(5, 0), cause),
+                    new SessionResult(3, Status.DECLINED, new Position(5, 1), cause)));
+
+            assertEquals(List.of("2 RESULT_GONE", "3 DECLINED"), summary(client));
         }
     }
 
