@@ -13,9 +13,12 @@ package io.paxos.internal.host.relay;
 public record RelaySettings(
         long timeoutMillis, long sessionTimeoutMillis, int commandsMax, int bytesMax, int chunkBytesMax) {
 
+    /** A deferred command is repeated at a tick. That must happen while the log still reserves its hash slot. */
+    private static final long TICK_MILLIS_MAX = 100;
+
     /** Returns the interval of the checks of deadlines, and the longest delay of an acknowledgement. */
     long tickMillis() {
-        return Math.max(1, timeoutMillis / 40);
+        return Math.max(1, Math.min(TICK_MILLIS_MAX, timeoutMillis / 40));
     }
 
     long retransmitMillis() {

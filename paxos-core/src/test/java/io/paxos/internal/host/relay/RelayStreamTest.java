@@ -33,6 +33,12 @@ class RelayStreamTest {
     }
 
     @Test
+    void aLongElectionTimeoutDoesNotStretchTheTickBeyondAReservation() {
+        assertEquals(10, SETTINGS.tickMillis());
+        assertEquals(100, new RelaySettings(30_000, 60_000, 16, 1 << 20, 1_000).tickMillis());
+    }
+
+    @Test
     void messagesArriveOnceAndInOrderThroughLossDuplicatesAndReordering() {
         SplittableRandom random = new SplittableRandom(1);
         LongStream.range(0, 200).forEach(id -> sender.add(new Answer(id, new byte[random.nextInt(3_000)])));
