@@ -13,8 +13,9 @@ import java.util.function.Consumer;
  * Submits commands to a replicated state machine, and queries it. {@link PaxosNode} implements this interface inside a
  * member, and {@code PaxosClient} in any other process. Thread-safe.
  *
- * <p>The commands of one instance take effect at most once, in the order of the calls. A timeout is between 1 ms and 1
- * day. Methods without one use the timeout of the builder. Callbacks of the futures may block.
+ * <p>The commands of one instance take effect at most once, in the order of the calls. If it routes them by their
+ * keys, that order holds for each hash slot. A timeout is between 1 ms and 1 day.
+ * Methods without one use the timeout of the builder. Callbacks of the futures may block.
  *
  * <p>{@code io.paxos.typed.Codecs#on} offers the same methods with the application's types instead of bytes.
  */

@@ -6,6 +6,7 @@ import static io.paxos.Eventually.eventually;
 import static io.paxos.RecordingMachine.bytes;
 import static io.paxos.RecordingMachine.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -154,6 +155,17 @@ class ClientSessionsTest {
                     IllegalArgumentException.class,
                     () -> gateway.submit(List.of(new Command(Kind.COMMAND, CLIENT, 1, 2, 0, new byte[64 << 20]))));
             assertEquals(1, gateway.leader().orElseThrow().number());
+        }
+    }
+
+    @Test
+    void gatewayRefusesAPredecessorBeforeTheUpgrade() {
+        try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
+            cluster.node(1).submit(bytes("x")).join();
+            ClientGateway gateway = cluster.node(1).clients();
+
+            assertTrue(gateway.submit(commands(2, 2)));
+            assertFalse(gateway.submit(List.of(Command.deferrable(CLIENT, 3, 2, 1, bytes("x")))));
         }
     }
 

@@ -8,7 +8,9 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.paxos.FuzzSeeds;
 import io.paxos.build.GoldenFile;
 import io.paxos.model.Batch;
+import io.paxos.model.Command;
 import io.paxos.model.CorruptValueException;
+import io.paxos.model.SessionId;
 import io.paxos.model.Value;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -77,6 +79,8 @@ final class WireFuzzTest {
     static Stream<byte[]> batches() throws IOException {
         List<byte[]> seeds = new ArrayList<>(FuzzSeeds.of("batch"));
         seeds.add(Batch.noOp(7).encode().bytes());
+        Command deferrable = Command.deferrable(new SessionId(0, 7), 5, 2, 3, new byte[] {9});
+        seeds.add(new Batch(0, 7, 0, List.of(deferrable)).encode().bytes());
         return seeds.stream();
     }
 

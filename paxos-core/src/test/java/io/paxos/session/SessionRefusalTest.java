@@ -101,10 +101,20 @@ class SessionRefusalTest {
     }
 
     @Test
-    void atTheLimitOfDeferralsOnlySuccessorsAreDeferred() {
+    void aCommandWithoutAPredecessorIsNeverDeferred() {
+        open(CLIENT, 1);
+        var command = new Command(Command.Kind.COMMAND, CLIENT, 1, 2, 2, new byte[0]);
+
+        assertEquals(Verdict.APPLY, table.judge(command, 0));
+        assertNull(table.tryDefer(POSITION, command));
+    }
+
+    @Test
+    void atTheLimitOfDeferralsOnlySuccessorsAreDeferred() throws IOException {
         open(CLIENT, 1);
         long next = 2 + SessionTable.DEFERRED_MAX;
         LongStream.range(2, next).forEach(each -> assertNotNull(table.tryDefer(POSITION, accept(each, 2, 1))));
+        reload();
 
         assertNull(table.tryDefer(POSITION, accept(next, 2, 1)));
         table.postpone();

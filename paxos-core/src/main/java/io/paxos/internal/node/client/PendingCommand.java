@@ -86,7 +86,6 @@ public class PendingCommand {
     public PendingCommand copyFor(Consumer<CommandOutcome> receiver) {
         var copy = new PendingCommand(kind, payload, deadlineMillis, receiver);
         copy.condition = condition;
-
         return copy;
     }
 

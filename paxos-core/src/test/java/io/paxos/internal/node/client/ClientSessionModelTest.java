@@ -19,12 +19,13 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs a session against a model of the log. Nodes lag, and they refuse, lose, duplicate and delay commands.
  * Connections break, and sessions expire. Commands must take effect at most once and in order, and each caller must
- * receive a true outcome.
+ * receive a true outcome. With every third seed, the log defers commands, and only each key keeps its order.
  */
 class ClientSessionModelTest {
     private static final int RUNS = Effort.of(500, 2_000);
@@ -90,6 +91,7 @@ class ClientSessionModelTest {
         World(long seed) {
             random = new SplittableRandom(seed);
             log = new ModelLog(1 + random.nextInt(40));
+            log.offersDeferrals = seed % 3 == 0;
             for (int i = 0; i < NODES; i++) {
                 replicas.add(log.new Replica());
             }
@@ -165,12 +167,20 @@ class ClientSessionModelTest {
             });
         }
 
+        /** Returns one of three keys, or {@link PendingCommand#NO_ORDERING_KEY}. */
+        private int keyOf(String name) {
+            int key = log.offersDeferrals ? name.hashCode() % 4 : 0;
+            return key == 0 ? PendingCommand.NO_ORDERING_KEY : key;
+        }
+
         private void give(byte[] payload) {
             long deadline = now + (random.nextInt(3) == 0 ? 100 + random.nextInt(1_000) : END_MILLIS);
             String name = new String(payload, StandardCharsets.US_ASCII);
             given.add(name);
-            client.submit(new PendingCommand(
-                    payload, deadline, outcome -> assertEquals(null, told.put(name, outcome), "completed twice")));
+            var command = new PendingCommand(
+                    payload, deadline, outcome -> assertEquals(null, told.put(name, outcome), "completed twice"));
+            command.setOrderingKey(keyOf(name));
+            client.submit(command);
             client.flush(now);
         }
 
@@ -252,6 +262,7 @@ class ClientSessionModelTest {
                 }
                 return;
             }
+            log.isLocked = log.offersDeferrals && chance(30);
             log.append(command);
             while (chance(copyPercent)) {
                 in(random.nextInt(COPY_DELAY_MILLIS_MAX), () -> log.append(command));
@@ -336,7 +347,11 @@ class ClientSessionModelTest {
                     expectedOrder.add(name);
                 }
             }
-            assertEquals(expectedOrder, log.effects, "effects in the order of the commands");
+            assertEquals(byKey(expectedOrder), byKey(log.effects), "effects in the order of the commands");
+        }
+
+        private Map<Integer, List<String>> byKey(List<String> names) {
+            return names.stream().collect(Collectors.groupingBy(this::keyOf));
         }
 
         long count(Class<? extends CommandOutcome> type) {

@@ -170,6 +170,35 @@ final class DeferredCommandsTest implements ClientSession.Port {
     }
 
     @Test
+    void aKeyForgetsTheSequenceOfItsRejectedCommand() {
+        session.onRejected(session.id(), 4, true, "invalid", nowMillis);
+        defer(2);
+        apply(3);
+        attach(4);
+
+        assertSent("a1 as 4 after 1");
+    }
+
+    @Test
+    void aCloseThatHasReplacedADeferredCommandIsNotRepeated() {
+        apply(2);
+        apply(3);
+        session.onRejected(session.id(), 4, false, "invalid", nowMillis);
+        defer(4);
+
+        assertFalse(session.isBusy());
+    }
+
+    @Test
+    void anEvictedResultBeforeADeferralIsUnknown() {
+        defer(4);
+        attach(5);
+
+        assertEquals(List.of("a1 Unknown", "b1 Unknown"), outcomes);
+        assertSent("a2 as 5 after 1");
+    }
+
+    @Test
     void aNewSessionKeepsTheOrderAndNeedsANewOffer() {
         defer(2);
         submit("a3");

@@ -2,6 +2,7 @@
 package io.paxos.internal.node.client;
 
 import io.paxos.model.Command;
+import io.paxos.model.Decline;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionOpening;
@@ -22,7 +23,7 @@ public final class ModelLog {
     private static final byte[] NOTHING = {};
 
     /** One slot. */
-    private record Entry(Command command, long agreedMillis) {}
+    private record Entry(Command command, long agreedMillis, boolean meetsLock) {}
 
     private final List<Entry> entries = new ArrayList<>();
     private final int resultsKept;
@@ -31,6 +32,12 @@ public final class ModelLog {
     /** The payloads in the order in which they took effect. The first replica to apply a slot records it. */
     public final List<String> effects = new ArrayList<>();
 
+    /** Whether the result of an opening offers deferrals. */
+    boolean offersDeferrals;
+
+    /** Whether the commands that are appended now meet a lock. Only those with a predecessor notice it. */
+    boolean isLocked;
+
     private int effectsUpTo;
 
     public ModelLog(int resultsKept) {
@@ -38,7 +45,7 @@ public final class ModelLog {
     }
 
     public void append(Command command) {
-        entries.add(new Entry(command, agreedMillis));
+        entries.add(new Entry(command, agreedMillis, isLocked));
     }
 
     public int size() {
@@ -67,8 +74,7 @@ public final class ModelLog {
             }
             Session session = live(id);
             receiver.attached(
-                    session == null ? 1 : session.last + 1,
-                    session == null ? List.of() : List.copyOf(session.results.values()));
+                    session == null ? 1 : session.last + 1, session == null ? List.of() : session.reportedResults());
         }
 
         public void detach(SessionId id, SessionReceiver receiver) {
@@ -116,8 +122,8 @@ public final class ModelLog {
                 if (receiver != null) {
                     receiver.gap(session.last + 1);
                 }
-            } else {
-                SessionResult result = apply(command, session, position);
+            } else if (session.deferrals.ceilingKey(command.sequence()) == null) { // Else "gone" could be untrue.
+                SessionResult result = apply(command, session, position, entry.meetsLock());
                 if (receiver != null) {
                     receiver.results(List.of(result));
                 }
@@ -137,10 +143,11 @@ public final class ModelLog {
             } else {
                 session.activeMillis = agreed;
             }
-            return new SessionResult(1, SessionResult.Status.APPLIED, position, NOTHING);
+            return new SessionResult(
+                    1, SessionResult.Status.APPLIED, position, offersDeferrals ? new byte[] {1} : NOTHING);
         }
 
-        private SessionResult apply(Command command, Session session, Position position) {
+        private SessionResult apply(Command command, Session session, Position position, boolean meetsLock) {
             session.activeMillis = agreed;
             session.results.headMap(command.acknowledgedBelow()).clear();
             if (command.sequence() <= session.last) {
@@ -150,12 +157,19 @@ public final class ModelLog {
                         : new SessionResult(command.sequence(), SessionResult.Status.RESULT_GONE, null, NOTHING);
             }
             session.last++;
-            if (applied > effectsUpTo && command.kind() == Command.Kind.COMMAND) {
+            boolean isDeferred =
+                    command.predecessor() != 0 && (meetsLock || session.deferrals.containsKey(command.predecessor()));
+            if (!isDeferred && applied > effectsUpTo && command.kind() == Command.Kind.COMMAND) {
                 effects.add(new String(command.payload(), StandardCharsets.US_ASCII));
             }
             effectsUpTo = Math.max(effectsUpTo, applied);
             SessionResult result =
                     new SessionResult(command.sequence(), SessionResult.Status.APPLIED, position, command.payload());
+            if (isDeferred) {
+                result = new SessionResult(
+                        command.sequence(), SessionResult.Status.DECLINED, position, Decline.DEFERRED.encode());
+                session.deferrals.put(command.sequence(), result);
+            }
             session.results.put(command.sequence(), result);
             if (session.results.size() > resultsKept) {
                 session.results.pollFirstEntry();
@@ -177,11 +191,21 @@ public final class ModelLog {
         private long activeMillis;
         private long last = 1;
         private final TreeMap<Long, SessionResult> results = new TreeMap<>();
+        private final TreeMap<Long, SessionResult> deferrals = new TreeMap<>();
 
         Session(SessionOpening asked, long agreed) {
             this.nonce = asked.nonceLow();
             this.timeoutMillis = asked.timeoutMillis();
             this.activeMillis = agreed;
+        }
+
+        /** The last deferral outlasts its cached result. */
+        List<SessionResult> reportedResults() {
+            var reported = new TreeMap<>(results);
+            if (!deferrals.isEmpty()) {
+                reported.putAll(deferrals.tailMap(deferrals.lastKey()));
+            }
+            return List.copyOf(reported.values());
         }
     }
 }

@@ -141,7 +141,8 @@ public final class PaxosClientBuilder {
     /**
      * Lets the client find the group of each command, query and watch, as if the caller had used
      * {@link PaxosClient#forKey(byte[])}. In a cluster with groups, the client refuses a call whose keys are missing or
-     * have different hash slots. A cluster with one log needs no keys.
+     * have different hash slots. A cluster with one log needs no keys. With groups, only the commands of one hash slot
+     * keep their order.
      *
      * @param keys the same function as {@link io.paxos.KeyedStateMachine#keys}. It runs on the caller's thread, and its
      *     exceptions reach the caller
