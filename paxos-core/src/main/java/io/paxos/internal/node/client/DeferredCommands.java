@@ -3,7 +3,7 @@ package io.paxos.internal.node.client;
 
 import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,7 +32,7 @@ final class DeferredCommands {
     private record HeldKey(long dueMillis, TreeSet<PendingCommand> commands) {}
 
     /** By ordering key, the last sequence number. Entries below the window mean nothing, but stay. */
-    private final Map<Integer, Long> lastSequences = new HashMap<>();
+    private final Map<Integer, Long> lastSequences = new LinkedHashMap<>();
 
     private final TreeMap<Integer, HeldKey> heldKeys = new TreeMap<>();
     private boolean isOffered;
