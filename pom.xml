@@ -70,6 +70,7 @@
     <archunit.version>1.5.0</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jimfs.version>1.3.1</jimfs.version>
+    <z3.version>4.14.1</z3.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <!-- Microbenchmarks. -->
@@ -262,6 +263,11 @@
         <groupId>com.google.jimfs</groupId>
         <artifactId>jimfs</artifactId>
         <version>${jimfs.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>tools.aqua</groupId>
+        <artifactId>z3-turnkey</artifactId>
+        <version>${z3.version}</version>
       </dependency>
       <dependency>
         <groupId>redis.clients</groupId>

@@ -86,6 +86,12 @@
       <artifactId>jazzer-junit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The solver that proves the model of the protocol. -->
+    <dependency>
+      <groupId>tools.aqua</groupId>
+      <artifactId>z3-turnkey</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The base of a simulated file system with Windows' rules. -->
     <dependency>
       <groupId>com.google.jimfs</groupId>
