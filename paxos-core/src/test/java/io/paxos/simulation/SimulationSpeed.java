@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.simulation.proof.FollowsModel;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
@@ -15,6 +16,8 @@ import java.util.stream.IntStream;
  * -Dsimulation.always=SLOW_LINKS} does the same for a {@code FaultClass}. Pass {@code -XX:+UseParallelGC
  * -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6}, because the compiler otherwise takes much of the
  * processor time.
+ *
+ * <p>{@code -Dsimulation.model=true} adds {@link FollowsModel} to runs of one log.
  */
 final class SimulationSpeed {
 
@@ -45,7 +48,8 @@ final class SimulationSpeed {
         if (arguments.length >= 5 && arguments[4].equals("none")) {
             options = options.withFaults(FaultPlan.none());
         }
-        Simulation<?, ?, ?> simulation = TestRuns.ofKind(System.getProperty("simulation.kind", "plain"), options);
+        Simulation<?, ?, ?> ofKind = TestRuns.ofKind(System.getProperty("simulation.kind", "plain"), options);
+        Simulation<?, ?, ?> simulation = Boolean.getBoolean("simulation.model") ? FollowsModel.addTo(ofKind) : ofKind;
         var search = new SimulationSpeed(count <= DETAILED_SEEDS_MAX);
         long beganNanos = System.nanoTime();
 

@@ -54,7 +54,8 @@ class ChangeExplorationTest {
                         return super.moves(member, node);
                     }
                 };
-        Exploration seen = new Explorer<>(model).run(ExploreBounds.whole());
+        Exploration seen =
+                new Explorer<>(model).withProvedModel(model.initialHistory()).run(ExploreBounds.whole());
         System.out.printf("%s to %s, %d elections, %d crashes: %s%n", from, to, attempts, crashes, seen);
         assertNull(seen.counterexample(), () -> String.valueOf(seen.counterexample()));
         assertTrue(seen.complete(), seen::toString);

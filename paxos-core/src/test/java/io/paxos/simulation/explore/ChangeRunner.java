@@ -15,6 +15,17 @@ public final class ChangeRunner implements Function<String, String[]> {
     /** Called by reflection. */
     public ChangeRunner() {}
 
+    /** Also checks the proved model. */
+    public static final class WithProvedModel implements Function<String, String[]> {
+        @Override
+        public String[] apply(String plan) {
+            var model = new CompletionModel(PLANS.get(plan));
+            return ExplorationRunner.linesOf(new Explorer<>(model)
+                    .withProvedModel(model.initialHistory())
+                    .run(Bounds.states(STATES_MAX)));
+        }
+    }
+
     @Override
     public String[] apply(String plan) {
         Model<?, ?, ?> model =

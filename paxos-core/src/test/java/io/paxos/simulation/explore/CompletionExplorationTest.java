@@ -51,7 +51,8 @@ class CompletionExplorationTest {
                 return super.moves(member, node);
             }
         };
-        Exploration seen = new Explorer<>(model).run(ExploreBounds.whole());
+        Exploration seen =
+                new Explorer<>(model).withProvedModel(model.initialHistory()).run(ExploreBounds.whole());
         System.out.println(plan + ": " + seen);
         assertNull(seen.counterexample(), () -> String.valueOf(seen.counterexample()));
         assertTrue(seen.complete(), seen::toString);

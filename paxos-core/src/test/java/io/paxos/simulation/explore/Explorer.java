@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.model.MembershipHistory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,6 +33,7 @@ public final class Explorer<S, M, F> {
     private final int members;
     private final int width;
     private final StateTable table;
+    private @Nullable PathCheck paths;
     private long taken;
 
     public Explorer(Model<S, M, F> model) {
@@ -42,6 +44,12 @@ public final class Explorer<S, M, F> {
         this.symmetry = new Symmetry<>(model, transitions);
         this.properties = model.properties();
         this.table = new StateTable(width);
+    }
+
+    /** Adds the {@link PathCheck}. The members must be real replicas, without symmetries. */
+    Explorer<S, M, F> withProvedModel(MembershipHistory initial) {
+        paths = new PathCheck(initial, table, transitions);
+        return this;
     }
 
     /** Explores until all states are visited, a property is violated, or a bound is reached. */
@@ -115,6 +123,10 @@ public final class Explorer<S, M, F> {
         taken++;
         symmetry.canonize(successor);
         int added = table.add(successor, number);
+        String guard = paths == null ? null : paths.check(number, transition, added);
+        if (guard != null) {
+            return new Verdict(number, new Step(member, message, transition), PathCheck.PROPERTY, guard);
+        }
         Verdict verdict = added == StateTable.KNOWN ? null : judge(successor);
         return verdict == null ? null : new Verdict(added, null, verdict.property(), verdict.broken());
     }
@@ -172,7 +184,9 @@ public final class Explorer<S, M, F> {
             actual = advance(actual, wanted, lines);
         }
         String broken = verdict.broken();
-        if (verdict.lastStep() != null) {
+        if (verdict.property().equals(PathCheck.PROPERTY)) {
+            lines.add(describe(verdict.lastStep()));
+        } else if (verdict.lastStep() != null) {
             for (Step step : stepsFrom(actual)) {
                 if (broken.equals(transitions.failure(step.transition()))) {
                     lines.add(describe(step));

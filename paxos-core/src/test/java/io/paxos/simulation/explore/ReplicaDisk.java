@@ -9,6 +9,7 @@ import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -85,6 +86,14 @@ record ReplicaDisk(
             return vote == null ? fetched : vote;
         }
         return vote.ballot().isAbove(fetched.ballot()) ? vote : fetched;
+    }
+
+    List<DurableRecord> promiseAndVotesSince(ReplicaDisk earlier) {
+        List<DurableRecord> records = new ArrayList<>(List.of(new DurableRecord.Promised(promised, attempt)));
+        votes.values().stream()
+                .filter(vote -> !earlier.votes.containsValue(vote))
+                .forEach(vote -> records.add(new DurableRecord.Accepted(vote)));
+        return records;
     }
 
     DurableState remembered(MemberId self, Founding founding, long boot, long firstStamp) {

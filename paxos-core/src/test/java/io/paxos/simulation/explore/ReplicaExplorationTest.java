@@ -34,6 +34,10 @@ class ReplicaExplorationTest {
                     words, new ReplicaModel(membership(members, quorums), proposers, attempts, crashes, slots));
         }
 
+        Explorer<?, ?, ?> explorer() {
+            return new Explorer<>(model).withProvedModel(model.initialHistory());
+        }
+
         @Override
         public String toString() {
             return words;
@@ -55,7 +59,7 @@ class ReplicaExplorationTest {
     @ParameterizedTest
     @MethodSource("exhausted")
     void everyStateOfASmallConfigurationIsGood(Configuration configuration) {
-        Exploration seen = new Explorer<>(configuration.model()).run(ExploreBounds.whole());
+        Exploration seen = configuration.explorer().run(ExploreBounds.whole());
         System.out.println(configuration + ": " + seen);
         assertNull(seen.counterexample(), () -> String.valueOf(seen.counterexample()));
         assertTrue(seen.complete(), seen::toString);
@@ -72,7 +76,7 @@ class ReplicaExplorationTest {
     @ParameterizedTest
     @MethodSource("begun")
     void theFirstStatesOfALargerConfigurationAreGood(Configuration configuration) {
-        Exploration seen = new Explorer<>(configuration.model()).run(ExploreBounds.begun());
+        Exploration seen = configuration.explorer().run(ExploreBounds.begun());
         System.out.println(configuration + ": " + seen);
         assertNull(seen.counterexample(), () -> String.valueOf(seen.counterexample()));
     }

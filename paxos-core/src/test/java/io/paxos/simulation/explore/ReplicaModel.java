@@ -27,6 +27,7 @@ import io.paxos.message.Message.ProgressRequest;
 import io.paxos.message.Message.Promise;
 import io.paxos.model.Ballot;
 import io.paxos.model.Command;
+import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.FoundingPlan;
@@ -40,11 +41,14 @@ import io.paxos.simulation.explore.Move.Sent;
 import io.paxos.simulation.explore.ReplicaNode.History;
 import io.paxos.simulation.explore.ReplicaNode.Unforced;
 import io.paxos.simulation.explore.ReplicaNode.Word;
+import io.paxos.simulation.proof.Conformance;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -132,10 +136,14 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
     @Override
     public ReplicaNode initial(int member) {
-        MembershipHistory history = changes.isEmpty() ? null : new MembershipHistory(1, 0, membership, 1, null);
+        MembershipHistory history = changes.isEmpty() ? null : initialHistory();
         return start(member, ReplicaDisk.blank(history), 1, Word.NONE, 0)
                 .toMove("starts", Move.FREE)
                 .next();
+    }
+
+    MembershipHistory initialHistory() {
+        return new MembershipHistory(changes.isEmpty() ? 0 : 1, 0, membership, 1, null);
     }
 
     /** Starts a replica and runs its first step. */
@@ -145,6 +153,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                 member,
                 new ReplicaNode(member, replica, disk, boot, null, disk, List.of(), word, Ballot.NONE, attemptsMade, 0),
                 0);
+        turn.observe((run, id) -> run.onStart(disk.remembered(id, founding, boot, 0)));
         turn.step(new TimeIsNow(0));
         return turn;
     }
@@ -303,6 +312,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
         private final Replica replica;
         private final List<Sent<Packet<Message>>> sent = new ArrayList<>();
         private final Set<ReplicaFact> facts = new LinkedHashSet<>();
+        private final List<Consumer<Conformance>> observations = new ArrayList<>();
         private final List<Unforced> unforced;
         private History history;
         private ReplicaDisk forced;
@@ -346,6 +356,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
             ReplicaStatus old = replica.status();
             long lastChangeSlot = replica.history().lastChangeSlot();
             Effects effects = replica.step(event);
+            observe((run, id) -> run.onStep(id, event, effects));
             boolean recovered = old.role() != ReplicaStatus.Role.LEADING && isLeading();
             boolean changed = replica.history().lastChangeSlot() > lastChangeSlot;
             if (completesChanges()) {
@@ -356,6 +367,12 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
             if ((recovered || changed) && isLeading()) {
                 advanceMembership();
             }
+        }
+
+        /** An observation must not refer to this object, because that would keep the replica in memory. */
+        void observe(BiConsumer<Conformance, MemberId> observation) {
+            MemberId id = self;
+            observations.add(run -> observation.accept(run, id));
         }
 
         private boolean isLeading() {
@@ -432,6 +449,8 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                     word = word.brokenBy(self + " voted for " + vote + " when it had promised " + word.given());
                 }
             }
+            List<DurableRecord> records = oldest.disk().promiseAndVotesSince(forced);
+            observe((run, id) -> run.onForced(id, records));
             forced = oldest.disk();
             for (Proposal vote : forced.votes().values()) {
                 facts.add(new ReplicaFact.Voted(self, vote));
@@ -504,6 +523,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                 if (envelope.to().equals(self.node())) {
                     step(new MessageArrived(self, message));
                 } else {
+                    observe((run, id) -> run.onSent(id, message));
                     word = word.and(self, message, forced);
                     MemberId to = member(envelope.to());
                     Packet<Message> packet = new Packet<>(self, to, message);
@@ -527,7 +547,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                     stands,
                     attemptsMade,
                     nowMillis);
-            return new Move<>(label, after, sent, List.copyOf(facts), cost);
+            return new Move<>(label, after, sent, List.copyOf(facts), cost, observations);
         }
     }
 

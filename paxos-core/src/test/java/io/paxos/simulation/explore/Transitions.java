@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.simulation.proof.Conformance;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,7 @@ final class Transitions<S, M, F> {
     private final LongIntMap stepLists = new LongIntMap();
     private final List<int[]> steps = new ArrayList<>();
     private final List<Transition> all = new ArrayList<>();
+    private final Map<Integer, List<Consumer<Conformance>>> observations = new HashMap<>();
     private final int[] budgets;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared or exposed
@@ -68,6 +71,10 @@ final class Transitions<S, M, F> {
 
     M message(int number) {
         return messages.thing(number);
+    }
+
+    List<Consumer<Conformance>> observations(int transition) {
+        return observations.get(transition);
     }
 
     String label(int transition) {
@@ -179,6 +186,7 @@ final class Transitions<S, M, F> {
                 .mapToInt(each -> messages.of(each.message()))
                 .toArray();
         int[] noted = move.facts().stream().mapToInt(facts::of).toArray();
+        observations.put(all.size(), move.observations());
         all.add(new Transition(move.label(), states.of(move.next()), receivers, sent, noted, move.cost(), null));
         return all.size() - 1;
     }

@@ -50,7 +50,8 @@ class WitnessExplorationTest {
                 return super.moves(member, node);
             }
         };
-        Exploration seen = new Explorer<>(model).run(ExploreBounds.whole());
+        Exploration seen =
+                new Explorer<>(model).withProvedModel(model.initialHistory()).run(ExploreBounds.whole());
         System.out.println(plan + ", " + polls + " polls: " + seen);
         assertNull(seen.counterexample(), () -> String.valueOf(seen.counterexample()));
         assertTrue(seen.complete(), seen::toString);

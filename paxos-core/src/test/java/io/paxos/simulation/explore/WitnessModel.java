@@ -65,6 +65,10 @@ class WitnessModel implements Model<WitnessModel.Node, Packet<Message>, ReplicaF
         return packet.to().isWitness() && packet.message() instanceof CatchUpPage page && page.floor() >= page.from();
     }
 
+    MembershipHistory initialHistory() {
+        return log.initialHistory();
+    }
+
     @Override
     public int members() {
         return members.size();
@@ -146,7 +150,7 @@ class WitnessModel implements Model<WitnessModel.Node, Packet<Message>, ReplicaF
         List<Sent<Packet<Message>>> sent = move.sent().stream()
                 .map(each -> new Sent<>(each.to(), withSnapshot(each.message(), move.next().memberships)))
                 .toList();
-        return new Move<>(label, new Node(move.next(), reports), sent, move.facts(), cost);
+        return new Move<>(label, new Node(move.next(), reports), sent, move.facts(), cost, move.observations());
     }
 
     /** Replaces a page that reports deleted slots to W by the snapshot that W would fetch. */

@@ -9,6 +9,7 @@ import io.paxos.simulation.explore.ExplorationRunner;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -161,6 +162,16 @@ class ExploredBugsTest {
     @MethodSource("witnessCases")
     void bugsOfWitnessesAreFoundOnAShortestWay(ChangeCase bug) {
         bugsInChangesAreFoundOnAShortestWay(bug);
+    }
+
+    @Test
+    @SuppressWarnings("unchecked") // the runner belongs to another library than ours
+    void theProvedModelRejectsABallotThatOutlivesAReversal() {
+        var runner = (Function<String, String[]>)
+                MutantLibrary.with(OUTLIVES_REVERSAL).newInstance(ChangeRunner.WithProvedModel.class.getName());
+        String[] seen = runner.apply("missed reversal");
+        assertFound(OUTLIVES_REVERSAL.id(), seen, "the proved model", 24);
+        assertTrue(seen[3].contains("propose.inScope"), seen[3]);
     }
 
     private static void assertFound(String bug, String[] seen, String property, int steps) {

@@ -20,20 +20,21 @@ public final class SeedRunner implements BiFunction<Long, String, String[]> {
     /** The name of the violated property and what was seen; empty if the run was good. */
     @Override
     public String[] apply(Long seed, String runKind) {
-        RunKind kind = RunKind.valueOf(runKind);
-        var simulation = Simulation.of(new KeyValueWorkload(4)).with(kind.options());
-        var ofKind =
-                switch (kind) {
-                    case COMMIT_TIME -> simulation.withCommitTime();
-                    case UPGRADES -> TestRuns.ofKind("upgrades", kind.options());
-                    case MISTAKES -> TestRuns.ofKind("time-mistakes", kind.options());
-                    case HOSTS -> simulation.withHosts();
-                    case SPLITS, KEYED_READERS -> simulation.withSplittingHosts();
-                    case TRANSACTIONS, WITNESS_HOSTS -> simulation.withTransactions();
-                    default -> simulation;
-                };
-        SimulationResult result = ofKind.run(seed);
+        SimulationResult result = simulationOf(RunKind.valueOf(runKind)).run(seed);
         Judges.Violation violation = result.violation();
         return violation == null ? new String[0] : new String[] {violation.property(), violation.explanation()};
+    }
+
+    static Simulation<?, ?, ?> simulationOf(RunKind kind) {
+        var simulation = Simulation.of(new KeyValueWorkload(4)).with(kind.options());
+        return switch (kind) {
+            case COMMIT_TIME -> simulation.withCommitTime();
+            case UPGRADES -> TestRuns.ofKind("upgrades", kind.options());
+            case MISTAKES -> TestRuns.ofKind("time-mistakes", kind.options());
+            case HOSTS -> simulation.withHosts();
+            case SPLITS, KEYED_READERS -> simulation.withSplittingHosts();
+            case TRANSACTIONS, WITNESS_HOSTS -> simulation.withTransactions();
+            default -> simulation;
+        };
     }
 }

@@ -47,6 +47,10 @@ public interface DriverPorts {
     /** Passes the peers to {@link io.paxos.transport.Transport#members}, once they are known and at each change. */
     default void setPeers(List<Peer> peers) {}
 
+    default EffectExecutor.StepObserver stepObserver() {
+        return (member, event, effects) -> {};
+    }
+
     /** Returns the operations on the connections and addresses of peers. */
     default PeerPorts peers() {
         return PeerPorts.NONE;

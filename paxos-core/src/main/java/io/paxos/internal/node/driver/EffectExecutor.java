@@ -43,6 +43,11 @@ public final class EffectExecutor {
         void onNotice(Notice notice);
     }
 
+    /** Receives each step of the core before its effects are executed. A property of the simulator may implement it. */
+    public interface StepObserver {
+        void onStep(MemberId member, Event event, Effects effects);
+    }
+
     private final Replica replica;
     private final MemberId self;
     private final FrameSender outbox;
@@ -51,6 +56,7 @@ public final class EffectExecutor {
     private final ForcedMark mark;
     private final DriverPorts ports;
     private final WorkerPorts workers;
+    private final StepObserver observer;
 
     private final ReleaseQueue releaseQueue = new ReleaseQueue();
     private final ArrayDeque<Message> messagesToSelf = new ArrayDeque<>(1);
@@ -75,6 +81,7 @@ public final class EffectExecutor {
         this.mark = mark;
         this.ports = ports;
         this.workers = workers;
+        this.observer = ports.stepObserver();
     }
 
     /** Sets the receiver of the callbacks, whose parts need this object. Call it before the first step. */
@@ -138,6 +145,7 @@ public final class EffectExecutor {
             var unused = replica.step(new Event.TimestampIs(time.clock().timestampMicros()));
         }
         Effects effects = replica.step(event);
+        observer.onStep(self, event, effects);
         if (!effects.writes().isEmpty()) {
             write(effects.writes());
         }

@@ -2,6 +2,7 @@
 package io.paxos.internal.simulation.node;
 
 import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.EffectExecutor.StepObserver;
 import io.paxos.internal.node.driver.PeerPorts;
 import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.internal.protocol.Notice;
@@ -98,6 +99,12 @@ final class SimulatedPorts implements DriverPorts {
     @Override
     public void setPeers(List<Peer> members) {
         cluster.network().connections().setPeers(transport, members);
+    }
+
+    @Override
+    public StepObserver stepObserver() {
+        var observers = cluster.recorder().judges().properties().stream().filter(StepObserver.class::isInstance);
+        return observers.map(StepObserver.class::cast).findFirst().orElseGet(DriverPorts.super::stepObserver);
     }
 
     @Override
