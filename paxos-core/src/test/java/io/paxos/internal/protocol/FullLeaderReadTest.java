@@ -26,7 +26,7 @@ class FullLeaderReadTest {
     private long point = -1;
 
     @Test
-    void aReadCoversASlotThatTheLeaderAnnouncedButCouldNotStore() {
+    void aLeaderAnnouncesNoSlotThatItsReadsWouldMiss() {
         exchange(a.stand(B));
         Effects delayed = submit(1);
         Effects last = submit(2);
@@ -42,6 +42,9 @@ class FullLeaderReadTest {
         exchange(a.step(new Event.ReadPointWanted(71, false)));
 
         assertEquals(deliveredAtB, point);
+
+        exchange(a.step(new Event.HealthChanged(true, true, true)));
+        assertEquals(deliveredAtB + 1, b.replica.status().knownChosen());
     }
 
     private Effects submit(int sequence) {

@@ -22,6 +22,14 @@ final class ReadMutants {
                                 "Ballot now = proposer.isRecovered() ? proposer.ballot() : Ballot.NONE;",
                                 "Ballot now = proposer.isElected() ? proposer.ballot() : Ballot.NONE;")
                         .caughtBy(READ_STEPS + "readRoundStartsOnlyWhenTheLeaderHasRecovered", NARROW),
+                Mutant.of(
+                                "announced-but-not-learned",
+                                "P20",
+                                "a leader with a full disk announces a slot that it lacks")
+                        .in("SlotWindow", "if (!learner.knows(slot)) {", "if (false) {")
+                        .caughtBy(
+                                "FullLeaderReadTest#aLeaderAnnouncesNoSlotThatItsReadsWouldMiss",
+                                "the disk must fill while the open votes are at their limit"),
                 Mutant.of("read-without-a-quorum", "P20", "a read point is confirmed without a quorum")
                         .in(
                                 ROUNDS,

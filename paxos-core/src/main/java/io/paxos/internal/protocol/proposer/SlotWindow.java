@@ -74,8 +74,8 @@ final class SlotWindow {
     /** The slot of this ballot's last membership command, or 0. */
     private long membershipSlot;
 
-    /** Whether a slot has its quorum, but waits for {@link ReaderLeases}. */
-    private boolean awaitsReaders;
+    /** Whether a slot has its quorum, but waits for {@link ReaderLeases}, or for space in the {@link Learner}. */
+    private boolean hasWaitingQuorum;
 
     SlotWindow(
             SharedState shared,
@@ -253,6 +253,9 @@ final class SlotWindow {
     /**
      * A membership command waits for the end of all readers' leases. Once it is known, other voters could elect a
      * leader that no lease binds.
+     *
+     * <p>A slot also waits while the learner has no space for its value. Suppose leader A announced it anyway. Then B
+     * could apply it and answer its client, while A's read point still lies before it.
      */
     private void closeIfChosen(OpenSlot openSlot, EffectsBuilder out) {
         long slot = openSlot.proposal.slot();
@@ -260,21 +263,25 @@ final class SlotWindow {
             return;
         }
         if (!readers.mayLearn(openSlot.proposal) || (slot == membershipSlot && readers.hasHolders())) {
-            awaitsReaders = true;
+            hasWaitingQuorum = true;
+            return;
+        }
+        learner.learn(openSlot.proposal, out);
+        if (!learner.knows(slot)) {
+            hasWaitingQuorum = true;
             return;
         }
         inFlight.remove(slot);
         bytesInFlight -= openSlot.proposal.value().length();
         retransmitter.onChosen(openSlot, out.nowMillis());
         pacer.onChosen(openSlot, out.nowMillis());
-        learner.learn(openSlot.proposal, out);
         chosenInStep.add(openSlot.proposal);
     }
 
-    /** Closes the slots that have waited only for local readers, as far as those allow it now. */
+    /** Closes the slots that already have their quorum, as far as the local readers and the learner allow it now. */
     void closeConfirmed(EffectsBuilder out) {
-        if (awaitsReaders) {
-            awaitsReaders = false;
+        if (hasWaitingQuorum) {
+            hasWaitingQuorum = false;
             List.copyOf(inFlight.values()).forEach(openSlot -> closeIfChosen(openSlot, out));
         }
     }
