@@ -11,6 +11,14 @@ import java.util.stream.Stream;
 /**
  * Loads saved fuzzing inputs from {@code src/test/resources/fuzz/NAME.hex} of the module under test. Each line holds
  * one input in hexadecimal. A {@code #} begins a comment.
+ *
+ * <p>This command searches for new inputs:
+ * <pre>
+ * JAZZER_FUZZ=1 mvn -pl paxos-core test -Djazzer.hooks=true -Dtest='JournalFuzzTest#recordsAreReadOrRefused*'
+ * </pre>
+ *
+ * <p>Append a failing input to the matching {@code .hex} file with {@code xxd -p -c 0 FILE}, and write a named test for
+ * it. Then delete the binary file.
  */
 public final class FuzzSeeds {
 

@@ -33,7 +33,7 @@ public final class Explorer<S, M, F> {
     private final int members;
     private final int width;
     private final StateTable table;
-    private @Nullable PathCheck paths;
+    private @Nullable PathConformance paths;
     private long taken;
 
     public Explorer(Model<S, M, F> model) {
@@ -46,9 +46,9 @@ public final class Explorer<S, M, F> {
         this.table = new StateTable(width);
     }
 
-    /** Adds the {@link PathCheck}. The members must be real replicas, without symmetries. */
+    /** Adds the {@link PathConformance}. The members must be real replicas, without symmetries. */
     Explorer<S, M, F> withProvedModel(MembershipHistory initial) {
-        paths = new PathCheck(initial, table, transitions);
+        paths = new PathConformance(initial, table, transitions);
         return this;
     }
 
@@ -125,7 +125,7 @@ public final class Explorer<S, M, F> {
         int added = table.add(successor, number);
         String guard = paths == null ? null : paths.check(number, transition, added);
         if (guard != null) {
-            return new Verdict(number, new Step(member, message, transition), PathCheck.PROPERTY, guard);
+            return new Verdict(number, new Step(member, message, transition), PathConformance.PROPERTY, guard);
         }
         Verdict verdict = added == StateTable.KNOWN ? null : judge(successor);
         return verdict == null ? null : new Verdict(added, null, verdict.property(), verdict.broken());
@@ -184,7 +184,7 @@ public final class Explorer<S, M, F> {
             actual = advance(actual, wanted, lines);
         }
         String broken = verdict.broken();
-        if (verdict.property().equals(PathCheck.PROPERTY)) {
+        if (verdict.property().equals(PathConformance.PROPERTY)) {
             lines.add(describe(verdict.lastStep()));
         } else if (verdict.lastStep() != null) {
             for (Step step : stepsFrom(actual)) {

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * @param sent the messages that the member sends
  * @param facts the facts that an outside observer records permanently
  * @param cost the index of the budget that the move uses, or {@link #FREE}
- * @param observations the steps, forces and starts of a real replica, for the {@link PathCheck}
+ * @param observations the steps, forces and starts of a real replica, for the {@link PathConformance}
  * @param <S> state of a member
  * @param <M> message, with its sender; equal messages are merged
  * @param <F> fact

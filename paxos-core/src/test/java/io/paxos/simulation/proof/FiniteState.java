@@ -36,6 +36,7 @@ final class FiniteState {
 
     private record Guard(String name, List<String> variables, Expression condition) {}
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Update(Map<Object, Object> table, Expression[] keys, Expression value, Expression condition) {}
 
     private record Compiled(List<Guard> guards, List<Update> updates) {}

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Checks each distinct transition of real replicas against the proved model, after the first path that reaches it.
  * Checking it after every path would be too slow, because the model's state depends on the whole path.
  */
-final class PathCheck {
+final class PathConformance {
 
     static final String PROPERTY = "the proved model";
 
@@ -26,7 +26,7 @@ final class PathCheck {
     /** The transition that first reached each state. */
     private final LongIntMap lastTransitions = new LongIntMap();
 
-    PathCheck(MembershipHistory initial, StateTable table, Transitions<?, ?, ?> transitions) {
+    PathConformance(MembershipHistory initial, StateTable table, Transitions<?, ?, ?> transitions) {
         this.initial = initial;
         this.table = table;
         this.transitions = transitions;
