@@ -97,8 +97,8 @@ public final class MachineKeys {
         if (machine instanceof KeyedStateMachine && (checksEarly || ranges.range() != null)) {
             int hashSlot = hashSlotOf(of(machine, command));
             if (hashSlot >= 0 && atFounding.count() > 0 && !atFounding.contains(hashSlot)) {
-                throw new IllegalArgumentException(
-                        "the hash slot " + hashSlot + " of its keys belongs to another group; use forKey");
+                throw new IllegalArgumentException("the hash slot " + hashSlot
+                        + " of its keys belongs to another group; send it by one of those keys");
             }
         }
     }

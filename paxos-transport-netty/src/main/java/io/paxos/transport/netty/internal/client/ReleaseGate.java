@@ -45,7 +45,7 @@ public final class ReleaseGate {
         }
     }
 
-    private static final String REMEDY = "first upgrade all members, and let the agreed release rise";
+    private static final String REMEDY = "first upgrade all members, then confirm it or set automaticReleaseMax";
 
     private final RemoteReads reads;
     private @Nullable PendingRead openRead;
