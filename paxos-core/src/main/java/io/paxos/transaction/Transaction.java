@@ -19,7 +19,8 @@ import java.util.concurrent.CompletableFuture;
  *   <caption>What waits for a lock</caption>
  *   <tr><th>Request</th><th>Behaviour</th></tr>
  *   <tr><td>Another transaction</td>
- *       <td>Waits in a queue for up to 2 s, and is then repeated. There is no deadlock. With more than 16 groups, it is
+ *       <td>Waits in a queue for up to 2 s, and is then repeated ahead of younger ones. A lock older than 2 s has no
+ *       queue, so any transaction may follow it. There is no deadlock. With more than 16 groups, a transaction is
  *       repeated at once, and after three attempts the oldest goes first</td></tr>
  *   <tr><td>A command of {@code forKey}, or one that is routed by its keys</td>
  *       <td>Waits, and so do the sender's later such commands for that hash slot. If one pipeline meets more than 64
@@ -33,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
  * </table>
  *
  * <p>A command or read without keys waits until its group has no lock, and stops new transactions there meanwhile. So
- * call {@code HostedGroup.requireKeys} in a direct read. 
+ * call {@code HostedGroup.requireKeys} in a direct read.
  *
  * <p>The {@code add} methods copy their arrays, and return this object. They throw {@link IllegalStateException} after
  * the first {@link #commit}.

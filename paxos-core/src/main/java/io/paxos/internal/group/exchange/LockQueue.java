@@ -23,6 +23,7 @@ final class LockQueue {
      * @param hashSlots none for the whole group
      * @param needsLock false for a deciding part
      * @param bytes the size of its commands
+     * @param bornMillis the agreed time of its first attempt
      * @param untilMillis the agreed time at which it is refused
      */
     record Waiter(
@@ -31,6 +32,7 @@ final class LockQueue {
             List<Integer> hashSlots,
             boolean needsLock,
             int bytes,
+            long bornMillis,
             long untilMillis) {
 
         TransactionId id() {
@@ -82,9 +84,15 @@ final class LockQueue {
     /**
      * A deciding part of one hash slot goes first, because its transaction holds a lock in another group. Such parts
      * enter only during a lock, so they cannot keep the next lock away. Parts of several hash slots could.
+     *
+     * <p>A repeated part precedes the younger ones. Otherwise it would never reach the front of a long queue.
      */
     void add(Waiter part) {
-        waiters.add(!part.needsLock && part.hashSlots.size() == 1 ? 0 : waiters.size(), part);
+        int index = !part.needsLock && part.hashSlots.size() == 1 ? 0 : waiters.size();
+        while (index > 0 && waiters.get(index - 1).needsLock && waiters.get(index - 1).bornMillis > part.bornMillis) {
+            index--;
+        }
+        waiters.add(index, part);
     }
 
     void remove(Sender coordinator, Position transaction) {
@@ -125,7 +133,7 @@ final class LockQueue {
         out.putList(waiters, each -> {
             ExchangeCodec.writeSender(each.coordinator, out).putPosition(each.transaction);
             out.putList(each.hashSlots, out::putInt).putBoolean(each.needsLock);
-            out.putInt(each.bytes).putLong(each.untilMillis);
+            out.putInt(each.bytes).putLong(each.bornMillis).putLong(each.untilMillis);
         });
     }
 
@@ -136,6 +144,7 @@ final class LockQueue {
                 ExchangeCodec.readHashSlots(in),
                 in.getBoolean(),
                 in.getInt(),
+                in.getLong(),
                 in.getLong())));
     }
 }

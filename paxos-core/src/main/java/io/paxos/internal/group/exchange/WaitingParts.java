@@ -58,8 +58,15 @@ final class WaitingParts {
     TransactionReply submit(Position id, Submission submission, ExchangeMachine machine) {
         List<byte[]> commands = submission.parts().get(0).commands();
         long untilMillis = machine.agreedTimeMillis() + SlotLocks.WAIT_MILLIS;
-        var part =
-                new Waiter(Sender.OWN, id, machine.hashSlotsOf(commands), true, submission.commandBytes(), untilMillis);
+        long bornMillis = bornMillisOf(submission.seniority(), machine);
+        var part = new Waiter(
+                Sender.OWN,
+                id,
+                machine.hashSlotsOf(commands),
+                true,
+                submission.commandBytes(),
+                bornMillis,
+                untilMillis);
         return submission.parts().size() == 1 && locks.oldestOn(part.hashSlots()) == null
                 ? participant.checkAndApply(commands, part.hashSlots(), 0, machine)
                 : lockOrWait(part, commands, submission.seniority(), machine);
@@ -92,8 +99,10 @@ final class WaitingParts {
         List<Integer> hashSlots = machine.hashSlotsOf(commands);
         long nowMillis = machine.agreedTimeMillis();
         boolean decides = request.step() == Step.DECIDE;
-        var part = new Waiter(
-                from, request.transaction(), hashSlots, !decides, request.bytes(), nowMillis + HOLDER_WAIT_MILLIS);
+        long bornMillis = bornMillisOf(request.seniority(), machine);
+        long untilMillis = nowMillis + HOLDER_WAIT_MILLIS;
+        var part =
+                new Waiter(from, request.transaction(), hashSlots, !decides, request.bytes(), bornMillis, untilMillis);
         if (decides) {
             return mustWait(part, queue::hasEarlier, nowMillis)
                     ? enqueue(part, nowMillis)
@@ -102,6 +111,10 @@ final class WaitingParts {
         return request.step() == Step.LOCK
                 ? lockOrWait(part, commands, request.seniority(), machine)
                 : participant.prepare(part.id(), request, hashSlots, queue.hasEarlier(part), machine);
+    }
+
+    private static long bornMillisOf(@Nullable Seniority seniority, ExchangeMachine machine) {
+        return machine.agreedTimeMillis() - (seniority == null ? 0 : seniority.ageMillis());
     }
 
     private TransactionReply lockOrWait(

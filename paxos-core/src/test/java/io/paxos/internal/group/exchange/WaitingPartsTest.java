@@ -133,6 +133,20 @@ final class WaitingPartsTest {
     }
 
     @Test
+    void repeatedTransactionsQueueByTheirFirstAttempts() {
+        Position first = transfer("1 a");
+        Position young = transfer("1 b");
+        Position older = submit(new Seniority(1, 2_100), List.of(3), "1 c");
+        Position oldest = submit(new Seniority(2, 2_200), List.of(3), "1 d");
+        Position old = submit(new Seniority(3, 2_000), List.of(3), "1 e");
+
+        for (Position next : List.of(first, oldest, older, old, young)) {
+            assertEquals(List.of(next), lockOwners());
+            commit(next);
+        }
+    }
+
+    @Test
     void aWaiterForTheWholeGroupKeepsAllLaterLocksAway() {
         Position first = transfer("1 a");
         Position whole = transfer(ScriptedGroup.KEYLESS);
