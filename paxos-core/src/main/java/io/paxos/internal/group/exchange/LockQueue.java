@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of transactions that wait for a lock to end. A waiter has no effect, so it may be refused at any time.
@@ -48,17 +49,27 @@ final class LockQueue {
         }
 
         private boolean overlaps(BitSet others) {
-            return hashSlots.isEmpty() ? !others.isEmpty() : hashSlots.stream().anyMatch(others::get);
+            for (int hashSlot : hashSlots) {
+                if (others.get(hashSlot)) {
+                    return true;
+                }
+            }
+            return hashSlots.isEmpty() && !others.isEmpty();
         }
 
         private void addTo(BitSet others) {
             others.set(0, hashSlots.isEmpty() ? HashSlots.COUNT : 0);
-            hashSlots.forEach(others::set);
+            for (int hashSlot : hashSlots) {
+                others.set(hashSlot);
+            }
         }
     }
 
     private final List<Waiter> waiters = new ArrayList<>();
     private final ExchangeLimits limits;
+
+    /** The result of {@link #heads}, which each slot needs several times. Null after a change. */
+    private @Nullable List<Waiter> knownHeads;
 
     LockQueue(ExchangeLimits limits) {
         this.limits = limits;
@@ -93,10 +104,13 @@ final class LockQueue {
             index--;
         }
         waiters.add(index, part);
+        knownHeads = null;
     }
 
     void remove(Sender coordinator, Position transaction) {
-        waiters.removeIf(each -> each.is(coordinator, transaction));
+        if (waiters.removeIf(each -> each.is(coordinator, transaction))) {
+            knownHeads = null;
+        }
     }
 
     /** Returns whether an earlier waiter shares a hash slot with the part. All are earlier than a new part. */
@@ -113,6 +127,9 @@ final class LockQueue {
 
     /** Returns the waiters that share no hash slot with an earlier one. */
     List<Waiter> heads() {
+        if (knownHeads != null) {
+            return knownHeads;
+        }
         List<Waiter> heads = new ArrayList<>();
         var taken = new BitSet();
         for (Waiter each : waiters) {
@@ -121,6 +138,7 @@ final class LockQueue {
             }
             each.addTo(taken);
         }
+        knownHeads = heads;
         return heads;
     }
 
@@ -138,6 +156,7 @@ final class LockQueue {
     }
 
     void readFrom(FieldBuffer in) {
+        knownHeads = null;
         waiters.addAll(in.getList(() -> new Waiter(
                 ExchangeCodec.readSender(in),
                 in.getPosition(),
