@@ -31,7 +31,7 @@ final class ClientSessionMutants {
                                 COMMANDS,
                                 "sent.completeAsUnknown(\"the command was sent, and no result arrived before the"
                                         + " deadline\");",
-                                "sent.complete(refusal);"),
+                                "sent.complete(refusalForQueued.get());"),
                 Mutant.of("client-refuses-expired", "C4", "all commands of an expired session are reported as refused")
                         .in(
                                 COMMANDS,
@@ -51,10 +51,7 @@ final class ClientSessionMutants {
                                 "client-result-by-arrival",
                                 "C5",
                                 "a result completes the oldest command, whatever its sequence")
-                        .in(
-                                SESSION,
-                                "commands.complete(result.sequence(),",
-                                "commands.complete(commands.window().first(),"));
+                        .in(COMMANDS, "return complete(result.sequence(),", "return complete(window.first(),"));
     }
 
     private static List<Mutant> foundByTests() {

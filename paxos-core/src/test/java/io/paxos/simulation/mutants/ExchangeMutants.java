@@ -71,7 +71,10 @@ final class ExchangeMutants {
                                 "TransactionTablesTest#anAbortThatOvertakesItsPrepareLeavesNoLock",
                                 "only version 1 has this rule, and runs leave it early"),
                 Mutant.of("snapshot-without-locks", "M11", "a replica that has installed a snapshot knows no lock")
-                        .in("SlotLocks", "locks.forEach(table::lock);", ""),
+                        .in(
+                                "SlotLocks",
+                                "lock(new Lock(old.owner, old.hashSlots, old.slot, old.sinceMillis, inputs));",
+                                "unlock(old.owner, 0);"),
                 Mutant.of("store-without-tape", "M11", "a store's replay loses the messages of ordinary commands")
                         .in("GroupRules", "applier.sendRecorded(position);", ""),
                 Mutant.of("split-ignores-locks", "M11", "a child begins without the locks of its keys")
