@@ -71,6 +71,8 @@
     <jazzer.version>0.30.0</jazzer.version>
     <jimfs.version>1.3.1</jimfs.version>
     <z3.version>4.14.1</z3.version>
+    <lincheck.version>3.7</lincheck.version>
+    <kotlin.version>2.2.0</kotlin.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <!-- Microbenchmarks. -->
@@ -268,6 +270,23 @@
         <groupId>tools.aqua</groupId>
         <artifactId>z3-turnkey</artifactId>
         <version>${z3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.lincheck</groupId>
+        <artifactId>lincheck</artifactId>
+        <version>${lincheck.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <!-- Lincheck's dependencies name several versions. -->
+      <dependency>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-stdlib</artifactId>
+        <version>${kotlin.version}</version>
       </dependency>
       <dependency>
         <groupId>redis.clients</groupId>

@@ -92,6 +92,12 @@
       <artifactId>z3-turnkey</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Controls the schedules of threads. -->
+    <dependency>
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The base of a simulated file system with Windows' rules. -->
     <dependency>
       <groupId>com.google.jimfs</groupId>
