@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.tools.ToolProvider;
 
-/** A deliberate bug in a class outside the core: {@code replacement} replaces {@code original} in its source. */
+/** A deliberate bug in a class outside the simulator: {@code replacement} replaces {@code original} in its source. */
 public record PlantedBug(Class<?> target, String original, String replacement) {
 
     private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -43,7 +43,8 @@ public record PlantedBug(Class<?> target, String original, String replacement) {
         }
     }
 
-    private void compile(Path output) throws IOException {
+    /** Writes the changed classes into {@code output}. */
+    public void compile(Path output) throws IOException {
         Path path = Path.of("src/main/java", target.getName().replace('.', '/') + ".java");
         String source = Files.readString(path);
         assertTrue(source.contains(original), "the source has changed; update the planted bug");
