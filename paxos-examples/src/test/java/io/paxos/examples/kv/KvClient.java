@@ -39,6 +39,15 @@ final class KvClient implements AutoCloseable {
 
     private @Nullable Socket socket;
     private int connectedTo;
+    private final InetAddress host;
+
+    KvClient() {
+        this(InetAddress.getLoopbackAddress());
+    }
+
+    KvClient(InetAddress host) {
+        this.host = host;
+    }
 
     /** Sends an inline command to that port and waits for its reply. */
     Answer call(int port, String command) {
@@ -94,7 +103,7 @@ final class KvClient implements AutoCloseable {
         connectedTo = port;
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MILLIS);
-        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
+        socket.connect(new InetSocketAddress(host, port), TIMEOUT_MILLIS);
     }
 
     /** Reads one reply. The elements of an array are joined with spaces. */

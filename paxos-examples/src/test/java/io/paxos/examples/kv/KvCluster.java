@@ -266,7 +266,7 @@ public final class KvCluster implements AutoCloseable {
         return java(SMALL, CurrentServer.program(), arguments);
     }
 
-    private static List<String> java(List<String> virtualMachine, List<String> program, List<String> arguments) {
+    static List<String> java(List<String> virtualMachine, List<String> program, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(virtualMachine);

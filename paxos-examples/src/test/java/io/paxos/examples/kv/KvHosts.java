@@ -115,10 +115,19 @@ public final class KvHosts implements AutoCloseable {
     }
 
     private void spawn(int host, List<String> arguments) throws IOException {
+        launch(host, KvCluster.java(arguments));
+    }
+
+    Process process(int host) {
+        return processes.get(host);
+    }
+
+    /** Starts the host with a complete command line. */
+    void launch(int host, List<String> command) throws IOException {
         File log = home.resolve("n" + host + ".log").toFile();
         processes.put(
                 host,
-                new ProcessBuilder(KvCluster.java(arguments))
+                new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
                         .start());

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/** Writes its own keys at a fixed pace. Connects to the next server after each round, and after each failure. */
+final class SoakClient {
+    private static final int KEYS = 16;
+    private static final long OUTAGE_SECONDS_MAX = 180;
+
+    final AtomicLong writes = new AtomicLong();
+    final AtomicLong reconnections = new AtomicLong();
+    private final List<InetSocketAddress> servers;
+    private final List<SoakKey> keys;
+    private KvClient connection;
+    private int server;
+
+    SoakClient(List<InetSocketAddress> servers, String prefix) {
+        this.servers = servers;
+        keys = IntStream.range(0, KEYS)
+                .mapToObj(key -> new SoakKey(prefix + key))
+                .toList();
+        connection = new KvClient(servers.get(0).getAddress());
+    }
+
+    /** Writes until the run ends, and then reads all keys through each server. */
+    void run(long periodNanos, BooleanSupplier hasEnded) {
+        try {
+            while (!hasEnded.getAsBoolean()) {
+                // All clients write at the same instants, so that even a light load has concurrent commands.
+                LockSupport.parkNanos(periodNanos - Math.floorMod(System.nanoTime(), periodNanos));
+                keys.get((int) (writes.get() % KEYS)).write(this::call);
+                if (writes.incrementAndGet() % KEYS == 0) {
+                    connect(server + 1);
+                }
+            }
+            for (SoakKey key : keys) {
+                for (int each = 0; each < servers.size(); each++) {
+                    connect(each);
+                    key.check(this::call);
+                }
+            }
+        } finally {
+            connection.close();
+        }
+    }
+
+    private String call(String command) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(OUTAGE_SECONDS_MAX);
+        for (int attempt = 1; ; attempt++) {
+            KvClient.Answer answer = connection.call(servers.get(server).getPort(), command);
+            if (answer.outcome() == KvClient.Outcome.ACKNOWLEDGED) {
+                return answer.reply();
+            }
+            if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+                throw new AssertionError(
+                        "'%.50s' has failed for %d s: %s".formatted(command, OUTAGE_SECONDS_MAX, answer.reply()));
+            }
+            connect(server + 1);
+            if (attempt % servers.size() == 0) {
+                KvCluster.pause(500);
+            }
+        }
+    }
+
+    private void connect(int index) {
+        connection.close();
+        server = index % servers.size();
+        connection = new KvClient(servers.get(server).getAddress());
+        reconnections.incrementAndGet();
+    }
+}

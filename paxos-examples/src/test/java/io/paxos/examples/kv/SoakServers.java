@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.transport.netty.internal.report.InfoParser;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.TypeConversionException;
+
+/** Servers that the user has started. Their admin ports supply the figures. */
+final class SoakServers implements SoakTarget {
+    private static final int TIMEOUT_MILLIS = 10_000;
+
+    record Address(String host, int port, int adminPort) {
+        static Address parse(String text) {
+            Matcher parts = Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:]+]):([1-9]\\d{0,4}):([1-9]\\d{0,4})")
+                    .matcher(text);
+            if (parts.matches()) {
+                var address =
+                        new Address(parts.group(1), Integer.parseInt(parts.group(2)), Integer.parseInt(parts.group(3)));
+                if (Math.max(address.port, address.adminPort) <= 65_535) {
+                    return address;
+                }
+            }
+            throw new TypeConversionException("'" + text + "' is not HOST:PORT:ADMIN_PORT with ports in 1..65535");
+        }
+
+        String name() {
+            return host + ":" + port;
+        }
+    }
+
+    private final List<Address> servers;
+    private final Map<Address, Long> uptimes = new HashMap<>();
+    private final Map<Address, Double> firstFreeBytes = new HashMap<>();
+
+    SoakServers(List<Address> servers) {
+        this.servers = servers;
+    }
+
+    @Override
+    public List<InetSocketAddress> start() throws IOException {
+        for (Address server : servers) {
+            requireSameProcess(server);
+            firstFreeBytes.put(server, metric(scrape(server), "paxos_disk_free_bytes"));
+        }
+        return servers.stream()
+                .map(server -> new InetSocketAddress(server.host, server.port))
+                .toList();
+    }
+
+    @Override
+    public Map<String, Map<SoakResource, Double>> measure() {
+        Map<String, Map<SoakResource, Double>> figures = new HashMap<>();
+        for (Address server : servers) {
+            try {
+                requireSameProcess(server);
+                figures.put(server.name(), figuresIn(scrape(server), firstFreeBytes.get(server)));
+            } catch (IOException failed) {
+                System.err.println(failed.getMessage());
+                figures.put(server.name(), Map.of());
+            }
+        }
+        return figures;
+    }
+
+    /** Reads the usual names of Micrometer and Prometheus. Disk space is the growth of the whole volume's usage. */
+    private static Map<SoakResource, Double> figuresIn(String page, double firstFreeBytes) {
+        double liveBytes = metric(page, "jvm_gc_live_data_size_bytes"); // 0 until the old generation is collected
+        return Map.of(
+                SoakResource.HEAP,
+                liveBytes > 0 ? liveBytes / MIB : Double.NaN,
+                SoakResource.NATIVE,
+                metric(page, "process_resident_memory_bytes") / MIB,
+                SoakResource.THREADS,
+                metric(page, "jvm_threads_live_threads"),
+                SoakResource.FILES,
+                metric(page, "process_files_open_files"),
+                SoakResource.DISK,
+                (firstFreeBytes - metric(page, "paxos_disk_free_bytes")) / MIB);
+    }
+
+    private static double metric(String page, String name) {
+        return Pattern.compile("(?m)^" + name + "(?:\\{.*})? (\\d\\S*)")
+                .matcher(page)
+                .results()
+                .mapToDouble(match -> Double.parseDouble(match.group(1)))
+                .min()
+                .orElse(Double.NaN);
+    }
+
+    private void requireSameProcess(Address server) throws IOException {
+        try (KvClient client = new KvClient(InetAddress.getByName(server.host))) {
+            String reply = client.call(server.port, "INFO").reply();
+            long uptime = InfoParser.number(InfoParser.field(reply, "uptime_in_seconds"))
+                    .orElseThrow(() -> new IOException(server.name() + " does not answer INFO: " + reply));
+            Long before = uptimes.put(server, uptime);
+            if (before != null && uptime < before) {
+                throw new AssertionError(server.name() + " has restarted, which hides leaks");
+            }
+        }
+    }
+
+    private static String scrape(Address server) throws IOException {
+        URL url = URI.create("http://" + server.host + ":" + server.adminPort + "/metrics")
+                .toURL();
+        URLConnection connection = url.openConnection(Proxy.NO_PROXY);
+        connection.setConnectTimeout(TIMEOUT_MILLIS);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
+        try (InputStream in = connection.getInputStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException failed) {
+            throw new IOException("cannot read " + url + "; check --admin-port and --admin-host: " + failed, failed);
+        }
+    }
+}

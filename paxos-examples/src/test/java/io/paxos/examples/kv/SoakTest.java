@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.examples.kv.SoakResource.Verdict;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntToDoubleFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+class SoakTest {
+    private static Verdict judge(int count, IntToDoubleFunction heap) {
+        return SoakResource.HEAP.judge(
+                IntStream.range(0, count).mapToDouble(heap).boxed().toList(), true);
+    }
+
+    @Test
+    void leakIsFoundEvenIfItIsLateOrBelowASawTooth() {
+        assertEquals(Verdict.GROWS, judge(240, i -> 20 + i * 0.02));
+        assertEquals(Verdict.GROWS, judge(240, i -> Math.max(170, i)));
+        assertEquals(Verdict.GROWS, judge(240, i -> i % 17 + i * 0.05));
+    }
+
+    @Test
+    void noisyPlateauAndSawToothAreLevel() {
+        Random noise = new Random(1);
+        assertEquals(Verdict.LEVEL, judge(240, i -> Math.min(i, 50) + noise.nextDouble(8)));
+        assertEquals(Verdict.LEVEL, judge(240, i -> 20 + i % 17));
+    }
+
+    @Test
+    void onlyACompleteRunPasses() {
+        assertEquals(Verdict.TOO_SHORT, judge(39, i -> 20));
+        assertEquals(Verdict.NOT_MEASURED, judge(240, i -> i < 200 ? 20 : Double.NaN));
+        Map.of(Verdict.LEVEL, 0, Verdict.GROWS, 1, Verdict.TOO_SHORT, 3, Verdict.NOT_MEASURED, 3)
+                .forEach((verdict, code) -> assertEquals(
+                        code, Soak.conclude(Set.of(verdict), Map.of("kills", 1)).exitCode()));
+        assertEquals(3, Soak.conclude(Set.of(Verdict.LEVEL), Map.of("kills", 0)).exitCode());
+    }
+
+    @Test
+    void lostWriteIsFoundByAReadAndByTheNextWrite() {
+        var stored = new AtomicReference<>("$-1");
+        UnaryOperator<String> unchanged = command -> command.startsWith("GET") ? stored.get() : "+OK";
+        UnaryOperator<String> server = command -> {
+            if (command.startsWith("ONCE")) {
+                stored.set(command.split(" ", -1)[5]);
+            }
+            return unchanged.apply(command);
+        };
+        SoakKey key = new SoakKey("k");
+        key.write(server);
+        key.check(unchanged);
+        key.write(unchanged);
+        assertThrows(AssertionError.class, () -> key.check(unchanged));
+        assertThrows(AssertionError.class, () -> key.write(server));
+    }
+
+    @Test
+    void badArgumentsAreExplained() {
+        assertRun(2, "either --dir or --servers");
+        assertRun(2, "name a new directory", "--dir=.");
+        assertRun(2, "is not a time", "--duration=5");
+        assertRun(2, "outside the allowed range", "--rate=0");
+        assertRun(2, "is not HOST:PORT:ADMIN_PORT", "--servers=127.0.0.1:70000:70001");
+    }
+
+    @Test
+    @Tag("thorough")
+    @Timeout(600)
+    void shortRunLosesNoWriteAndIsIncomplete(@TempDir Path home) {
+        Tools.skipUnlessOnLinux("SoakTest");
+        String ending = "which needs one hour and 20000 writes\n";
+        assertRun(3, ending, "--dir=" + home.resolve("log"), "--duration=10s");
+        assertRun(
+                3,
+                "writes acknowledged, none lost",
+                "--dir=" + home.resolve("groups"),
+                "--duration=30s",
+                "--fault-every=1s",
+                "--groups");
+    }
+
+    private static void assertRun(int exitCode, String text, String... arguments) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output);
+        assertEquals(exitCode, Soak.commandLine().setOut(writer).setErr(writer).execute(arguments), output::toString);
+        assertTrue(output.toString().contains(text), output::toString);
+    }
+}
