@@ -45,7 +45,12 @@ public record PlantedBug(Class<?> target, String original, String replacement) {
 
     /** Writes the changed classes into {@code output}. */
     public void compile(Path output) throws IOException {
-        Path path = Path.of("src/main/java", target.getName().replace('.', '/') + ".java");
+        compile(Path.of(""), output);
+    }
+
+    /** Compiles the bug into {@code output}. The source of the target is in the directory {@code module}. */
+    public void compile(Path module, Path output) throws IOException {
+        Path path = module.resolve("src/main/java/" + target.getName().replace('.', '/') + ".java");
         String source = Files.readString(path);
         assertTrue(source.contains(original), "the source has changed; update the planted bug");
         Path file = Files.writeString(output.resolve(path.getFileName()), source.replace(original, replacement));

@@ -111,7 +111,7 @@ class KillIT {
     /** The three hosts share one disk, so they lose their power together. */
     private void withBusyGroups(Crashes crashes) {
         Path mounted = home.resolve("disk");
-        try (LoopDisk disk = LoopDisk.mountOrSkip("KillIT", mounted, 4L << 30);
+        try (LoopDisk disk = LoopDisk.mountWithCacheOrSkip("KillIT", mounted, 4L << 30);
                 KvCluster cluster = KvCluster.start(mounted, GROUPS);
                 CountingClients first = CountingClients.start(cluster, "{b}");
                 CountingClients second = CountingClients.start(cluster, "{a}")) {
@@ -139,7 +139,7 @@ class KillIT {
         });
     }
 
-    private static void killWhileSharing(GroupOperator operator, List<CountingClients> clients) {
+    static void killWhileSharing(GroupOperator operator, List<CountingClients> clients) {
         awaitSharing(operator, clients);
         hosts().forEach(host -> operator.cluster().handle(host).destroyForcibly());
         hosts().forEach(operator.cluster()::kill);

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** A small ext4 file system in a loop-mounted image file. Requires root and a kernel that allows loop mounts. */
 final class LoopDisk implements AutoCloseable {
@@ -13,10 +14,32 @@ final class LoopDisk implements AutoCloseable {
     private static final int PIECE_BYTES = 1 << 20;
 
     private final Path mounted;
+    private final Path image;
+
+    /** The file system that holds the image, if it loses power too. */
+    private @Nullable LoopDisk backing;
+
     private boolean isMounted;
 
-    private LoopDisk(Path mounted) {
+    private LoopDisk(Path mounted, Path image) {
         this.mounted = mounted;
+        this.image = image;
+    }
+
+    /**
+     * Like {@link #mountOrSkip}, for a disk with a volatile write cache. A power loss then also drops unforced direct
+     * writes. The image lies on a second file system, whose page cache acts as the disk's cache.
+     */
+    static LoopDisk mountWithCacheOrSkip(String test, Path mounted, long bytes) {
+        LoopDisk backing = mountOrSkip(test, mounted.resolveSibling(mounted.getFileName() + "-backing"), 2 * bytes);
+        try {
+            LoopDisk disk = create(test, mounted, backing.mounted.resolve("image"), bytes);
+            disk.backing = backing;
+            return disk;
+        } catch (RuntimeException | Error failed) {
+            backing.close();
+            throw failed;
+        }
     }
 
     /**
@@ -26,6 +49,10 @@ final class LoopDisk implements AutoCloseable {
      * @param bytes the size of the file system; its image file is sparse
      */
     static LoopDisk mountOrSkip(String test, Path mounted, long bytes) {
+        return create(test, mounted, mounted.resolveSibling(mounted.getFileName() + ".img"), bytes);
+    }
+
+    private static LoopDisk create(String test, Path mounted, Path image, long bytes) {
         Tools.skipUnlessOnLinux(test);
         if (!Tools.run("mkfs.ext4", "-V").isFine()) {
             Tools.skip(test, "mkfs.ext4 is not installed (Debian: apt-get install e2fsprogs)");
@@ -34,8 +61,7 @@ final class LoopDisk implements AutoCloseable {
         if (!user.output().equals("0")) {
             Tools.skip(test, "mounting takes root, and this is user " + user.output());
         }
-        LoopDisk disk = new LoopDisk(mounted);
-        Path image = disk.image();
+        LoopDisk disk = new LoopDisk(mounted, image);
         try {
             Files.createDirectory(mounted);
         } catch (IOException e) {
@@ -51,17 +77,28 @@ final class LoopDisk implements AutoCloseable {
         return disk;
     }
 
-    private Path image() {
-        return mounted.resolveSibling(mounted.getFileName() + ".img");
+    /** Drops the writes that are only cached, and mounts the file system again. No process may have a file open. */
+    void losePower() {
+        shutDown();
+        close();
+        mount();
     }
 
-    /** Drops all writes that are not forced, and mounts the file system again. No process may have a file open. */
-    void losePower() {
+    private void shutDown() {
+        if (backing != null) {
+            backing.shutDown(); // This comes first, because the shutdown of ext4 flushes its disk's cache.
+        }
         String shutDownWithoutLogFlush =
                 "open(D, '<', $ARGV[0]); $flags = pack('L', 2); ioctl(D, 0x8004587D, $flags) or die $!";
         Tools.must("perl", "-e", shutDownWithoutLogFlush, mounted.toString());
-        Tools.must("umount", mounted.toString());
-        Tools.must("mount", "-o", "loop", image().toString(), mounted.toString());
+    }
+
+    private void mount() {
+        if (backing != null) {
+            backing.mount();
+        }
+        Tools.must("mount", "-o", "loop", image.toString(), mounted.toString());
+        isMounted = true;
     }
 
     private Path filler() {
@@ -99,6 +136,12 @@ final class LoopDisk implements AutoCloseable {
         if (isMounted) {
             Tools.must("umount", mounted.toString());
             isMounted = false;
+        }
+        if (backing != null) {
+            KvCluster.await(
+                    "release of " + image,
+                    () -> Tools.run("losetup", "-j", image.toString()).output().isEmpty());
+            backing.close();
         }
     }
 }
