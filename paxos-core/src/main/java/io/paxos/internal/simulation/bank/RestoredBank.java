@@ -127,10 +127,10 @@ final class RestoredBank implements CourierPorts {
         return groups.values().stream().anyMatch(group -> group.exchange().hasWork());
     }
 
+    /** Asks only the owner. The parent of a split can hold an old copy until its first slot, but does not serve it. */
     int countOf(int key) {
-        return groups.values().stream()
-                .mapToInt(group -> group.counts.countOf(key))
-                .sum();
+        Group owner = groups.get(ownerOf(KeyedCommand.hashSlotOf(key)));
+        return owner == null ? 0 : owner.counts.countOf(key);
     }
 
     /** Returns the difference between the sum of all accounts and their first sum. */
