@@ -72,6 +72,7 @@
     <jimfs.version>1.3.1</jimfs.version>
     <z3.version>4.14.1</z3.version>
     <lincheck.version>3.7</lincheck.version>
+    <spotbugs.version>4.9.8</spotbugs.version>
     <kotlin.version>2.2.0</kotlin.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
@@ -279,6 +280,17 @@
           <exclusion>
             <groupId>org.jetbrains</groupId>
             <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.github.spotbugs</groupId>
+        <artifactId>spotbugs-annotations</artifactId>
+        <version>${spotbugs.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.code.findbugs</groupId>
+            <artifactId>jsr305</artifactId>
           </exclusion>
         </exclusions>
       </dependency>

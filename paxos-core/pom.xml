@@ -98,6 +98,12 @@
       <artifactId>lincheck</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Lincheck's agent carries these annotations, and the compiler warns without them. -->
+    <dependency>
+      <groupId>com.github.spotbugs</groupId>
+      <artifactId>spotbugs-annotations</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The base of a simulated file system with Windows' rules. -->
     <dependency>
       <groupId>com.google.jimfs</groupId>
