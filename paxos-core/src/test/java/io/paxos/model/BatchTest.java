@@ -109,7 +109,7 @@ class BatchTest {
         assertCorrupt(b -> b.putInt(16, -1), "batch count: -1 commands");
         assertCorrupt(b -> b.putInt(16, Integer.MAX_VALUE), "batch count: 2147483647 commands");
         assertCorrupt(b -> b.put(20, (byte) 0), "command kind: 0 is unknown to this version");
-        assertCorrupt(b -> b.put(20, (byte) 15), "command kind: 15 is unknown to this version");
+        assertCorrupt(b -> b.put(20, (byte) 16), "command kind: 16 is unknown to this version");
         assertCorrupt(b -> b.putLong(37, -1), "command: boot -1");
         assertCorrupt(b -> b.putLong(45, 0), "command: sequence 0 does not fit session");
         assertCorrupt(b -> b.putLong(53, -1), "acknowledged-below -1");

@@ -28,9 +28,9 @@ class PlantedBugsInModelTest {
     @Test
     void eachBugFailsAtTheGuardThatItBreaks() throws Exception {
         assertEquals("castVote.notBelow", ruleBrokenBy("accept-below-promise"));
-assertEquals("propose.highest", ruleBrokenBy("votes-overwritten"));
-assertEquals("fetch.known", ruleBrokenBy("catch-up-serves-votes"));
-assertEquals("propose.inScope", ruleBrokenBy("ballot-outlives-reversal"));
+        assertEquals("propose.highest", ruleBrokenBy("votes-overwritten"));
+        assertEquals("fetch.known", ruleBrokenBy("catch-up-serves-votes"));
+        assertEquals("propose.inScope", ruleBrokenBy("ballot-outlives-reversal"));
     }
 
     /** Omits bugs that only stall the cluster, and those without a seed of one log. */
