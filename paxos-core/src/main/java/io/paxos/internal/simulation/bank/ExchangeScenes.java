@@ -81,6 +81,10 @@ final class ExchangeScenes {
 
     private final List<Attempt> transactions = new ArrayList<>();
     private final List<Attempt> open = new ArrayList<>();
+
+    /** The payments and notes without an outcome. They could fill an outbox that a scene needs empty. */
+    private final List<Attempt> openSenders = new ArrayList<>();
+
     private boolean isStopped;
 
     ExchangeScenes(HostCluster hosts, KeyHistories histories, KeyedClients keyedClients) {
@@ -150,8 +154,7 @@ final class ExchangeScenes {
     /** Submits a note, and returns its number. */
     int fanOut(SimulatedHostProcess process, int key, FanOut messages) {
         KeyedCommand note = messages.toNote(histories.begin(messages.notes()), key);
-        process.relayThread()
-                .submitToOwner(KeyedCommand.hashSlotOf(key), note.toPayload(), 8 * timeoutMillis, outcome -> {});
+        submit(process, note, outcome -> {});
         return note.number();
     }
 
@@ -167,13 +170,18 @@ final class ExchangeScenes {
             int number = histories.begin(3);
             var booking = new Booking(Kind.PAYMENT, number, random.nextInt(8), payee + KeyedCommand.KEYS * group);
             var payment = new KeyedCommand(number, KeyedCommand.UNORDERED, payer, booking);
-            process.relayThread()
-                    .submitToOwner(
-                            KeyedCommand.hashSlotOf(payer),
-                            payment.toPayload(),
-                            8 * timeoutMillis,
-                            outcome -> histories.onOutcome(payment, outcome));
+            submit(process, payment, outcome -> histories.onOutcome(payment, outcome));
         }
+    }
+
+    private void submit(SimulatedHostProcess process, KeyedCommand command, Consumer<CommandOutcome> listener) {
+        var attempt = new Attempt(List.of(command), process);
+        openSenders.add(attempt);
+        int hashSlot = KeyedCommand.hashSlotOf(command.key());
+        process.relayThread().submitToOwner(hashSlot, command.toPayload(), 8 * timeoutMillis, outcome -> {
+            openSenders.remove(attempt);
+            listener.accept(outcome);
+        });
     }
 
     private List<KeyedCommand> transfer() {
@@ -306,6 +314,8 @@ final class ExchangeScenes {
         isStopped = true;
         requireEnd(await);
         if (process != null && hasTinyLimits && hosts.checks().violation() == null) {
+            var unused = await.test(() -> openSenders.stream().allMatch(attempt -> attempt.process.hasEnded()));
+            requireEnd(await);
             new FailedGroupScene(hosts, histories, this, process, awaitUpTo).run(operator);
             reachTargets.run();
             requireEnd(await);

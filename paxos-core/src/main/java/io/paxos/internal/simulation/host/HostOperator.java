@@ -381,17 +381,23 @@ public final class HostOperator {
             if (known != null && !known.holds().blocking().isEmpty()) {
                 group.logReaders().releaseHolds();
                 if (known.originOfLog() != null) {
-                    known.holds().blocking().forEach((host, names) -> releaseInherited(group, host, names));
+                    known.holds().blocking().forEach((host, names) -> releaseInherited(group, known, host, names));
                 }
             }
         }
     }
 
-    /** The simulated readers stay with the parent, so none of them releases the holds of a child. */
-    private static void releaseInherited(SimulatedGroup<?, ?, ?> child, NodeId host, List<String> names) {
-        SimulatedProcess replica = child.cluster().node(host).process();
-        if (replica != null) {
-            names.forEach(name -> replica.enqueue(driver -> driver.log().release(new HoldName(name), answer -> {})));
+    /**
+     * The simulated readers stay with the parent, so none of them releases the holds of a child. A dead holder may leave
+     * once no other voter has its holds.
+     */
+    private void releaseInherited(SimulatedGroup<?, ?, ?> child, GroupRecord known, NodeId holder, List<String> names) {
+        for (NodeId host : isDead(cluster.host(holder)) ? known.voters() : List.of(holder)) {
+            SimulatedProcess replica = child.cluster().node(host).process();
+            if (replica != null) {
+                names.forEach(
+                        name -> replica.enqueue(driver -> driver.log().release(new HoldName(name), answer -> {})));
+            }
         }
     }
 
