@@ -13,7 +13,6 @@ import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.admission.CommandRules;
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.group.exchange.Exchange;
-import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.internal.group.exchange.ExchangeTables;
 import io.paxos.internal.group.exchange.ExchangeValidator;
@@ -149,7 +148,8 @@ public final class NodeClientGateway implements ClientGateway {
                 throw new IllegalArgumentException("kind: a client cannot send " + command);
             }
             AllowedRange.require("command", command.payload().length, "bytes", 0, commandBytesMax());
-            Command checked = command.predecessor() != 0 && !allowsDeferrals() ? null : checkAndMark(command);
+            Command checked =
+                    command.predecessor() != 0 && !allReplicasKnowPredecessors() ? null : checkAndMark(command);
             if (checked == null) {
                 return false;
             }
@@ -172,14 +172,14 @@ public final class NodeClientGateway implements ClientGateway {
     }
 
     /** A replica of 0.4.0 would stop at a command with a predecessor. Only this replica's own log excludes one. */
-    private boolean allowsDeferrals() {
+    private boolean allReplicasKnowPredecessors() {
         ExchangeTables tables = exchange.tables();
         return tables != null && tables.isUpgraded();
     }
 
     private Command mark(Command command, Submission decoded) {
         HostTransactions host = Objects.requireNonNull(hostTransactions);
-        return ExchangeCodec.withPayload(command, host.exchange.marks().encode(decoded));
+        return command.with(command.session(), host.exchange.marks().encode(decoded));
     }
 
     private static boolean passes(CommandValidator.Verdict verdict) {

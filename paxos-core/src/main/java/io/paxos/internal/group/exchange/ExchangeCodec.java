@@ -115,11 +115,6 @@ public final class ExchangeCodec {
         return out.toArray();
     }
 
-    /** Returns a command that takes the original's place in its session. */
-    public static Command withPayload(Command original, byte[] payload) {
-        return original.with(original.session(), payload);
-    }
-
     /** Decodes the payload of a {@code TRANSACTION} or {@code EXCHANGE} command. */
     public static ExchangeCommand decode(Command command) {
         ExchangeCommand decoded = decode(command.payload());

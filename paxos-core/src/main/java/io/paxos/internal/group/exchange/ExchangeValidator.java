@@ -142,7 +142,7 @@ public record ExchangeValidator(
     }
 
     private static Command with(Command original, ExchangeCommand payload) {
-        return ExchangeCodec.withPayload(
-                original, ExchangeCodec.encode(payload, ExchangeCodec.isVersion2(original.payload())));
+        return original.with(
+                original.session(), ExchangeCodec.encode(payload, ExchangeCodec.isVersion2(original.payload())));
     }
 }
