@@ -24,6 +24,7 @@ public final class KvAdmin implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Tags nodeTags;
     private final AdminServer server;
+    private final ProcessMetrics process;
 
     KvAdmin(AdminOptions options, KvServer.Settings settings, InfoPage page, KvBackend backend) throws IOException {
         this.nodeTags = Tags.of(
@@ -39,6 +40,7 @@ public final class KvAdmin implements AutoCloseable {
                 .figure("paxos.store.limit.bytes", "Limit for keys and values", () ->
                         (double) settings.storeBound().bytesMax())
                 .metrics(registry::scrape));
+        this.process = new ProcessMetrics(registry, nodeTags);
     }
 
     /** Publishes the started node on this port and over JMX. */
@@ -74,6 +76,7 @@ public final class KvAdmin implements AutoCloseable {
     @Override
     public void close() {
         server.close();
+        process.close();
         registry.close();
     }
 }

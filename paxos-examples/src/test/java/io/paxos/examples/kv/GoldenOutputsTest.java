@@ -101,7 +101,7 @@ class GoldenOutputsTest {
         HttpAnswer.get(adminPort, "/metrics")
                 .body()
                 .lines()
-                .filter(line -> !line.startsWith("#"))
+                .filter(line -> !line.matches("(#|jvm_|process_).*")) // The JVM decides which of its series exist.
                 .forEach(line -> names.add("metric " + line.replaceAll("=\"[^\"]*\"| \\S+$", "")));
         MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
         for (ObjectName bean : beans.queryNames(new ObjectName("io.paxos:*"), null)) {

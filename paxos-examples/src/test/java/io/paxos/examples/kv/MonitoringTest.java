@@ -142,6 +142,13 @@ class MonitoringTest {
             assertSamePositiveValue(node, "availability.pct", "availability_pct{}");
         }
 
+        System.gc();
+        var address = new SoakServers.Address("127.0.0.1", cluster.port(0), adminPorts[0]);
+        eventually("the figures of the process", () -> {
+            var figures = new SoakServers(List.of(address)).figuresIn(scrape(0), address);
+            return Stream.of(SoakResource.HEAP, SoakResource.NATIVE, SoakResource.THREADS, SoakResource.FILES)
+                    .allMatch(resource -> figures.get(resource) > 0);
+        });
         cluster.member(0, "remove n3").assertSucceeded();
         eventually("the metrics of n3 disappear", () -> !scrape(0).contains("member=\"n3\""));
     }

@@ -65,7 +65,9 @@ public final class Soak implements Callable<Integer> {
             split = ",",
             paramLabel = "HOST:PORT:ADMIN_PORT",
             description = "Use all servers of a running cluster without TLS or users. Kills, splits and moves nothing."
-                    + " Leaves 64 keys named soak-*. Judges only the figures that /metrics has.")
+                    + " Leaves 64 keys named soak-*. Start them with -Xms equal to -Xmx and with"
+                    + " -XX:+AlwaysPreTouch. The heap is known only after a full collection, so run 'jcmd PID GC.run'"
+                    + " on each machine every few minutes.")
     private List<SoakServers.Address> servers = new ArrayList<>();
 
     @Option(names = "--duration", description = "Such as 90s, 30m or 7d (default: 2h).")

@@ -11,6 +11,8 @@ import java.net.URI;
 import java.net.URL;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,9 @@ import picocli.CommandLine.TypeConversionException;
 /** Servers that the user has started. Their admin ports supply the figures. */
 final class SoakServers implements SoakTarget {
     private static final int TIMEOUT_MILLIS = 10_000;
+
+    /** Only a collection updates the heap's figure. After this many equal samples, it counts as unknown. */
+    static final int EQUAL_HEAPS_MAX = 20;
 
     record Address(String host, int port, int adminPort) {
         static Address parse(String text) {
@@ -44,6 +49,7 @@ final class SoakServers implements SoakTarget {
     private final List<Address> servers;
     private final Map<Address, Long> uptimes = new HashMap<>();
     private final Map<Address, Double> firstFreeBytes = new HashMap<>();
+    private final Map<Address, List<Double>> heaps = new HashMap<>();
 
     SoakServers(List<Address> servers) {
         this.servers = servers;
@@ -66,7 +72,7 @@ final class SoakServers implements SoakTarget {
         for (Address server : servers) {
             try {
                 requireSameProcess(server);
-                figures.put(server.name(), figuresIn(scrape(server), firstFreeBytes.get(server)));
+                figures.put(server.name(), figuresIn(scrape(server), server));
             } catch (IOException failed) {
                 System.err.println(failed.getMessage());
                 figures.put(server.name(), Map.of());
@@ -76,11 +82,14 @@ final class SoakServers implements SoakTarget {
     }
 
     /** Reads the usual names of Micrometer and Prometheus. Disk space is the growth of the whole volume's usage. */
-    private static Map<SoakResource, Double> figuresIn(String page, double firstFreeBytes) {
+    Map<SoakResource, Double> figuresIn(String page, Address server) {
         double liveBytes = metric(page, "jvm_gc_live_data_size_bytes"); // 0 until the old generation is collected
+        List<Double> earlier = heaps.computeIfAbsent(server, key -> new ArrayList<>());
+        boolean isRecent = liveBytes > 0 && Collections.frequency(earlier, liveBytes) < EQUAL_HEAPS_MAX;
+        earlier.add(liveBytes);
         return Map.of(
                 SoakResource.HEAP,
-                liveBytes > 0 ? liveBytes / MIB : Double.NaN,
+                isRecent ? liveBytes / MIB : Double.NaN,
                 SoakResource.NATIVE,
                 metric(page, "process_resident_memory_bytes") / MIB,
                 SoakResource.THREADS,
@@ -88,7 +97,7 @@ final class SoakServers implements SoakTarget {
                 SoakResource.FILES,
                 metric(page, "process_files_open_files"),
                 SoakResource.DISK,
-                (firstFreeBytes - metric(page, "paxos_disk_free_bytes")) / MIB);
+                (firstFreeBytes.getOrDefault(server, Double.NaN) - metric(page, "paxos_disk_free_bytes")) / MIB);
     }
 
     private static double metric(String page, String name) {

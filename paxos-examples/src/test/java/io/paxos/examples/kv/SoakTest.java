@@ -9,6 +9,7 @@ import io.paxos.examples.kv.SoakResource.Verdict;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -49,6 +50,19 @@ class SoakTest {
                 .forEach((verdict, code) -> assertEquals(
                         code, Soak.conclude(Set.of(verdict), Map.of("kills", 1)).exitCode()));
         assertEquals(3, Soak.conclude(Set.of(Verdict.LEVEL), Map.of("kills", 0)).exitCode());
+    }
+
+    @Test
+    void heapThatNoCollectionUpdatesBecomesUnknown() {
+        var address = new SoakServers.Address("127.0.0.1", 1, 2);
+        var servers = new SoakServers(List.of(address));
+        IntToDoubleFunction heapAt = mib -> servers.figuresIn("jvm_gc_live_data_size_bytes " + (mib << 20), address)
+                .get(SoakResource.HEAP);
+        for (int i = 0; i < SoakServers.EQUAL_HEAPS_MAX; i++) {
+            assertEquals(7, heapAt.applyAsDouble(7));
+        }
+        assertEquals(Double.NaN, heapAt.applyAsDouble(7));
+        assertEquals(8, heapAt.applyAsDouble(8));
     }
 
     @Test
