@@ -35,6 +35,16 @@ final class SkipMutants {
                         .caughtBy(
                                 "BrokenStateMachinesTest#aWitnessThatCrashesBeforeItHasStoredASkipFindsItInItsLog",
                                 SCRIPTED),
+                Mutant.of("stateless-witness-ignores-skip", "C1", "a witness without a snapshot stores no skip")
+                        .in("SkipExchange", "store(List.of(decided));", "")
+                        .caughtBy(
+                                "BrokenStateMachinesTest#aWitnessWithoutASnapshotPassesOnASkipBeforeItsCommand",
+                                SCRIPTED),
+                Mutant.of("stateless-witness-serves-early", "C1", "a witness without a snapshot serves too early")
+                        .in("SkipExchange", "storing.add(decided);", "")
+                        .caughtBy(
+                                "BrokenStateMachinesTest#aWitnessWithoutASnapshotServesNoCommandWhileItStoresASkip",
+                                SCRIPTED),
                 Mutant.of("check-proves-too-much", "C1", "a message that an earlier process has applied counts as new")
                         .in("ApplyFailure", "skip().check() > 0 &&", "skip().check() < 0 &&")
                         .caughtBy(

@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.StateDigest;
 import io.paxos.internal.node.failure.FailurePolicy;
+import io.paxos.message.Frame;
 import io.paxos.message.Message;
+import io.paxos.model.SlotRange;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -135,6 +138,65 @@ class BrokenStateMachinesTest {
         skipping.restartWitness(3, 2);
 
         assertNewMemberSkipsToo(skipping);
+    }
+
+    /** Skips a command while the witness n3 has a trimmed log and no snapshot. Its applying thread is stalled. */
+    private TurnedCluster skipWithWitnessWithoutSnapshot() {
+        var skipping = new TurnedCluster(3, cluster.options.with(FailurePolicy.SKIP));
+        skipping.nodes.forEach(node -> node.machine = BrokenStateMachinesTest::unlessPoison);
+        skipping.makeWitness(3);
+        skipping.nodes.forEach(node -> node.takesSnapshots = true);
+        TurnedNode leader = skipping.settle();
+        for (int i = 0; i < 3; i++) {
+            leader.submit("trimmed", 500);
+            skipping.nodes.forEach(node -> node.driver.snapshots().takeNow());
+            skipping.run(2_000);
+        }
+        assertTrue(skipping.node(3).driver.snapshots().floor() > 0);
+        skipping.lost = sent -> sent.frame().message() instanceof Message.SnapshotPiece;
+        skipping.restartWitness(3, 2).applyStuck = true;
+        skipping.run(1_000);
+
+        leader.submit(POISON, 5_000);
+        leader.submit("after", 5_000);
+        skipping.runUntil("the leader has skipped", () -> leader.applied().contains("after"));
+        skipping.run(500);
+        return skipping;
+    }
+
+    /** Lets n2 request the log of the witness. Returns the types of the pages and skips that it gets. */
+    private static List<Class<?>> requestLogOfWitness(TurnedCluster skipping) {
+        List<Class<?>> answers = new ArrayList<>();
+        TurnedNode witness = skipping.node(3);
+        var slots = new SlotRange(
+                witness.driver.snapshots().floor() + 1, skipping.node(2).apply.applied());
+        var founding = witness.log.recover(witness.self, 2).founding().id();
+        witness.inbox.add(new Frame(founding, 0, skipping.node(2).self, 1, new Message.CatchUpRequest(1, slots, 0)));
+        skipping.lost = sent -> {
+            Message message = sent.frame().message();
+            if (sent.frame().sender().equals(witness.self)
+                    && (message instanceof Message.CatchUpPage || message instanceof Message.StoredSkips)) {
+                answers.add(message.getClass());
+            }
+            return message instanceof Message.SnapshotPiece;
+        };
+        skipping.run(100);
+        return answers;
+    }
+
+    @Test
+    void aWitnessWithoutASnapshotPassesOnASkipBeforeItsCommand() {
+        TurnedCluster skipping = skipWithWitnessWithoutSnapshot();
+        skipping.node(3).applyStuck = false;
+        skipping.run(100);
+
+        assertEquals(List.of(Message.StoredSkips.class), requestLogOfWitness(skipping));
+        assertEquals(List.of(Message.CatchUpPage.class), requestLogOfWitness(skipping));
+    }
+
+    @Test
+    void aWitnessWithoutASnapshotServesNoCommandWhileItStoresASkip() {
+        assertEquals(List.of(), requestLogOfWitness(skipWithWitnessWithoutSnapshot()));
     }
 
     @Test

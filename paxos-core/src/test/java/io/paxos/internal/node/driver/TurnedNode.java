@@ -34,6 +34,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
 import io.paxos.transport.Peer;
+import java.io.DataInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -133,6 +134,11 @@ public final class TurnedNode implements DriverPorts {
             @Override
             public CapturedState capture() {
                 return takesSnapshots ? out -> {} : Application.super.capture();
+            }
+
+            @Override
+            public void restore(DataInput in) {
+                entries.clear();
             }
         };
         this.apply = Appliers.of(application, SessionId.ofNode(self), recovered.boot());

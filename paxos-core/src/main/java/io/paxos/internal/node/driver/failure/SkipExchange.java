@@ -35,6 +35,9 @@ public final class SkipExchange {
     /** The last message of each member that waits until this node has stored its skips. */
     private final Map<NodeId, List<Skip>> unanswered = new TreeMap<>();
 
+    /** The decisions that a witness is storing. */
+    private final List<Skip> storing = new ArrayList<>(0);
+
     private List<Skip> stored = List.of();
 
     /** Until a witness has applied this slot, its log may decide a skip that it has not stored. */
@@ -64,6 +67,7 @@ public final class SkipExchange {
             Skip decided = SkipCodec.decidedIn(slot);
             if (decided != null) {
                 awaitedSlot = slot.slot();
+                storing.add(decided);
                 store(List.of(decided));
             }
         }
@@ -81,6 +85,7 @@ public final class SkipExchange {
 
     void onStored(List<Skip> all) {
         stored = all;
+        storing.removeIf(this::isStored);
         confirmed.values().forEach(skips -> skips.retainAll(all));
         unanswered.forEach((node, skips) -> {
             List<Skip> durable = skips.stream().filter(this::isStored).toList();
@@ -102,7 +107,8 @@ public final class SkipExchange {
     /** Returns whether the member may get the page. If not, sends it the skips that it lacks, and it asks again. */
     public boolean mayReceive(NodeId node, List<Proposal> page) {
         // A witness that has lost its snapshot cannot replay, but may have the only copy of the log.
-        if (parts.feed.applied() < awaitedSlot && parts.feed.applied() >= floor.getAsLong()) {
+        boolean awaitsReplay = parts.feed.applied() < awaitedSlot && parts.feed.applied() >= floor.getAsLong();
+        if (awaitsReplay || !storing.isEmpty()) {
             return page.isEmpty();
         }
         if (stored.isEmpty() || page.isEmpty()) {
