@@ -48,6 +48,14 @@ final class LockQueue {
             return transaction.equals(position) && coordinator.equals(from);
         }
 
+        private boolean goesFirst() {
+            return !needsLock && hashSlots.size() == 1;
+        }
+
+        private boolean yieldsTo(Waiter other) {
+            return !goesFirst() && bornMillis > other.bornMillis;
+        }
+
         private boolean overlaps(BitSet others) {
             for (int hashSlot : hashSlots) {
                 if (others.get(hashSlot)) {
@@ -99,8 +107,8 @@ final class LockQueue {
      * <p>A repeated part precedes the younger ones. Otherwise it would never reach the front of a long queue.
      */
     void add(Waiter part) {
-        int index = !part.needsLock && part.hashSlots.size() == 1 ? 0 : waiters.size();
-        while (index > 0 && waiters.get(index - 1).needsLock && waiters.get(index - 1).bornMillis > part.bornMillis) {
+        int index = part.goesFirst() ? 0 : waiters.size();
+        while (index > 0 && waiters.get(index - 1).yieldsTo(part)) {
             index--;
         }
         waiters.add(index, part);

@@ -147,6 +147,19 @@ final class WaitingPartsTest {
     }
 
     @Test
+    void aDecidingPartOfOtherHashSlotsDoesNotKeepARepeatedTransactionAtTheEnd() {
+        Position first = transfer("1 a");
+        Position unrelated = transfer("2 a");
+        transfer("1 young");
+        assertEquals(Status.QUEUED, request(5, Step.DECIDE, "2 b", "3 b"));
+        Position old = submit(new Seniority(1, 2_000), List.of(3), "1 old");
+
+        commit(first);
+
+        assertEquals(List.of(unrelated, old), lockOwners());
+    }
+
+    @Test
     void aWaiterForTheWholeGroupKeepsAllLaterLocksAway() {
         Position first = transfer("1 a");
         Position whole = transfer(ScriptedGroup.KEYLESS);
