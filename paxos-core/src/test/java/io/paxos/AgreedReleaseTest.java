@@ -119,8 +119,10 @@ class AgreedReleaseTest {
     private static String refusalOfConfirmation(PaxosServer server, int release) {
         Throwable failure = assertThrows(CompletionException.class, () -> server.confirmRelease(release, WAIT)
                 .join());
-        return assertInstanceOf(InvalidCommandException.class, failure.getCause())
-                .getMessage();
+        var refusal = assertInstanceOf(InvalidCommandException.class, failure.getCause());
+        assertEquals(release, refusal.missingRelease());
+        assertTrue(refusal.getMessage().startsWith("cannot confirm release " + release), refusal::getMessage);
+        return refusal.getMessage();
     }
 
     @Test

@@ -71,7 +71,7 @@ public final class ReleaseConfirmation {
 
     private void onAnswer(@Nullable Objection objection) {
         if (objection != null && !objection.isUndecided() && !wasAccepted) {
-            done.completeExceptionally(api().invalid(objection.reason()));
+            done.completeExceptionally(api().invalid(objection.reasonForConfirmation()));
         } else if (objection == null && isTrial) {
             done.complete(null);
         } else {

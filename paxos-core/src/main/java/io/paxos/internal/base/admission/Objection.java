@@ -12,7 +12,7 @@ public record Objection(Cause cause, String reason) {
     public static final String TOO_LARGE = "the transaction is too large: ";
 
     private static final Pattern NEEDS_RELEASE =
-            Pattern.compile("the command needs release ([0-9]{1,10}) of the state machine; ");
+            Pattern.compile("(?:the command needs|cannot confirm) release ([0-9]{1,10}) of the state machine; ");
 
     /** Decides what happens to the command. */
     public enum Cause {
@@ -53,6 +53,11 @@ public record Objection(Cause cause, String reason) {
      */
     public static int assumedRelease(int own) {
         return own > 1 ? 1 : 0;
+    }
+
+    /** Returns the reason for an operator who has tried to confirm a release, and has sent no command. */
+    public String reasonForConfirmation() {
+        return NEEDS_RELEASE.matcher(reason).replaceFirst("cannot confirm release $1 of the state machine; ");
     }
 
     public boolean isInvalid() {
