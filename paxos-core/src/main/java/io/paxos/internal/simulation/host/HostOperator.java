@@ -388,8 +388,8 @@ public final class HostOperator {
     }
 
     /**
-     * The simulated readers stay with the parent, so none of them releases the holds of a child. A dead holder may leave
-     * once no other voter has its holds.
+     * The simulated readers stay with the parent, so none of them releases the holds of a child. A dead holder may
+     * leave once no other voter has its holds.
      */
     private void releaseInherited(SimulatedGroup<?, ?, ?> child, GroupRecord known, NodeId holder, List<String> names) {
         for (NodeId host : isDead(cluster.host(holder)) ? known.voters() : List.of(holder)) {
