@@ -42,16 +42,21 @@ import picocli.CommandLine.TypeConversionException;
         name = "Soak",
         sortOptions = false,
         description = "Checks that no acknowledged write is lost, and that heap, native memory, threads, open files and"
-                + " disk space level off. Judging growth needs one hour and 20,000 writes.",
+                + " disk space level off. Judging growth needs one hour and 20,000 writes, which take 84 minutes at"
+                + " the default rate.",
         footer = "Exit codes: 0 passed, 1 failed, 2 wrong arguments, 3 no failure but not everything was checked.")
 public final class Soak implements Callable<Integer> {
     private static final int CLIENTS = 4;
     private static final int SAMPLES_MAX = 240;
+    private static final Duration OUTAGE_MAX = Duration.ofMinutes(3);
 
     /** Fewer writes fill too few log files to show that the servers delete them. */
     private static final int WRITES_MIN = 20_000;
 
-    @Option(names = "--dir", description = "Start servers in this new directory, and kill all but n1. Needs Linux.")
+    @Option(
+            names = "--dir",
+            description =
+                    "Start servers in this new directory. Measure n1, and kill and restart the others. Needs Linux.")
     private @Nullable Path dir;
 
     @Option(names = "--groups", description = "With --dir: use four hosts, and split and move their groups.")
@@ -65,9 +70,12 @@ public final class Soak implements Callable<Integer> {
             split = ",",
             paramLabel = "HOST:PORT:ADMIN_PORT",
             description = "Use all servers of a running cluster without TLS or users. Kills, splits and moves nothing."
-                    + " Leaves 64 keys named soak-*. Start them with -Xms equal to -Xmx and with"
-                    + " -XX:+AlwaysPreTouch. The heap is known only after a full collection, so run 'jcmd PID GC.run'"
-                    + " on each machine every few minutes.")
+                    + " PORT is the Redis port. Each run leaves 64 keys named soak-*. A restart fails the run."
+                    + "%nStart the servers with -Xms equal to -Xmx and with -XX:+AlwaysPreTouch. With --store disk,"
+                    + " the retained log and the caches look like leaks until they are full."
+                    + "%nThe heap is known only after a full collection, so run 'jcmd PID GC.run'"
+                    + " on each machine every few minutes. 'native' includes the heap, and 'disk' is the growth of"
+                    + " the whole volume.")
     private List<SoakServers.Address> servers = new ArrayList<>();
 
     @Option(names = "--duration", description = "Such as 90s, 30m or 7d (default: 2h).")
@@ -131,7 +139,8 @@ public final class Soak implements Callable<Integer> {
             Runtime.getRuntime().addShutdownHook(new Thread(target::close));
             List<InetSocketAddress> addresses = target.start();
             for (int i = 0; i < CLIENTS; i++) {
-                var client = new SoakClient(addresses, "soak-" + System.currentTimeMillis() + "-" + i + "-");
+                var client =
+                        new SoakClient(addresses, "soak-" + System.currentTimeMillis() + "-" + i + "-", OUTAGE_MAX);
                 clients.add(client);
                 outcomes.add(
                         threads.submit(() -> client.run(TimeUnit.SECONDS.toNanos(CLIENTS) / rate, () -> hasEnded)));
@@ -139,7 +148,9 @@ public final class Soak implements Callable<Integer> {
             run(target);
             return report(target.faults());
         } catch (IOException | ExecutionException | AssertionError failure) {
-            print("FAILED: %s%n", failure instanceof ExecutionException ? failure.getCause() : failure);
+            Throwable cause = failure instanceof ExecutionException ? failure.getCause() : failure;
+            boolean explainsItself = cause instanceof AssertionError || cause.getClass() == IOException.class;
+            print("FAILED: %s%n", explainsItself ? cause.getMessage() : cause);
             return 1;
         } finally {
             hasEnded = true;

@@ -29,8 +29,9 @@ final class SoakKey {
     void check(UnaryOperator<String> server) {
         String found = server.apply("GET " + name);
         if (!found.equals(version == 0 ? "$-1" : value(version))) {
+            String actual = found.equals("$-1") ? "the key is missing" : "the reply is " + found;
             throw new AssertionError(
-                    "write %d of %s was acknowledged last, but the reply is %.120s".formatted(version, name, found));
+                    "write %d of %s was acknowledged last, but %.120s".formatted(version, name, actual));
         }
     }
 

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -47,7 +48,7 @@ final class SoakServers implements SoakTarget {
     }
 
     private final List<Address> servers;
-    private final Map<Address, Long> uptimes = new HashMap<>();
+    private final Map<Address, String> lastInfos = new HashMap<>();
     private final Map<Address, Double> firstFreeBytes = new HashMap<>();
     private final Map<Address, List<Double>> heaps = new HashMap<>();
 
@@ -58,21 +59,42 @@ final class SoakServers implements SoakTarget {
     @Override
     public List<InetSocketAddress> start() throws IOException {
         for (Address server : servers) {
-            requireSameProcess(server);
-            firstFreeBytes.put(server, metric(scrape(server), "paxos_disk_free_bytes"));
+            register(server, info(server), fetch(server, "/status"));
+            firstFreeBytes.put(server, metric(fetch(server, "/metrics"), "paxos_disk_free_bytes"));
         }
         return servers.stream()
                 .map(server -> new InetSocketAddress(server.host, server.port))
                 .toList();
     }
 
+    /** Rejects mixed addresses. They would look like a lost write, or supply the figures of another process. */
+    void register(Address server, String info, String status) throws IOException {
+        String incarnation = InfoParser.field(info, "incarnation");
+        if (isId(incarnation) && !status.contains(incarnation)) {
+            throw new IOException("admin port " + server.adminPort + " does not belong to " + server.name());
+        }
+        String founding = InfoParser.field(info, "founding");
+        for (Map.Entry<Address, String> other : lastInfos.entrySet()) {
+            String otherFounding = InfoParser.field(other.getValue(), "founding");
+            if (isId(founding) && isId(otherFounding) && !founding.equals(otherFounding)) {
+                throw new IOException(
+                        other.getKey().name() + " and " + server.name() + " belong to different clusters");
+            }
+        }
+        lastInfos.put(server, info);
+    }
+
+    private static boolean isId(String field) {
+        return field.matches("\\p{XDigit}+");
+    }
+
     @Override
     public Map<String, Map<SoakResource, Double>> measure() {
-        Map<String, Map<SoakResource, Double>> figures = new HashMap<>();
+        Map<String, Map<SoakResource, Double>> figures = new LinkedHashMap<>();
         for (Address server : servers) {
             try {
-                requireSameProcess(server);
-                figures.put(server.name(), figuresIn(scrape(server), server));
+                requireSameProcess(server, info(server));
+                figures.put(server.name(), figuresIn(fetch(server, "/metrics"), server));
             } catch (IOException failed) {
                 System.err.println(failed.getMessage());
                 figures.put(server.name(), Map.of());
@@ -109,20 +131,35 @@ final class SoakServers implements SoakTarget {
                 .orElse(Double.NaN);
     }
 
-    private void requireSameProcess(Address server) throws IOException {
-        try (KvClient client = new KvClient(InetAddress.getByName(server.host))) {
-            String reply = client.call(server.port, "INFO").reply();
-            long uptime = InfoParser.number(InfoParser.field(reply, "uptime_in_seconds"))
-                    .orElseThrow(() -> new IOException(server.name() + " does not answer INFO: " + reply));
-            Long before = uptimes.put(server, uptime);
-            if (before != null && uptime < before) {
-                throw new AssertionError(server.name() + " has restarted, which hides leaks");
-            }
+    /** The uptime alone misses the restart of a young process. The process id alone misses that of a container. */
+    void requireSameProcess(Address server, String info) {
+        String before = lastInfos.put(server, info);
+        if (uptimeSeconds(info) < uptimeSeconds(before)
+                || !InfoParser.field(info, "process_id").equals(InfoParser.field(before, "process_id"))) {
+            throw new AssertionError(server.name() + " has restarted, which hides leaks");
         }
     }
 
-    private static String scrape(Address server) throws IOException {
-        URL url = URI.create("http://" + server.host + ":" + server.adminPort + "/metrics")
+    private static long uptimeSeconds(String info) {
+        return InfoParser.number(InfoParser.field(info, "uptime_in_seconds")).orElse(-1);
+    }
+
+    private static String info(Address server) throws IOException {
+        try (KvClient client = new KvClient(InetAddress.getByName(server.host))) {
+            String reply = client.call(server.port, "INFO").reply();
+            if (reply.startsWith("-NOAUTH")) {
+                throw new IOException(server.name() + " needs a login; Soak needs servers without --users");
+            }
+            if (uptimeSeconds(reply) < 0) {
+                throw new IOException(server.name() + " does not answer INFO; check that it is the --port of a"
+                        + " running server without TLS: " + reply);
+            }
+            return reply;
+        }
+    }
+
+    private static String fetch(Address server, String path) throws IOException {
+        URL url = URI.create("http://" + server.host + ":" + server.adminPort + path)
                 .toURL();
         URLConnection connection = url.openConnection(Proxy.NO_PROXY);
         connection.setConnectTimeout(TIMEOUT_MILLIS);

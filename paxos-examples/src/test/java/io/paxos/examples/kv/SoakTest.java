@@ -6,9 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.kv.SoakResource.Verdict;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -23,6 +32,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class SoakTest {
+    private static final SoakServers.Address FIRST = new SoakServers.Address("a", 1, 2);
+    private static final SoakServers.Address SECOND = new SoakServers.Address("b", 3, 4);
+
     private static Verdict judge(int count, IntToDoubleFunction heap) {
         return SoakResource.HEAP.judge(
                 IntStream.range(0, count).mapToDouble(heap).boxed().toList(), true);
@@ -81,6 +93,66 @@ class SoakTest {
         key.write(unchanged);
         assertThrows(AssertionError.class, () -> key.check(unchanged));
         assertThrows(AssertionError.class, () -> key.write(server));
+    }
+
+    @Test
+    void mixedAddressesAreRejected() throws IOException {
+        var servers = new SoakServers(List.of(FIRST, SECOND));
+        servers.register(FIRST, "founding:f1\nincarnation:a1", "a1");
+        var wrongPort = assertThrows(IOException.class, () -> servers.register(SECOND, "incarnation:b1", "a1"));
+        assertEquals("admin port 4 does not belong to b:3", wrongPort.getMessage());
+        var wrongCluster = assertThrows(IOException.class, () -> servers.register(SECOND, "founding:f2", ""));
+        assertEquals("a:1 and b:3 belong to different clusters", wrongCluster.getMessage());
+        servers.register(SECOND, "founding:f1\nincarnation:b1", "b1");
+    }
+
+    @Test
+    void restartIsFoundByProcessIdOrUptime() throws IOException {
+        for (String restarted : List.of("process_id:8\nuptime_in_seconds:20", "process_id:7\nuptime_in_seconds:5")) {
+            var servers = new SoakServers(List.of(FIRST));
+            servers.register(FIRST, "process_id:7\nuptime_in_seconds:3", "");
+            servers.requireSameProcess(FIRST, "process_id:7\nuptime_in_seconds:9");
+            assertThrows(AssertionError.class, () -> servers.requireSameProcess(FIRST, restarted));
+        }
+    }
+
+    @Test
+    void finalReadFollowsARedirectionButSkipsNoStalledServer() throws IOException {
+        try (ServerSocket healthy = serverThatReplies("$-1");
+                ServerSocket redirecting = serverThatReplies("-MOVED");
+                ServerSocket stalled = serverThatReplies("-TRYAGAIN")) {
+            readAllKeys(Duration.ofSeconds(30), List.of(healthy, redirecting));
+            var failure = assertThrows(
+                    AssertionError.class, () -> readAllKeys(Duration.ofMillis(300), List.of(healthy, stalled)));
+            assertTrue(failure.getMessage().endsWith(stalled.getLocalPort() + ": -TRYAGAIN"), failure::getMessage);
+        }
+    }
+
+    private static void readAllKeys(Duration outageMax, List<ServerSocket> servers) {
+        List<InetSocketAddress> addresses = servers.stream()
+                .map(server -> (InetSocketAddress) server.getLocalSocketAddress())
+                .toList();
+        new SoakClient(addresses, "k", outageMax).run(1, () -> true);
+    }
+
+    private static ServerSocket serverThatReplies(String reply) throws IOException {
+        var server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        new Thread(() -> replyUntilClosed(server, reply)).start();
+        return server;
+    }
+
+    private static void replyUntilClosed(ServerSocket server, String reply) {
+        while (!server.isClosed()) {
+            try (Socket client = server.accept()) {
+                var commands =
+                        new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8));
+                while (commands.readLine() != null) {
+                    client.getOutputStream().write((reply + "\r\n").getBytes(StandardCharsets.UTF_8));
+                }
+            } catch (IOException closed) {
+                // The test has closed the client or the server.
+            }
+        }
     }
 
     @Test
