@@ -88,11 +88,14 @@ record ReplicaDisk(
         return vote.ballot().isAbove(fetched.ballot()) ? vote : fetched;
     }
 
-    List<DurableRecord> promiseAndVotesSince(ReplicaDisk earlier) {
+    List<DurableRecord> recordsSince(ReplicaDisk earlier) {
         List<DurableRecord> records = new ArrayList<>(List.of(new DurableRecord.Promised(promised, attempt)));
         votes.values().stream()
                 .filter(vote -> !earlier.votes.containsValue(vote))
                 .forEach(vote -> records.add(new DurableRecord.Accepted(vote)));
+        if (marked > earlier.marked) {
+            records.add(new DurableRecord.KnownChosen(marked));
+        }
         return records;
     }
 

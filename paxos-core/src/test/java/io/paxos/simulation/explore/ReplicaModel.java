@@ -449,7 +449,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                     word = word.brokenBy(self + " voted for " + vote + " when it had promised " + word.given());
                 }
             }
-            List<DurableRecord> records = oldest.disk().promiseAndVotesSince(forced);
+            List<DurableRecord> records = oldest.disk().recordsSince(forced);
             observe((run, id) -> run.onForced(id, records));
             forced = oldest.disk();
             for (Proposal vote : forced.votes().values()) {

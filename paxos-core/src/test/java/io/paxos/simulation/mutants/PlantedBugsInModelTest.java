@@ -31,6 +31,7 @@ class PlantedBugsInModelTest {
         assertEquals("propose.highest", ruleBrokenBy("votes-overwritten"));
         assertEquals("fetch.known", ruleBrokenBy("catch-up-serves-votes"));
         assertEquals("propose.inScope", ruleBrokenBy("ballot-outlives-reversal"));
+        assertEquals("complete.enough", ruleBrokenBy("complete-one-slot-early"));
     }
 
     /** Omits bugs that only stall the cluster, and those without a seed of one log. */

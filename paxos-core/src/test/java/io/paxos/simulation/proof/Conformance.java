@@ -17,8 +17,10 @@ import io.paxos.simulation.proof.Interpretation.Disk;
 import io.paxos.simulation.proof.Interpretation.Epoch;
 import io.paxos.simulation.proof.Interpretation.Page;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,9 @@ public final class Conformance {
 
     /** The read rounds of each ballot, by number. */
     final Map<Ballot, Map<Long, ReadSteps.Round>> rounds = new HashMap<>();
+
+    /** The versions of the memberships whose completion has been proposed. */
+    final Set<Long> completedVersions = new HashSet<>();
 
     private final Membership founding;
     private final Map<MemberId, ReplicaSteps> processes = new HashMap<>();
@@ -85,6 +90,8 @@ public final class Conformance {
                         member,
                         vote.proposal().slot(),
                         vote.proposal().ballot());
+            } else if (record instanceof DurableRecord.KnownChosen mark) {
+                state.take("forcePrefix", member, mark.slot());
             }
         }
     }
@@ -97,6 +104,8 @@ public final class Conformance {
             for (long slot = accepted.slots().first(); slot <= accepted.slots().last(); slot++) {
                 state.take("acknowledge", member, slot, accepted.ballot());
             }
+        } else if (message instanceof Message.DurableProgress progress) {
+            state.take("report", member, progress.knownChosen());
         }
     }
 

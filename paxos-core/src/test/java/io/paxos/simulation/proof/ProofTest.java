@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -36,6 +37,16 @@ class ProofTest {
             acknowledge(n#, s#, b#)
             choose(n#, s#, b#, v#, q#)
             deliver(n#, s#, v#, u#, e2)
+            """;
+
+    private static final String COMPLETION_AND_READ = """
+            forcePrefix(n2, s2)
+            report(n2, s2)
+            complete(n2, s1, s2, q2)
+            ask(x)
+            beginRound(n2, r, s3, b2, t2)
+            confirm(n2, r)
+            answer(x, r, s2, q2)
             """;
 
     static Collection<Action> actions() {
@@ -102,15 +113,34 @@ class ProofTest {
         assertEquals(UNSATISFIABLE, findBreakingStep(PROTOCOL.actions.get("castVote")));
     }
 
-    @Test
-    void theAxiomsAreSatisfiable() {
-        assertEquals(
-                SATISFIABLE, SolverQuery.fromInitialState(PROTOCOL, Size.SMALL).solve());
+    /** The two sizes encode the order differently. A contradiction in either would prove every claim. */
+    @ParameterizedTest
+    @EnumSource
+    void theAxiomsAllowSeveralSlotsBallotsAndQuorums(Size size) {
+        SolverQuery query = SolverQuery.fromInitialState(PROTOCOL, size)
+                .assume("exists S. exists U. next(zero, S) & next(S, U) & withinAlpha(zero, U)")
+                .assume("exists N. exists M. exists B. exists C. N != M & owns(N, B) & owns(M, C) & none < B & B < C")
+                .assume("exists T. exists Q. phase1(T, founding) & phase2(Q, founding)"
+                        + " & exists P. counts(T, P) & !contains(Q, sender(P))");
+
+        assertEquals(SATISFIABLE, query.solve());
     }
 
     @Test
-    void theModelCanChooseAValueReplaceAllVotersAndChooseAnother() {
-        String run = ONE_SLOT.replace('#', '1') + "installSnapshot(n2, s1)\n" + ONE_SLOT.replace('#', '2');
+    void noTheoremHoldsWithoutTheInvariant() {
+        var unconstrained = new Specification(Specification.PROTOCOL_TEXT);
+        unconstrained.invariants.clear();
+
+        for (Rule theorem : PROTOCOL.theorems) {
+            SolverQuery query = SolverQuery.fromInvariant(unconstrained, Size.ANY, List.of());
+            assertEquals(SATISFIABLE, query.violate(List.of(theorem)).solve(), theorem.name());
+        }
+    }
+
+    @Test
+    void theModelCanChooseAValueReplaceAllVotersChooseAnotherAndRead() {
+        String run = ONE_SLOT.replace('#', '1') + "installSnapshot(n2, s1)\n" + ONE_SLOT.replace('#', '2')
+                + COMPLETION_AND_READ;
         SolverQuery query = SolverQuery.fromInitialState(PROTOCOL, Size.SMALL);
         run.lines()
                 .map(line -> new TermReader(line).readTerm())

@@ -6,8 +6,10 @@ import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.message.Message;
 import io.paxos.model.Ballot;
+import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.MemberId;
+import io.paxos.model.MembershipCommands;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
 import io.paxos.simulation.proof.Interpretation.Disk;
@@ -34,6 +36,7 @@ final class ReplicaSteps {
     private final Map<Ballot, Map<Long, Set<MemberId>>> receivedVotes = new HashMap<>();
     private final Set<Page> receivedPages = new LinkedHashSet<>();
     private final Map<Long, Proposal> proposals = new HashMap<>();
+    private final Map<MemberId, Long> receivedPrefixes = new HashMap<>();
     private MembershipHistory history;
     private Ballot attempt = Ballot.NONE;
 
@@ -87,6 +90,8 @@ final class ReplicaSteps {
         } else if (message instanceof Message.Promise promise
                 && promise.ballot().equals(attempt)) {
             receivedPages.add(run.pageOf(from, promise));
+        } else if (message instanceof Message.DurableProgress progress) {
+            receivedPrefixes.merge(from, progress.knownChosen(), Math::max);
         }
         for (Proposal chosen : chosenIn(message)) {
             state.take("fetch", self, from, chosen.slot(), chosen.value());
@@ -173,6 +178,22 @@ final class ReplicaSteps {
                 state.holds("learned", self, slot, proposal.value()) ? List.of() : tally(slot, highest.ballotIn(slot));
         state.take("propose", self, slot, proposal.ballot(), proposal.value(), tally, highest);
         run.onProposed(slot);
+        Command command = MembershipCommands.find(proposal.value());
+        if (command != null
+                && command.kind() == Command.Kind.MEMBERSHIP_COMPLETE
+                && run.completedVersions.add(MembershipCommands.versionOf(command))) {
+            complete(history.effectiveFrom() - 1);
+        }
+    }
+
+    private void complete(long lastOldSlot) {
+        if (history.voterNodes().size() == 1) {
+            return; // a sole voter that stays releases no other node
+        }
+        List<MemberId> storing = history.current().voters().stream()
+                .filter(voter -> receivedPrefixes.getOrDefault(voter, 0L) >= lastOldSlot)
+                .toList();
+        state.take("complete", self, lastOldSlot, lastOldSlot + 1, storing);
     }
 
     /** Returns a quorum of pages without a higher vote in the slot. If there is none, returns all that cover it. */
