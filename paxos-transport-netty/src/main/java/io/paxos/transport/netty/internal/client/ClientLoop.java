@@ -71,8 +71,15 @@ public final class ClientLoop implements NodeConnection.Owner {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     public ClientLoop(ClientSettings settings) {
+        this(
+                settings,
+                EventLoops.newGroup(1, settings.name(), settings.sockets().ioHandlers()));
+    }
+
+    /** Runs on one loop of the group. {@link #shutDown} ends the group. */
+    public ClientLoop(ClientSettings settings, EventLoopGroup group) {
         this.settings = settings;
-        this.group = EventLoops.newGroup(1, settings.name(), settings.sockets().ioHandlers());
+        this.group = group;
         this.loop = group.next();
         this.resolver = new ThreadPoolExecutor(
                 RESOLVERS_MAX,

@@ -13,6 +13,7 @@ import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -240,6 +241,26 @@ class RemoteReadsTest {
         answer(2, ReadStatus.ANSWERED, 899);
         assertSent("1: 1 to 1 in 1000", "2: 1 to 2 in 700");
         assertTold("1 ANSWERED");
+    }
+
+    /** The node also serves the attempts that have timed out. With a fixed timeout, its queue would only grow. */
+    @Test
+    void burstThatOutlastsTheTimeoutIsAnsweredByANodeThatServesInOrder() {
+        var burst = new RemoteReads(new Port(), new RetryBudget(2_000, 0.2, 100, 0), 1_000, 10);
+        burst.addNode();
+        burst.opened(0, 100, QUERY_BYTES_MAX);
+        for (int i = 0; i < 20; i++) {
+            burst.offer(new PendingRead(ReadLevel.LOCAL, new byte[1], 60_000, new CompletableFuture<>()));
+        }
+
+        burst.flush(0);
+        for (long now = 250; burst.isBusy(); now += 250) {
+            burst.answered(new ReadAnswer(numbers.remove(0), ReadStatus.ANSWERED, 1, 0, new byte[0]), now);
+            burst.tick(now);
+            burst.flush(now);
+        }
+
+        assertEquals(Collections.nCopies(20, "1 ANSWERED"), told);
     }
 
     @Test
