@@ -2,6 +2,7 @@
 package io.paxos.examples.kv.node;
 
 import io.paxos.examples.cli.DaemonThread;
+import io.paxos.session.SessionTable;
 import io.paxos.transport.netty.internal.endpoint.SessionQuota;
 import java.time.Duration;
 import java.util.HashSet;
@@ -26,6 +27,9 @@ public final class OncePool implements AutoCloseable {
 
     /** Soft limit of the sessions attached to this node. At the limit, idle sessions are detached for new ones. */
     static final int ATTACHED_SESSIONS_MAX = 10_000;
+
+    /** Soft limit of the replies that attached sessions keep. A detached session reads them from its table again. */
+    static final long ANSWER_BYTES_MAX = SessionTable.RESULT_BYTES_MAX;
 
     private static final long TICK_MILLIS = 50;
 
@@ -95,12 +99,15 @@ public final class OncePool implements AutoCloseable {
     }
 
     private OnceSession attach(Key key, OnceName name) {
-        detachIdle();
+        detachIdle(0);
         OnceSession fresh = new OnceSession(
                 name,
                 sessionMillis,
                 key.log.gateway,
-                this::runOnSessionThread,
+                work -> runOnSessionThread(() -> {
+                    work.run();
+                    keepTicking(); // Replies also arrive for the calls of other nodes.
+                }),
                 key.log.upToDate,
                 key.log.admission,
                 this::reserve);
@@ -128,13 +135,16 @@ public final class OncePool implements AutoCloseable {
         return sessionCount.getAsInt() + opening.size() >= OnceSessions.SESSIONS_MAX;
     }
 
-    private void detachIdle() {
+    /** Detaches the least recently used sessions, to make space for another and to free these bytes of replies. */
+    private void detachIdle(long surplusBytes) {
+        long freedBytes = 0;
         Iterator<OnceSession> oldest = sessions.values().iterator();
-        while (sessions.size() >= ATTACHED_SESSIONS_MAX && oldest.hasNext()) {
+        while ((sessions.size() >= ATTACHED_SESSIONS_MAX || freedBytes < surplusBytes) && oldest.hasNext()) {
             OnceSession session = oldest.next();
             if (session.isIdle()) {
                 session.detach();
                 oldest.remove();
+                freedBytes += session.answerBytes();
             }
         }
     }
@@ -160,12 +170,15 @@ public final class OncePool implements AutoCloseable {
         opening.removeIf(each -> !each.isOpening());
         long now = System.nanoTime();
         boolean busy = false;
+        long answerBytes = 0;
         for (OnceSession session : sessions.values()) {
+            answerBytes += session.answerBytes();
             if (!session.isIdle()) {
                 session.tick(now);
                 busy = true;
             }
         }
+        detachIdle(answerBytes - ANSWER_BYTES_MAX);
         if (busy) {
             keepTicking();
         }

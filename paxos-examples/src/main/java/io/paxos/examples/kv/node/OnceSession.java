@@ -9,6 +9,7 @@ import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
+import io.paxos.session.SessionTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -121,6 +122,7 @@ final class OnceSession implements SessionReceiver {
     /** The last command that the group has declined. An earlier one without a stored reply may be declined too. */
     private @Nullable SessionResult lastDeclined;
 
+    private long answerBytes;
     private long sentNanos;
     private boolean needsResend;
     private boolean isFenced;
@@ -157,6 +159,11 @@ final class OnceSession implements SessionReceiver {
 
     boolean isOpening() {
         return pending.containsKey(OPENING);
+    }
+
+    /** Returns the size of the replies that this object keeps for repeated calls. */
+    long answerBytes() {
+        return answerBytes;
     }
 
     boolean isIdle() {
@@ -266,8 +273,20 @@ final class OnceSession implements SessionReceiver {
         }
     }
 
+    /** Keeps the newest replies, within the limits that the log has for one session. */
+    private void trimAnswers() {
+        answers.headMap(expectedSequence - ANSWERS_KEPT, false).clear();
+        answerBytes = answers.values().stream()
+                .mapToLong(each -> each.result().length)
+                .sum();
+        while (answerBytes > SessionTable.SESSION_RESULT_BYTES_MAX && answers.size() > 1) {
+            answerBytes -= answers.pollFirstEntry().getValue().result().length;
+        }
+    }
+
     private void forgetAnswers() {
         answers.clear();
+        answerBytes = 0;
         lastDeclined = null;
     }
 
@@ -345,6 +364,7 @@ final class OnceSession implements SessionReceiver {
             List<Call> waiting = List.copyOf(awaitingAttach);
             awaitingAttach.clear();
             waiting.forEach(call -> handle(call, false));
+            trimAnswers();
             if (!pending.isEmpty()) {
                 send(pending.firstKey());
             }
@@ -356,6 +376,7 @@ final class OnceSession implements SessionReceiver {
         ownerThread.execute(() -> {
             if (!leaveIfTaken()) {
                 results.forEach(this::onResult);
+                trimAnswers();
             }
         });
     }
@@ -396,7 +417,6 @@ final class OnceSession implements SessionReceiver {
         long sequence = result.sequence();
         expectedSequence = Math.max(expectedSequence, sequence + 1);
         remember(result);
-        answers.headMap(expectedSequence - ANSWERS_KEPT, false).clear();
         Pending entry = pending.remove(sequence);
         if (entry != null) {
             entry.calls.forEach(call -> call.reply.complete(answerTo(sequence)));

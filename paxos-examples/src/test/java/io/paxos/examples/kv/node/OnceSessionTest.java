@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.ClientGateway;
 import io.paxos.ReadLevel;
 import io.paxos.ReadReceiver;
+import io.paxos.examples.kv.KvCluster;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
@@ -22,11 +23,14 @@ import io.paxos.session.SessionResult;
 import io.paxos.session.SessionTable;
 import io.paxos.session.SessionUser;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +38,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Drives one session with the events that a node would send. */
 class OnceSessionTest {
 
+    private static final byte[] LARGE = new byte[1 << 20];
+
+    private final List<SessionId> detached = new CopyOnWriteArrayList<>();
     private final List<Command> sent = new ArrayList<>();
     private final SessionTable table = new SessionTable();
 
@@ -54,10 +61,14 @@ class OnceSessionTest {
         }
 
         @Override
-        public void attach(SessionId session, long boot, SessionReceiver receiver) {}
+        public void attach(SessionId session, long boot, SessionReceiver receiver) {
+            receiver.attached(3, List.of(largeResult(2)));
+        }
 
         @Override
-        public void detach(SessionId session, SessionReceiver receiver) {}
+        public void detach(SessionId session, SessionReceiver receiver) {
+            detached.add(session);
+        }
 
         @Override
         public boolean submit(List<Command> commands) {
@@ -160,6 +171,35 @@ class OnceSessionTest {
         session.attached(1, List.of());
         assertTrue(text(reply).startsWith("-UNKNOWN sequence 2 of client 'c' may have been applied"), text(reply));
         assertTrue(text(call(3)).startsWith("-EXPIRED client 'c' is not known"), "it was never sent");
+    }
+
+    private static SessionResult largeResult(long sequence) {
+        return new SessionResult(sequence, SessionResult.Status.APPLIED, Position.FIRST, LARGE);
+    }
+
+    @Test
+    void sessionKeepsNoMoreRepliesThanTheLog() {
+        session.attached(2, List.of());
+        LongStream.rangeClosed(2, 7).forEach(sequence -> session.results(List.of(largeResult(sequence))));
+        assertEquals(SessionTable.SESSION_RESULT_BYTES_MAX, session.answerBytes());
+        assertTrue(text(call(2)).startsWith("-APPLIED sequence 2"));
+        assertEquals(LARGE.length, call(3).join().length);
+    }
+
+    @Test
+    void repliesOfAllNamesAreBoundedAndCanBeReadAgain() {
+        Duration timeout = Duration.ofMinutes(1);
+        KvCommand command = KvCommand.add(new byte[1], 1);
+        try (var log = new OnceSessions(gateway, CompletableFuture::new, any -> null, null, timeout, timeout)) {
+            for (int client = 0; client <= OncePool.ANSWER_BYTES_MAX / LARGE.length; client++) {
+                log.submit(new OnceCommand("default", "c" + client, 1, command)).join();
+            }
+            KvCluster.await("a detached session", () -> !detached.isEmpty());
+            assertEquals(List.of(OnceName.of("default", "c0").session()), detached);
+            assertEquals(
+                    LARGE.length,
+                    log.submit(new OnceCommand("default", "c0", 1, command)).join().length);
+        }
     }
 
     @Test
