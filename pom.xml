@@ -39,7 +39,7 @@
   </scm>
 
   <properties>
-    <!-- The project has no public address yet. A release must set it: see docs/contributing.md. -->
+    <!-- The project has no public address yet. A release must set it: see docs/reference/contributing.md. -->
     <repository.url/>
 
     <maven.compiler.release>17</maven.compiler.release>
@@ -173,7 +173,7 @@
       junit.jupiter.execution.timeout.default = ${test.timeout}
       junit.jupiter.execution.timeout.threaddump.enabled = true
       jazzer.hooks = ${jazzer.hooks}</test.configuration>
-    <!-- Without hooks, fuzz tests only replay their saved inputs. See docs/contributing.md. -->
+    <!-- Without hooks, fuzz tests only replay their saved inputs. See docs/reference/contributing.md. -->
     <jazzer.hooks>false</jazzer.hooks>
   </properties>
 
@@ -888,7 +888,7 @@
       </properties>
     </profile>
 
-    <!-- Prepares SOFAJRaft for GroupComparison. See docs/performance.md. -->
+    <!-- Prepares SOFAJRaft for GroupComparison. See docs/reference/performance.md. -->
     <profile>
       <id>jraft</id>
       <modules>
@@ -896,7 +896,7 @@
       </modules>
     </profile>
 
-    <!-- Prepares jgroups-raft for GroupComparison. See docs/performance.md. -->
+    <!-- Prepares jgroups-raft for GroupComparison. See docs/reference/performance.md. -->
     <profile>
       <id>jgroups</id>
       <modules>
@@ -963,7 +963,7 @@
       3. Run "mvn clean verify -Pthorough,release". The build is reproducible with the same JDK, and umask 022 or 002.
       4. Sign and upload the parent POM and the two library modules. Publish paxos-kv.jar too.
       5. Update the baselines: run both ExportedApiTests with -Dapi.record=COMMIT, and add the commit to the class
-         Release and to docs/upgrading.md. Each version and each new format needs sample data; see
+         Release and to docs/reference/upgrading.md. Each version and each new format needs sample data; see
          paxos-examples/src/test/resources/compatibility/README.md.
     -->
     <profile>

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Alert rules for Prometheus: see monitoring.md. The first rule expects a scrape job named "paxos".
+# Alert rules for Prometheus: see one-log/monitoring.md. The first rule expects a scrape job named "paxos".
 # With groups, a rule about one replica names its group. A rule about a host fires once for all its replicas.
 groups:
   - name: paxos

@@ -1,4 +1,4 @@
-# See deployment.md. Needs Kubernetes 1.28 or newer, and IPv4.
+# See server/operations.md. Needs Kubernetes 1.28 or newer, and IPv4.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: kv}

@@ -168,7 +168,7 @@
       <version>${spring-boot.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- SpringBootPageIT runs the service of docs/spring-boot.md. -->
+    <!-- SpringBootPageIT runs the service of docs/one-log/spring-boot.md. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webmvc</artifactId>
@@ -366,7 +366,7 @@
   </build>
 
   <profiles>
-    <!-- Runs the JMH benchmarks that match -Dbenchmarks. See docs/performance.md. -->
+    <!-- Runs the JMH benchmarks that match -Dbenchmarks. See docs/reference/performance.md. -->
     <profile>
       <id>benchmarks</id>
       <properties>

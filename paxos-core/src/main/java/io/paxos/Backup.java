@@ -24,7 +24,7 @@ import java.util.List;
  * }</pre>
  *
  * <p>The methods work for any state machine, and never call it. They run on the calling thread, and only read their
- * source. Their memory does not grow with the state. See {@code docs/backup.md}.
+ * source. Their memory does not grow with the state. See {@code docs/one-log/backup.md}.
  */
 public final class Backup {
     private static final BackupListener LOGGING = new BackupListener() {};

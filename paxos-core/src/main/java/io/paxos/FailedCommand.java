@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /**
  * A command at which the state machine has thrown. Decode {@link #commands} with your codec to see it, and pass its
- * position and checksum to {@link PaxosNode#skipCommand}. See {@code docs/failed-commands.md}. Immutable.
+ * position and checksum to {@link PaxosNode#skipCommand}. See {@code docs/one-log/failed-commands.md}. Immutable.
  */
 public final class FailedCommand {
 

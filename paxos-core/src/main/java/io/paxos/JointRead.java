@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * Reads several keys or groups at one commit time. The answers include every write that was acknowledged before the
- * call, and every transaction whole or not at all. See {@code docs/commit-time.md}. Not thread-safe.
+ * call, and every transaction whole or not at all. See {@code docs/groups/commit-time.md}. Not thread-safe.
  *
  * <pre>{@code
  * List<byte[]> balances = host.jointRead().add("ann", query).add("bob", query).run().join().values();

@@ -17,7 +17,7 @@ import java.util.List;
  * @param file name of the file in the node's directory
  * @param offset offset of the first wrong byte, or of its record
  * @param kind {@code value damaged}, {@code records damaged}, {@code header damaged} or {@code segment missing}, as in
- *     {@code docs/log-format.md}; or {@code read failed} after an I/O error
+ *     {@code docs/reference/log-format.md}; or {@code read failed} after an I/O error
  * @param reason a description for operators
  * @param slots the slots that may have lost data, in ascending order
  * @param unknown those slots that are not repaired yet, in ascending order. The node neither serves them nor claims

@@ -458,7 +458,7 @@ public final class NodeBuilder {
      * same on every member. Default: off.
      *
      * <p>Leases depend on clocks. A read can return stale data if a virtual machine is suspended, or a monotonic clock
-     * drifts more than declared. See {@code docs/reads.md}.
+     * drifts more than declared. See {@code docs/one-log/reads.md}.
      *
      * <p><b>Use 100,000</b>, unless you have limited chrony's {@code maxslewrate} on every host. By default, chrony
      * changes the speed of the monotonic clock by up to 83,333 ppm while it corrects the time.
@@ -478,8 +478,8 @@ public final class NodeBuilder {
      * leads, and refuses commands and reads. The directory keeps the role. Default: false.
      *
      * <p>It keeps the log that any full voter lacks. At {@link #logRetainedBytesMax}, or if its disk runs short, the
-     * cluster refuses commands until that voter has caught up or is removed. See {@code docs/regions.md}. With a
-     * small heap, lower {@link #inboxBytesMax} and {@link #journalBacklogBytesMax} to an eighth of it.
+     * cluster refuses commands until that voter has caught up or is removed. See {@code docs/one-log/regions.md}. With
+     * a small heap, lower {@link #inboxBytesMax} and {@link #journalBacklogBytesMax} to an eighth of it.
      */
     public NodeBuilder witness(boolean isWitness) {
         this.witness = isWitness;
@@ -517,7 +517,7 @@ public final class NodeBuilder {
     /**
      * Lets these voters or learners answer {@link ReadLevel#LEASED} reads without a message, also while they follow.
      * <b>Each write then waits for the farthest of them.</b> If one fails, writes pause once for a minimum election
-     * timeout. That timeout should be at least six round trips. Default: none. See {@code docs/regions.md}.
+     * timeout. That timeout should be at least six round trips. Default: none. See {@code docs/one-log/regions.md}.
      *
      * <p>It needs {@link #leasedReads} on every member, and has the same assumptions about clocks.
      *
@@ -562,7 +562,7 @@ public final class NodeBuilder {
     /**
      * Gives each entry a {@linkplain io.paxos.model.Entry#commitTime commit time}, and allows {@link ReadLevel#at}. It
      * takes effect once all members run this version. <b>It then stays on, and no member can return to 0.3.</b>
-     * Default: off. See {@code docs/commit-time.md}.
+     * Default: off. See {@code docs/groups/commit-time.md}.
      *
      * <p>Members compare their clocks with the voters every second. With groups, those are the voters of the placement.
      * A clock is <em>wrong</em> if it differs from their majority by over 500 ms plus twice the

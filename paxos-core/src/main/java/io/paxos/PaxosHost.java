@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One host of a cluster with many logs, called <em>groups</em>. Each group lives on a few of the hosts, and each
- * replica is a {@link PaxosNode} that the host manages. Thread-safe. See {@code docs/groups.md}.
+ * replica is a {@link PaxosNode} that the host manages. Thread-safe. See {@code docs/groups/embedding.md}.
  *
  * <p>Order, exactly-once execution, read levels, positions and agreed time hold per group.
  *

@@ -106,7 +106,7 @@ public interface StateMachine {
      * should therefore begin with release 1.
      *
      * <p>A new release must reach the same state from old commands, and read old snapshots. See
-     * {@code docs/changing.md} for the rules.
+     * {@code docs/one-log/changing.md} for the rules.
      *
      * @return 0 or more; the default is 0
      */

@@ -16,8 +16,8 @@ import java.util.function.IntFunction;
 
 /**
  * Measures reads and writes per second at equal concurrency. Three nodes run in this JVM, with real directories and the
- * in-process network. See {@code docs/performance.md} for how to run this program. Its argument is the number of
- * operations in flight.
+ * in-process network. See {@code docs/reference/performance.md} for how to run this program. Its argument is the number
+ * of operations in flight.
  */
 final class ReadBenchmark {
 

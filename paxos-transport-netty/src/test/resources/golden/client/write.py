@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Writes the golden files of the client protocol from docs/client-protocol.md alone, without the library's code.
+"""Writes the golden files from docs/reference/client-protocol.md alone, without the library's code.
 
 Run here:  python3 write.py
 """

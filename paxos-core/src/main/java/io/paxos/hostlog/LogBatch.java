@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write of the host log, in whole blocks. {@code docs/host-log-format.md} has the layout.
+ * One write of the host log, in whole blocks. {@code docs/reference/host-log-format.md} has the layout.
  *
  * @param salt the random number in the file's name. It keeps old bytes and clients' values from passing as a batch
  * @param sequence consecutive from 1 in each file

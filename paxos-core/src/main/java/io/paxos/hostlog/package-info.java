@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The host log, through which the busy replicas of a host share forces (fsyncs). It owns no thread. See
- * {@code docs/host-log-format.md}.
+ * {@code docs/reference/host-log-format.md}.
  *
  * <p>In: bytes that a replica will later write to its own segment. Out: reports that they are durable, and the same
  * bytes after a crash.

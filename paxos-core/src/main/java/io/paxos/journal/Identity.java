@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The content of the {@code identity} file, which names the owner of a journal. The layout is big-endian and fixed; see
- * {@code docs/log-format.md}.
+ * {@code docs/reference/log-format.md}.
  * <pre>
  * identity    magic u64 | formatVersion u16 | flags u16 (1 adopted, 2 activated, 4 voteless, 8 history,
  *             16 host log) | length u32 | clusterLength u32 | cluster | node u32 | incarnation u64 | boot u64

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param file name of the file in the journal's directory
  * @param offset offset of the first wrong byte, or of its record
- * @param kind the name of the damage in the recovery table of {@code docs/log-format.md}, such as {@code value damaged}
+ * @param kind the name of the damage in the recovery table of {@code docs/reference/log-format.md}, such as
+ *     {@code value damaged}
  * @param slots the affected slots, or null if no slot was lost
  * @param reason a description for operators
  */

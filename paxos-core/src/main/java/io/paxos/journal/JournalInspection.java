@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  *
  * <p>The inspection runs the recovery code but writes nothing, so it also works on a copy or a read-only mount. Labels
- * and decisions come from the table in {@code docs/log-format.md}. If a node has the directory open, the report lists
- * only the owner and the files.
+ * and decisions come from the table in {@code docs/reference/log-format.md}. If a node has the directory open, the
+ * report lists only the owner and the files.
  *
  * <p>The inspection needs memory for the values above the commit index, and 32 bytes per 64 KiB of log.
  *

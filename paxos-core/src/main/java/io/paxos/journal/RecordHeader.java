@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link #BYTES} bytes before a record's payload. The layout is big-endian and fixed; see
- * {@code docs/log-format.md}.
+ * {@code docs/reference/log-format.md}.
  * <pre>
  * magic u32 | generation u32 | sequence u64 | type u8 | 0 u24 | group u32 | slot u64
  * | ballot (round u64, incarnation u64, node u32) | promise in force (round u64, incarnation u64, node u32)

@@ -18,7 +18,7 @@ import java.util.Set;
 
 /**
  * The decisions of {@link Recovery}. Every {@link RecoveryCase} matches exactly one row. Users see the names of the
- * rows in messages and in {@code docs/log-format.md}.
+ * rows in messages and in {@code docs/reference/log-format.md}.
  *
  * <p>The <em>activation</em> is the last step of the cluster's bootstrap (founding) on this node. A <em>proof</em> is
  * evidence that a record was forced (fsynced). It comes from a later record, a segment header or the identity file. A

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first {@link #BYTES} bytes of a log file (segment). The header fills a disk page, so appends never rewrite it.
- * The layout is big-endian and fixed; see {@code docs/log-format.md}.
+ * The layout is big-endian and fixed; see {@code docs/reference/log-format.md}.
  * <pre>
  * magic u64 | formatVersion u16 | 0 u16 | generation u32 | sequence u64 | firstRecord u64
  * | published (record u64, promise u160, highestSlot u64)

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Journal} in a directory of segment files. Internal: applications must not depend on this class. See
- * {@code docs/log-format.md} for the format, {@link Recovery} for startup, and {@link SegmentAppender} for writes.
+ * {@code docs/reference/log-format.md} for the format, {@link Recovery} for startup, and {@link SegmentAppender} for
+ * writes.
  * <pre>
  * formatted ── FoundingAdopted ──▶ adopted ── FoundingActivated ──▶ activated: accepts all records
  * any state ── a write or force fails, or the directory is lost ──▶ failed ── close ──▶ closed

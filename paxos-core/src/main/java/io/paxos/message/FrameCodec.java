@@ -35,7 +35,7 @@ import java.util.zip.CRC32C;
  * <p>{@link Frame} describes the header fields from the founding id to the boot. A <em>value</em> is the content of a
  * log slot, or a piece of a snapshot. Checksums cover every byte and form a chain. The header's checksum covers that of
  * the fields, which covers those of the values. A value's checksum is computed when its batch is encoded, and travels
- * unchanged across all hops. {@code docs/wire-format.md} describes the layout of each message.
+ * unchanged across all hops. {@code docs/reference/wire-format.md} describes the layout of each message.
  *
  * <p>Stateless and thread-safe. Works directly on the given buffer, so no other thread may use the buffer during a
  * call. Restores the buffer's limit and byte order.

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The wire code and field layout of each message. Codes never change and are never reused. {@code FrameCodecTest} fails
- * for a message without an entry. {@code docs/wire-format.md} describes the layouts.
+ * for a message without an entry. {@code docs/reference/wire-format.md} describes the layouts.
  */
 @SuppressWarnings("ImmutableEnumChecker") // its functions hold no state
 enum MessageKind {

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * <p><em>Agreed time</em> is a clock that all replicas derive from the leaders' timestamps in the log. <b>It is not a
  * time of day.</b> It starts near zero at the cluster's first start. Use it for durations, such as the term of a lease.
- * For a date, use the <em>commit time</em>. See {@code docs/commit-time.md}.
+ * For a date, use the <em>commit time</em>. See {@code docs/groups/commit-time.md}.
  *
  * <p>The state machine sees agreed time advance only with commands. A query can therefore show a lease that has
  * expired in the meantime. Use a command for any decision that depends on expiry.

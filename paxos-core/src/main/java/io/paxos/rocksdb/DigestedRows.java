@@ -32,7 +32,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of all tables in one store, with their digest. {@code docs/snapshot-format.md} describes the format.
+ * The rows of all tables in one store, with their digest. {@code docs/reference/snapshot-format.md} describes the
+ * format.
  *
  * <p>The lock protects RocksDB's transaction, because a concurrent use would crash the process.
  */

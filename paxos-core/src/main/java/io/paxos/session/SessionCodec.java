@@ -13,9 +13,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the session table for snapshots ({@code docs/snapshot-format.md}). The <em>level</em> is the version of the
- * format. Level 1 begins with the number of sessions and holds no results. Later levels begin with the negated level,
- * so the sign of the first number distinguishes them from level 1.
+ * Encodes the session table for snapshots ({@code docs/reference/snapshot-format.md}). The <em>level</em> is the
+ * version of the format. Level 1 begins with the number of sessions and holds no results. Later levels begin with the
+ * negated level, so the sign of the first number distinguishes them from level 1.
  */
 final class SessionCodec {
 

@@ -347,7 +347,7 @@ public final class StateMachineCheck<M extends StateMachine> {
      * That causes only a warning.
      *
      * @param previous the check of the deployed code. It supplies the state machine, the commands and the digest
-     * @throws AssertionError that names the broken rule and its remedy; see {@code docs/changing.md}
+     * @throws AssertionError that names the broken rule and its remedy; see {@code docs/one-log/changing.md}
      */
     public void assertUpgradesFrom(StateMachineCheck<?> previous) {
         for (int i = 0; i < Math.min(settings.seedCount, UPGRADE_SEEDS_MAX); i++) {
@@ -369,7 +369,7 @@ public final class StateMachineCheck<M extends StateMachine> {
      * a type, a field or a constant that no recorded command has. The check recognizes those by their names, or by the
      * first byte of a binary command. So it misses a new field whose name another command already has.
      *
-     * @throws AssertionError that names the broken rule and its remedy; see {@code docs/changing.md}
+     * @throws AssertionError that names the broken rule and its remedy; see {@code docs/one-log/changing.md}
      * @throws java.io.UncheckedIOException if the file is missing or damaged, or is no recording
      */
     public void assertUpgradesFrom(Path recording) {

@@ -62,7 +62,7 @@ public final class DivergenceMarker {
         if (stores != null && stores.exists(StoreArchive.newestIn(stores))) {
             throw new MarkedStoreException(
                     describe(directory) + "; move " + stores.describe(StoreArchive.newestIn(stores))
-                            + " away, and the node fetches the state. See docs/operations.md");
+                            + " away, and the node fetches the state. See docs/one-log/operations.md");
         }
         for (long slot : SnapshotSource.slotsIn(directory)) {
             String name = SnapshotSource.fileOf(slot);

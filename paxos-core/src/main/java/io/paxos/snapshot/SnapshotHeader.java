@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first 4 KiB page of a snapshot file. {@link SnapshotMeta} explains the fields. The layout is big-endian and
- * fixed; see {@code docs/snapshot-format.md}.
+ * fixed; see {@code docs/reference/snapshot-format.md}.
  * <pre>
  * magic u64 | formatVersion u16 | flags u16 (1 restored) | 0 u32 | founding u128 | slot u64 | agreedTime u64
  * | chain u64 | membershipLength u32 | membership | pendingLength u32 | pending

@@ -3,7 +3,7 @@ package io.paxos.snapshot;
 
 /**
  * Offsets and sizes of a snapshot file: one header page, chunks, and an end chunk. The layout is fixed; see
- * {@code docs/snapshot-format.md}.
+ * {@code docs/reference/snapshot-format.md}.
  * <pre>
  * chunk  kind u8 | 0 u24 | length u32 | payload | CRC32C u32
  * end    payload = chunks u64 | session bytes u64 | state bytes u64 | file length u64

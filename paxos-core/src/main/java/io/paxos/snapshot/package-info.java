@@ -9,7 +9,8 @@
  * snapshot, streams for a restore, and bytes for a transfer. A state machine must never receive bytes of a damaged,
  * partial or mixed file. The last intact snapshot must stay until the next one is verified.
  *
- * <p>Begin reading at {@link io.paxos.snapshot.SnapshotStore}. The format is in {@code docs/snapshot-format.md}.
+ * <p>Begin reading at {@link io.paxos.snapshot.SnapshotStore}. The format is in
+ * {@code docs/reference/snapshot-format.md}.
  */
 @NullMarked
 package io.paxos.snapshot;

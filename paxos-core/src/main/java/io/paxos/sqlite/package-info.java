@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A state machine on SQLite. The application supplies {@code org.xerial:sqlite-jdbc}. No other package may use this
- * one, because the library must run without {@code java.sql}. See {@code docs/sqlite.md}.
+ * one, because the library must run without {@code java.sql}. See {@code docs/one-log/sqlite.md}.
  *
  * <p>These things must never happen:
  * <ul>

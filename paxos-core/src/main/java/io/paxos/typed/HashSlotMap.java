@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entries of a {@link KeyedValueMachine}, with one bucket for each hash slot. The time for a capture and for
- * {@link #retain} does not grow with the entries. {@code docs/snapshot-format.md} describes the snapshot.
+ * {@link #retain} does not grow with the entries. {@code docs/reference/snapshot-format.md} describes the snapshot.
  */
 final class HashSlotMap {
     /** Differs from the version of a {@link ValueMachine}, so that neither reads the other's snapshot. */

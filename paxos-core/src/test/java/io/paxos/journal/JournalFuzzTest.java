@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Fills the journal's files with arbitrary bytes. The journal must open or throw a {@link JournalException}. It must
  * check each length before it allocates memory for it.
  *
- * <p>In {@code mvn verify}, Jazzer runs only the seeds. {@code docs/contributing.md} describes how to fuzz.
+ * <p>In {@code mvn verify}, Jazzer runs only the seeds. {@code docs/reference/contributing.md} describes how to fuzz.
  */
 final class JournalFuzzTest {
 

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Formats {@link RecoveryTable} for {@code docs/log-format.md}. */
+/** Formats {@link RecoveryTable} for {@code docs/reference/log-format.md}. */
 final class RecoveryTableMarkdown {
 
     private RecoveryTableMarkdown() {}

@@ -70,9 +70,9 @@ final class RecoveryTableTest {
 
     @Test
     void theDocumentedTableIsThisOne() throws IOException {
-        String page = Files.readString(Path.of("../docs/log-format.md"));
+        String page = Files.readString(Path.of("../docs/reference/log-format.md"));
         assertTrue(
                 page.contains(RecoveryTableMarkdown.render()),
-                () -> "docs/log-format.md has to contain:\n" + RecoveryTableMarkdown.render());
+                () -> "docs/reference/log-format.md has to contain:\n" + RecoveryTableMarkdown.render());
     }
 }

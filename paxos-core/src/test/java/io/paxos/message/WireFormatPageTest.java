@@ -22,10 +22,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the message codes and the field names, order and sizes in {@code docs/wire-format.md} against the code. */
+/**
+ * Checks the message codes and the field names, order and sizes in {@code docs/reference/wire-format.md} against the
+ * code.
+ */
 class WireFormatPageTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "wire-format.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "wire-format.md");
 
     /** The documented sizes of the fixed-size types. */
     private static final Map<String, Integer> BYTES = new TreeMap<>(Map.ofEntries(

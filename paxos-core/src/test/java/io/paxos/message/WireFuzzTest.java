@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Fuzzes the frame and batch decoders. Each input must either encode back to the same bytes, or be refused with the
- * documented exception. In {@code mvn verify}, Jazzer runs only the seeds. {@code docs/contributing.md} explains how to
- * search for new inputs.
+ * documented exception. In {@code mvn verify}, Jazzer runs only the seeds. {@code docs/reference/contributing.md}
+ * explains how to search for new inputs.
  */
 final class WireFuzzTest {
 

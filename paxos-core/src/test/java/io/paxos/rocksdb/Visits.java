@@ -5,7 +5,7 @@ import io.paxos.model.Entry;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
 
-/** The example of {@code docs/state-on-disk.md}. */
+/** The example of {@code docs/one-log/state-on-disk.md}. */
 final class Visits extends RocksStateMachine<String, String, String, String> {
     private final RocksTable<String, Long> visits = table("visits", Codec.STRING, Codec.LONG);
 

@@ -72,7 +72,7 @@ public final class ScalingModel {
         /** As {@code GroupsBenchmark scaling}: a host applies one command at a time, in 10 ms. */
         static final Costs SLOW_APPLY = new Costs("apply of 10 ms", 0, 260, 10_000, 4, 4_000_000);
 
-        /** Two cores, with the force and the processor time per command of {@code docs/performance.md}. */
+        /** Two cores, with the force and the processor time per command of {@code docs/reference/performance.md}. */
         static final Costs FAST_APPLY = new Costs("apply of 3 µs", 10, 260, 1.5, 32, 100_000);
     }
 

@@ -34,7 +34,7 @@ public final class InvariantViolation extends IllegalStateException {
         if (!holds) {
             throw new InvariantViolation(invariant + ": " + first + ", " + second
                     + ". A member has lost promises or votes, so acknowledged commands may be lost. Probably its"
-                    + " directory was restored from a copy, or its disk ignores fsync. See docs/operations.md");
+                    + " directory was restored from a copy, or its disk ignores fsync. See docs/one-log/operations.md");
         }
     }
 }

@@ -10,9 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Lists the planted bugs of single-decree Paxos, which break the rules of docs/single-decree.md. Each entry names the
- * violated property and the length of the shortest counterexample, which the test prints. A new mutant needs a class in
- * {@link SynodMutants} and an entry here.
+ * Lists the planted bugs of single-decree Paxos, which break the rules of docs/reference/single-decree.md. Each entry
+ * names the violated property and the length of the shortest counterexample, which the test prints. A new mutant needs
+ * a class in {@link SynodMutants} and an entry here.
  */
 class SynodMutantsTest {
     private static final QuorumSystem MAJORITY = new QuorumSystem.Majority();

@@ -4,7 +4,9 @@ package io.paxos.simulation.mutants;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Bugs in the placement and the hosts. The first six each remove one safety rule of {@code docs/protocol.md}. */
+/**
+ * Bugs in the placement and the hosts. The first six each remove one safety rule of {@code docs/reference/protocol.md}.
+ */
 final class HostMutants {
     private static final String UPDATE = "PlacementUpdate";
     private static final String STEP = "ReplicaStep";

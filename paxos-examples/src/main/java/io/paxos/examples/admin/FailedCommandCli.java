@@ -37,7 +37,8 @@ import picocli.CommandLine.Spec;
 /** Shows and skips a failed command of any node or host, also one of another application. */
 @Command(
         name = "command",
-        description = "Shows or skips a command at which the state machine has thrown. See docs/failed-commands.md.",
+        description =
+                "Shows or skips a command at which the state machine has thrown. See docs/one-log/failed-commands.md.",
         footer = {"", "Example:", "  paxos-kv command skip 5:0 0ba972b8 --server http://10.0.0.1:8001"})
 public final class FailedCommandCli {
     private static final int TIMEOUT_MILLIS = 60_000;

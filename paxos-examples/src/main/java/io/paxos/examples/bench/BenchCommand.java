@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Measures a cluster of processes on this machine, and the machine's raw limits.",
-            "Prints a table, and writes a TSV file and an HTML page. docs/benchmarks.md states their limits."
+            "Prints a table, and writes a TSV file and an HTML page. docs/reference/benchmarks.md states their limits."
         },
         footer = {
             "",

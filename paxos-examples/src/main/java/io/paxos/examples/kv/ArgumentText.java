@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits the content of an argument file into words. {@code docs/configuration.md} has the syntax. It follows the
- * shell, but expands nothing.
+ * Splits the content of an argument file into words. {@code docs/server/operations.md} has the syntax. It follows
+ * the shell, but expands nothing.
  */
 final class ArgumentText {
     private static final char BYTE_ORDER_MARK = 0xfeff;

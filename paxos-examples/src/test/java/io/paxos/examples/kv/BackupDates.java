@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Gives extracted backups a fixed age. A restore counts that age, so their keys would otherwise expire as the archives
- * grow older. It changes only the date and the checksums that cover it; see {@code docs/snapshot-format.md}.
+ * grow older. It changes only the date and the checksums that cover it; see {@code docs/reference/snapshot-format.md}.
  */
 final class BackupDates {
     /** Longer than the timeout of a session, and shorter than the lifetimes of the keys. */

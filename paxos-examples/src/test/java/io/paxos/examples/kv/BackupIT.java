@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Follows docs/backup.md with real processes. */
+/** Follows docs/one-log/backup.md with real processes. */
 class BackupIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern REPORT = Pattern.compile(
@@ -171,15 +171,16 @@ class BackupIT {
         return home.resolve(name).toString();
     }
 
-    /** Runs the commands in docs/backup.md. Only the two ports are replaced, because they may be in use. */
+    /** Runs the rehearsal of the manual. Only the two ports are replaced, because they may be in use. */
     @Test
     void rehearsalRunsAsWritten() throws Exception {
         Archives.extract(Path.of("src/test/resources/compatibility/format-2.zip"), home);
         assertSucceeds(process("paxos-kv backup --data n1 --to -")
                 .redirectOutput(home.resolve("orders.backup").toFile()));
         int[] ports = KvCluster.freePorts(2);
-        List<String> commands = Files.readAllLines(Path.of("../docs/backup.md")).stream()
+        List<String> commands = Files.readAllLines(Path.of("../docs/server/operations.md")).stream()
                 .dropWhile(line -> !line.equals("## Rehearsal"))
+                .takeWhile(line -> !line.equals("```"))
                 .filter(line -> line.startsWith("paxos-kv "))
                 .map(line -> line.replace(" 7001", " " + ports[0]).replace(":7101", ":" + ports[1]))
                 .toList();

@@ -299,7 +299,7 @@ class MonitoringTest {
     }
 
     private static Set<String> documentedMetrics() throws IOException {
-        String page = Files.readString(ALERTS.resolveSibling("monitoring.md"));
+        String page = Files.readString(ALERTS.resolveSibling("reference/metrics.md"));
         int start = page.indexOf("| Metric |");
         Set<String> firstCells = findAll("(?m)^\\|([^|]+)", page.substring(start, page.indexOf("\n\n", start)));
         return findAll("`([^`]+)`", String.join(" ", firstCells));

@@ -151,7 +151,7 @@ class RedisConformanceTest {
     }
 
     private static void assertDifferences(int port, InProcessKvNode server) throws IOException {
-        String manual = Files.readString(Path.of("..", "docs", "examples.md"));
+        String manual = Files.readString(Path.of("..", "docs", "server", "examples.md"));
         String table = manual.split("### Differences from Redis", -1)[1].split("\n#", -1)[0];
         for (List<String> difference : DIFFERENCES) {
             assertTrue(table.contains(difference.get(0)), "the manual lacks " + difference.get(0));

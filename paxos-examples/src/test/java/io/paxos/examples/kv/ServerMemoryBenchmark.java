@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures the peak resident memory of three nodes on Linux, for the sizing advice in docs/operations.md. The nodes
- * take the state, and then overwrites while clients stall. One node misses the overwrites, and catches up.
+ * Measures the peak resident memory of three nodes on Linux, for the sizing advice in docs/one-log/operations.md. The
+ * nodes take the state, and then overwrites while clients stall. One node misses the overwrites, and catches up.
  *
  * <p>Arguments: an empty directory, {@code memory} or {@code disk}, the state in MiB, and the heap in MiB.
  */

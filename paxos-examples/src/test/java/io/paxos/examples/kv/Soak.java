@@ -31,7 +31,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /**
  * Runs servers for hours or days, and checks for lost writes and leaks. Use the class path of
- * {@code docs/performance.md}. {@code --help} lists all options and the exit codes.
+ * {@code docs/reference/performance.md}. {@code --help} lists all options and the exit codes.
  *
  * <pre>
  * java io.paxos.examples.kv.Soak --dir NEW_DIR --duration 2h [--groups]

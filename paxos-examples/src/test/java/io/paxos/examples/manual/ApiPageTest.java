@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the names in {@code docs/api.md}, its custom transport, and the Java code of {@code docs/backup.md}. */
+/**
+ * Checks the names in {@code docs/reference/api.md}, its custom transport, and the Java code of
+ * {@code docs/one-log/backup.md}.
+ */
 class ApiPageTest {
     /** Starts three nodes on the example transport, applies seven commands, and counts them in a restored backup. */
     private static final String PROGRAM = """
@@ -87,7 +90,7 @@ class ApiPageTest {
             "transport.netty.",
             "transport.netty.client.");
 
-    private final MarkdownPage page = MarkdownPage.read("docs/api.md");
+    private final MarkdownPage page = MarkdownPage.read("docs/reference/api.md");
 
     @TempDir
     Path project;
@@ -124,7 +127,8 @@ class ApiPageTest {
     }
 
     private void compileExamples() throws IOException {
-        String backup = MarkdownPage.read("docs/backup.md").codeBlocks("java").get(0);
+        String backup =
+                MarkdownPage.read("docs/one-log/backup.md").codeBlocks("java").get(0);
         String source = Files.readString(Path.of("src/test/java/io/paxos/examples/manual/BusTransport.java"));
         String transport = source.substring(source.indexOf("final class BusTransport"));
         SnippetCompiler.compile(List.of(PROGRAM.formatted(backup, transport)), project);

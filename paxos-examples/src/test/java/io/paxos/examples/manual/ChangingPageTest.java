@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Runs the Java code of {@code docs/changing.md}, which is quoted from this file. */
+/** Runs the Java code of {@code docs/one-log/changing.md}, which is quoted from this file. */
 class ChangingPageTest {
 
     private static final JsonMapper JSON = JsonMapper.builder()
@@ -179,7 +179,7 @@ class ChangingPageTest {
     void everySnippetIsPartOfThisTest() {
         String source = MarkdownPage.contentOf(Path.of("src/test/java/io/paxos/examples/manual/ChangingPageTest.java"))
                 .replaceAll("\\s", "");
-        List<String> snippets = MarkdownPage.read("docs/changing.md").codeBlocks("java");
+        List<String> snippets = MarkdownPage.read("docs/one-log/changing.md").codeBlocks("java");
 
         assertFalse(snippets.isEmpty());
         assertEquals(

@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Compares {@code docs/configuration.md} with the five builders: methods, defaults and numeric ranges. */
+/** Compares {@code docs/reference/configuration.md} with the five builders: methods, defaults and numeric ranges. */
 class ConfigurationPageTest {
     private static final int UNUSED_PORT = Ports.free();
     private static final Pattern QUANTITY = Pattern.compile("(-?[\\d,]+)(?: (\\w+))?");
@@ -143,7 +143,7 @@ class ConfigurationPageTest {
 
     private static Map<String, SettingRow> rows(BuilderSection section) {
         Map<String, SettingRow> rows = new TreeMap<>();
-        for (List<String> cells : MarkdownPage.read("docs/configuration.md")
+        for (List<String> cells : MarkdownPage.read("docs/reference/configuration.md")
                 .section(section.title)
                 .codeRows()) {
             for (String name : MarkdownPage.findAll("`(\\w+)`", cells.get(0))) {

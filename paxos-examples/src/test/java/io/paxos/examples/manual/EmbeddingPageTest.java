@@ -7,12 +7,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the Java code of {@code docs/embedding.md}. */
+/** Compiles the Java code of {@code docs/one-log/embedding.md}. */
 class EmbeddingPageTest {
 
     @Test
     void snippetsCompile(@TempDir Path project) throws IOException {
-        MarkdownPage page = MarkdownPage.read("docs/embedding.md");
+        MarkdownPage page = MarkdownPage.read("docs/one-log/embedding.md");
         String methods = page.section("Snapshots").codeBlocks("java").get(0);
         String statements = String.join("", page.codeBlocks("java")).replace(methods, "");
 

@@ -35,9 +35,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the samples of {@code docs/failed-commands.md}, and the same commands with bad input. */
+/** Runs the samples of {@code docs/one-log/failed-commands.md}, and the same commands with bad input. */
 class FailedCommandsPageTest {
-    private static final MarkdownPage PAGE = MarkdownPage.read("docs/failed-commands.md");
+    private static final MarkdownPage PAGE = MarkdownPage.read("docs/one-log/failed-commands.md");
     private static final byte[] BAD = Codec.STRING.encode("divide 0");
 
     @TempDir

@@ -37,12 +37,13 @@ class GroupsPageTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            groups     | String id, boolean isFirstStart, byte[] command, byte[] query
-            hosts      | PaxosHost<Orders> host
-            backup     | PaxosNode node, Path file, PaxosHost<Orders> host
-            guarantees | ReplicatedLog log, byte[] command
-            membership | PaxosNode node
-            reads      | ReplicatedLog log, byte[] query
+            groups/embedding   | PaxosHost<Orders> host, byte[] command, byte[] query
+            groups/hosts       | PaxosHost<Orders> host
+            groups/backup      | PaxosHost<Orders> host
+            one-log/backup     | PaxosNode node, Path file
+            one-log/guarantees | ReplicatedLog log, byte[] command
+            one-log/membership | PaxosNode node
+            one-log/reads      | ReplicatedLog log, byte[] query
             """)
     void theSnippetsCompile(String page, String parameters, @TempDir Path project) throws IOException {
         List<String> snippets = MarkdownPage.read("docs/" + page + ".md").codeBlocks("java");

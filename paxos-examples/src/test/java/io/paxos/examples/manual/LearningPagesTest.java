@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Compares the README, the tutorial and the Javadoc's entry points with the code. See also {@link TutorialIT}. */
 class LearningPagesTest {
     private final MarkdownPage readme = MarkdownPage.read("README.md");
-    private final MarkdownPage tutorial = MarkdownPage.read("docs/tutorial.md");
+    private final MarkdownPage tutorial = MarkdownPage.read("docs/one-log/tutorial.md");
 
     private static String fileText(String pathInRepository) {
         return MarkdownPage.contentOf(MarkdownPage.REPOSITORY.resolve(pathInRepository));
@@ -40,21 +40,13 @@ class LearningPagesTest {
 
     @Test
     void readmeSnippetsCompile(@TempDir Path project) throws IOException {
-        SnippetCompiler.compile(List.of("""
-                import io.paxos.*;
-                import io.paxos.transport.netty.NettyTransport;
-                import io.paxos.typed.*;
-                import java.nio.file.Path;
-                import java.time.Duration;
-
-                final class Readme { void run() { %s } }
-                """.formatted(String.join("", readme.codeBlocks("java")))), project);
+        SnippetCompiler.compile(readme.codeBlocks("java"), project);
     }
 
     @Test
     void theSeatOfTheTutorialCanBeSoldUntilItsDeadline(@TempDir Path project) throws Exception {
         SnippetCompiler.compile(
-                tutorial.codeBlocks("java").stream()
+                MarkdownPage.read("docs/groups/tutorial.md").codeBlocks("java").stream()
                         .filter(source -> source.contains("class Seat "))
                         .toList(),
                 project);
@@ -78,7 +70,8 @@ class LearningPagesTest {
 
     @Test
     void theCounterOfTheReadmeHasAtMost15Lines() {
-        assertTrue(String.join("", readme.codeBlocks("java")).lines().count() <= 15);
+        String program = String.join("", readme.codeBlocks("java"));
+        assertTrue(program.substring(program.indexOf("void main")).lines().count() <= 15);
     }
 
     @Test
@@ -89,8 +82,9 @@ class LearningPagesTest {
         String sqlite = MarkdownPage.findAll("<sqlite.version>(.*?)<", pom).get(0);
         String versions = "(?s)<dependency>.*?<version>(.*?)<";
         assertEquals(List.of(library), MarkdownPage.findAll(versions, readme.text()));
+        assertEquals(List.of(library, slf4j), MarkdownPage.findAll("(?:netty|simple):([\\w.-]+)", readme.text()));
         assertEquals(List.of(library, slf4j, sqlite), MarkdownPage.findAll(versions, tutorial.text()));
-        assertEquals(List.of(library), MarkdownPage.findAll(versions, fileText("docs/api.md")));
+        assertEquals(List.of(library), MarkdownPage.findAll(versions, fileText("docs/reference/api.md")));
     }
 
     @ParameterizedTest

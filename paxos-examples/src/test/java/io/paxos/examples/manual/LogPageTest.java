@@ -9,12 +9,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LogPageTest {
 
-    private final List<String> snippets = MarkdownPage.read("docs/log.md").codeBlocks("java");
+    private final List<String> snippets =
+            MarkdownPage.read("docs/one-log/log.md").codeBlocks("java");
 
     @Test
     void theSnippetsCompile(@TempDir Path project) throws IOException {
-        SnippetCompiler.compile(
-                List.of("""
+        SnippetCompiler.compile(List.of("""
                 import io.paxos.*;
                 import io.paxos.consumer.*;
                 import io.paxos.model.*;
@@ -24,14 +24,11 @@ class LogPageTest {
 
                 final class Reading {
                     record Paid(String account, long amount) {}
-                    %s
-
-                    void run(PaxosHost<?> host, Database database, byte[] query, Entry entry, Codec<Paid> paidCodec)
+                    void run(ReplicatedLog log, PageStore pageStore, byte[] query, Entry entry, Codec<Paid> paidCodec)
                             throws Exception {
                         %s
                     }
                 }
-                """.formatted(snippets.get(0), String.join("", snippets.subList(1, snippets.size())))),
-                project);
+                """.formatted(String.join("", snippets))), project);
     }
 }

@@ -32,10 +32,10 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 
-/** Compiles the service of {@code docs/spring-boot.md}, runs its failover test, and uses it as a process. */
+/** Compiles the service of {@code docs/one-log/spring-boot.md}, runs its failover test, and uses it as a process. */
 class SpringBootPageIT {
 
-    private static final MarkdownPage PAGE = MarkdownPage.read("docs/spring-boot.md");
+    private static final MarkdownPage PAGE = MarkdownPage.read("docs/one-log/spring-boot.md");
     private static final String CLASS_PATH = String.join(
             File.pathSeparator,
             SnippetCompiler.CLASS_PATH,

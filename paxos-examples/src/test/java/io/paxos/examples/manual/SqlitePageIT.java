@@ -16,7 +16,7 @@ class SqlitePageIT {
 
     @Test
     void theCommandPrintsTheOutputOfThePage(@TempDir Path temporary) throws Exception {
-        MarkdownPage page = MarkdownPage.read("docs/sqlite.md");
+        MarkdownPage page = MarkdownPage.read("docs/one-log/sqlite.md");
         List<String> command =
                 new ArrayList<>(List.of(page.codeBlocks("sh").get(0).strip().split(" ", -1)));
         command.set(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -14,7 +14,7 @@ class SqlitePageTest {
         String source = MarkdownPage.contentOf(Path.of("src/main/java/io/paxos/examples/sqlite/Inventory.java"));
         assertEquals(
                 List.of(source.substring(source.indexOf("final class"))),
-                MarkdownPage.read("docs/sqlite.md").codeBlocks("java"));
+                MarkdownPage.read("docs/one-log/sqlite.md").codeBlocks("java"));
     }
 
     @Test
@@ -22,6 +22,6 @@ class SqlitePageTest {
         String source = MarkdownPage.contentOf(Path.of("../paxos-core/src/test/java/io/paxos/rocksdb/Visits.java"));
         assertEquals(
                 List.of(source.substring(source.indexOf("final class"))),
-                MarkdownPage.read("docs/state-on-disk.md").codeBlocks("java"));
+                MarkdownPage.read("docs/one-log/state-on-disk.md").codeBlocks("java"));
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Compares the messages in {@code docs/troubleshooting.md} with the string literals of the main code. */
+/** Compares the messages in {@code docs/reference/troubleshooting.md} with the string literals of the main code. */
 class TroubleshootingPageTest {
     private static final String LITERAL = "\"((?:[^\"\\\\\\n]++|\\\\.)*+)\"";
 
@@ -25,17 +25,17 @@ class TroubleshootingPageTest {
     @Test
     void everyListedMessageExists() throws IOException {
         String literals = String.join("\n", MarkdownPage.findAll(LITERAL, mainSource()));
-        List<String> listed = messagesOf(MarkdownPage.read("docs/troubleshooting.md"));
+        List<String> listed = messagesOf(MarkdownPage.read("docs/reference/troubleshooting.md"));
         assertFalse(listed.isEmpty());
         assertEquals(
                 List.of(),
                 listed.stream().filter(message -> !literals.contains(message)).toList(),
-                "docs/troubleshooting.md lists messages that the code does not have");
+                "docs/reference/troubleshooting.md lists messages that the code does not have");
     }
 
     @Test
     void everyLoggedWarningAndErrorIsListed() throws IOException {
-        List<String> listed = messagesOf(MarkdownPage.read("docs/troubleshooting.md"));
+        List<String> listed = messagesOf(MarkdownPage.read("docs/reference/troubleshooting.md"));
         String source = mainSource();
         String loggers = String.join("|", new TreeSet<>(MarkdownPage.findAll("\\bLogger (\\w+)", source)));
         List<String> formats = MarkdownPage.findAll(WARNING.formatted(loggers), source).stream()
@@ -48,7 +48,7 @@ class TroubleshootingPageTest {
                         .filter(format -> format.chars().anyMatch(Character::isLetter))
                         .filter(format -> listed.stream().noneMatch(format::contains))
                         .toList(),
-                "add a part of each message to docs/troubleshooting.md");
+                "add a part of each message to docs/reference/troubleshooting.md");
     }
 
     private static List<String> messagesOf(MarkdownPage page) {

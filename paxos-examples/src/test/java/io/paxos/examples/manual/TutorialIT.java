@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/tutorial.md} from top to bottom with real processes. Only Maven and the ports are replaced. */
+/** Follows the README's sample and both tutorials with real processes. Only Maven and the ports are replaced. */
 class TutorialIT {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w+)\\n(.*?)^```$");
     private static final Pattern COMMAND = Pattern.compile("(?ms)^\\$ (.*?)\\n(.*?)(?=^\\$ |\\z)");
@@ -32,18 +32,41 @@ class TutorialIT {
     Path project;
 
     private final List<String> sources = new ArrayList<>();
-    private final String tutorial = MarkdownPage.read("docs/tutorial.md").text();
+    private final String tutorial =
+            MarkdownPage.read("docs/one-log/tutorial.md").text();
+    private final String onGroups = MarkdownPage.read("docs/groups/tutorial.md").text();
+
+    @Test
+    void theCounterOfTheReadmeRunsAsPrinted() throws IOException {
+        follow("```java\n" + MarkdownPage.read("README.md").codeBlocks("java").get(0) + """
+                ```
+                ```sh
+                export CLASSPATH='target/classes:target/dependency/*'
+                ```
+                ```console
+                $ mvn -q compile
+                $ touch totals; for n in n1 n2 n3; do java -Dnew=true Counter $n >> totals 2>> $n.log & done
+                $ until [ $(wc -l < totals) = 3 ]; do sleep 0.1; done; sort totals
+                1
+                2
+                3
+                $ jobs -r | wc -l
+                3
+                ```
+                """);
+    }
 
     @Test
     void theStepsThatBuildTheServicePrintWhatThePageShows() throws IOException {
-        follow(tutorial.substring(0, tutorial.indexOf("## Step 5")));
+        follow(tutorial.substring(0, tutorial.indexOf("## Step 4"))
+                + onGroups.substring(0, onGroups.indexOf("## Step 2")));
     }
 
-    /** The last step moves too many replicas for the gate. */
+    /** The steps for operators start too many processes for the gate. */
     @Test
     @Tag("thorough")
     void everyStepPrintsWhatThePageShows() throws IOException {
-        follow(tutorial);
+        follow(tutorial + onGroups);
     }
 
     @SuppressWarnings("try") // The ports only have to stay reserved.
@@ -73,14 +96,14 @@ class TutorialIT {
                 .replace("~/paxos/paxos-examples/target/paxos-kv.jar", "'" + System.getProperty("kv.jar") + "'"));
     }
 
-    /** Applies a change of one line, which must occur in exactly one class. */
+    /** Replaces the first line by the others. It must occur in exactly one class. */
     private void edit(String diff) {
         List<String> lines = diff.lines().map(line -> line.substring(1)).toList();
         assertEquals(
                 1,
                 sources.stream().filter(source -> source.contains(lines.get(0))).count(),
                 diff);
-        sources.replaceAll(source -> source.replace(lines.get(0), lines.get(1)));
+        sources.replaceAll(source -> source.replace(lines.get(0), String.join("\n", lines.subList(1, lines.size()))));
     }
 
     private void replay(ShellSession shell, String session) throws IOException {

@@ -19,7 +19,7 @@ import picocli.CommandLine;
 
 class ComparisonCommandTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "which-protocol.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "which-protocol.md");
     private static final Pattern EXAMPLE = Pattern.compile("paxos-kv.jar simulate ([^`]*)```\\s+```text\n([^`]*)```");
     private static final Pattern WORD = Pattern.compile("[\"']([^\"']*)[\"']|[^\\s\\\\]+");
 

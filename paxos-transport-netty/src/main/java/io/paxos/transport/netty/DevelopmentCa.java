@@ -22,7 +22,7 @@ import java.util.List;
 
 /**
  * A certificate authority for tests, demos and benchmarks. Its key exists only in memory, so it cannot renew
- * certificates after the process ends. For production, follow {@code docs/security.md}. Thread-safe.
+ * certificates after the process ends. For production, follow {@code docs/one-log/security.md}. Thread-safe.
  *
  * <pre>{@code
  * DevelopmentCa ca = DevelopmentCa.create();

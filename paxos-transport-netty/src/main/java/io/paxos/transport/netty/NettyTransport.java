@@ -73,7 +73,7 @@ import org.slf4j.LoggerFactory;
  * and counts frames. The protocol retransmits them.
  *
  * <p><b>Without {@linkplain NettyTransportBuilder#tls(TlsFiles) TLS}, any process that reaches the port can act as a
- * member.</b> See {@code docs/security.md}.
+ * member.</b> See {@code docs/one-log/security.md}.
  *
  * <p>One thread at a time may call {@link #send} and {@link #flush}. Any thread may call the other methods. The
  * receiver runs on an event loop, by default {@code paxos-<node>-io}, and must not block. If it throws, the transport

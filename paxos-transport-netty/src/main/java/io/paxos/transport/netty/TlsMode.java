@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-/** Determines whether connections between members use TLS. See {@code docs/security.md}. */
+/** Determines whether connections between members use TLS. See {@code docs/one-log/security.md}. */
 public enum TlsMode {
     /** Uses plain TCP only. Any process that reaches the port can act as a member. */
     OFF,

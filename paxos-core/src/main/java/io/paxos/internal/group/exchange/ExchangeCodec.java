@@ -33,8 +33,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes {@link ExchangeCommand}s and their results. {@code docs/exchange-format.md} has the layouts. Decoding throws
- * {@link MalformedFrameException} for malformed bytes.
+ * Encodes {@link ExchangeCommand}s and their results. {@code docs/reference/exchange-format.md} has the layouts.
+ * Decoding throws {@link MalformedFrameException} for malformed bytes.
  */
 public final class ExchangeCodec {
     /** A command's size limit minus this many bytes bounds the parts or messages that it carries. */

@@ -14,8 +14,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code identity} in a host's directory ({@code docs/placement-format.md}). It has the name and the frame of
- * a node's identity, with format version 2. So a node of any release refuses the directory instead of formatting it.
+ * The file {@code identity} in a host's directory ({@code docs/reference/placement-format.md}). It has the name and the
+ * frame of a node's identity, with format version 2. So a node of any release refuses the directory instead of
+ * formatting it.
  *
  * @param founding the founding of the placement that the host's replicas belong to; {@link FoundingId#NONE} at first
  */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * States that the backups in a directory show one moment. It is written last, so it also proves that they are complete.
- * {@code docs/snapshot-format.md} has the format.
+ * {@code docs/reference/snapshot-format.md} has the format.
  *
  * @param slots the last slot of each group's backup
  * @param deletedGroups the numbers that the cluster had retired. A message to such a group returns to its sender

@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 
 /**
- * Encodes the commands and the snapshot of the placement ({@code docs/placement-format.md}). Both begin with a format
- * level. Decoding throws {@link CorruptValueException} for malformed bytes and for an unknown level.
+ * Encodes the commands and the snapshot of the placement ({@code docs/reference/placement-format.md}). Both begin with
+ * a format level. Decoding throws {@link CorruptValueException} for malformed bytes and for an unknown level.
  */
 public final class PlacementCodec {
     private static final int LEVEL = 1;

@@ -22,7 +22,9 @@ import io.paxos.session.SessionResult;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Encodes each {@link RelayMessage} as its kind, id and fields. {@code docs/wire-format.md} has the layouts. */
+/**
+ * Encodes each {@link RelayMessage} as its kind, id and fields. {@code docs/reference/wire-format.md} has the layouts.
+ */
 final class RelayCodec {
 
     /** The position of a kind in this list, from 1, is its code. Only append to it. */

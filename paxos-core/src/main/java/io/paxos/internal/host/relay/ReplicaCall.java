@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /**
  * A read that a host relays to a replica, with the decoder of its answer. {@link CallServer} serves it, and
- * {@code docs/wire-format.md} has the layouts.
+ * {@code docs/reference/wire-format.md} has the layouts.
  *
  * @param waitMillis how long the replica may wait on purpose
  * @param <T> the decoded answer

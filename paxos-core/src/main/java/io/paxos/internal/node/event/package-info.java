@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Stores the events that a state machine emits, for the readers of the log. It owns no thread. See
- * {@code docs/log-format.md}.
+ * {@code docs/reference/log-format.md}.
  *
  * <p>In: the events of each applied command. Out: the same events, with the entries of a page.
  *

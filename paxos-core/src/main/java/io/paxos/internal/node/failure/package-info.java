@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The values and formats with which a cluster gets past a command that makes its state machine throw. It owns no
- * thread. {@code node.work.FailureKeeper} and {@code node.driver.failure} use them. See {@code docs/log-format.md}.
+ * thread. {@code node.work.FailureKeeper} and {@code node.driver.failure} use them. See
+ * {@code docs/reference/log-format.md}.
  *
  * <pre>
  *   slot 40   the command; A, B and C throw, and each stores its failure

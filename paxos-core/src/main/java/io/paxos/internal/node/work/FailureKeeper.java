@@ -155,7 +155,7 @@ final class FailureKeeper {
                 ? "Keep the directory if other hosts fail there too"
                 : "If the other members stop there too, keep all directories. Start a corrected build, or restart all"
                         + " members with onFailedCommand(WAIT) or --on-failed-command wait, and then run `command skip "
-                        + failure.position() + " " + failure.checksumText() + "`. See docs/failed-commands.md";
+                        + failure.position() + " " + failure.checksumText() + "`. See docs/one-log/failed-commands.md";
     }
 
     private void store(@Nullable ApplyFailure failure) throws IOException {

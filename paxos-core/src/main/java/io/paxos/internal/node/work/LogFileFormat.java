@@ -22,8 +22,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Encodes the files {@code log-index} and {@code log-holds}. See {@code docs/log-format.md}. The decoders throw an
- * {@link IOException} for any content that the encoders cannot produce.
+ * Encodes the files {@code log-index} and {@code log-holds}. See {@code docs/reference/log-format.md}. The decoders
+ * throw an {@link IOException} for any content that the encoders cannot produce.
  */
 public final class LogFileFormat {
     private static final byte[] INDEX_MAGIC = "PAXOSIDX".getBytes(StandardCharsets.US_ASCII);

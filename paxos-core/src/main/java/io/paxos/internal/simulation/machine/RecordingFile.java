@@ -26,8 +26,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Writes and reads a {@link Recording}, as {@code docs/recording-format.md} describes. The file is text, so that it
- * survives editors and the line endings of version control.
+ * Writes and reads a {@link Recording}, as {@code docs/reference/recording-format.md} describes. The file is text, so
+ * that it survives editors and the line endings of version control.
  */
 public final class RecordingFile {
 

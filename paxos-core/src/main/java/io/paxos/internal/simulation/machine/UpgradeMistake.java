@@ -43,7 +43,7 @@ enum UpgradeMistake {
 
     UpgradeMistake(String finding, String advice) {
         this.finding = finding;
-        this.advice = advice + "; see docs/changing.md";
+        this.advice = advice + "; see docs/one-log/changing.md";
     }
 
     AssertionError failure(CheckSubject<?> subject, String evidence, @Nullable Throwable cause) {

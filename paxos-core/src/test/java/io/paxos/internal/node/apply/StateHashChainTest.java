@@ -10,7 +10,8 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /**
- * The expected values follow from {@code docs/snapshot-format.md} and {@code docs/wire-format.md}. Never change them.
+ * The expected values follow from {@code docs/reference/snapshot-format.md} and {@code docs/reference/wire-format.md}.
+ * Never change them.
  */
 class StateHashChainTest {
     private static StateDigest digestOfEvents(byte[]... events) {

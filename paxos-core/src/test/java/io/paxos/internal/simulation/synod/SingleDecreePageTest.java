@@ -16,9 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that each excerpt in {@code docs/single-decree.md} matches its source file byte for byte. */
+/** Checks that each excerpt in {@code docs/reference/single-decree.md} matches its source file byte for byte. */
 class SingleDecreePageTest {
-    private static final Path PAGE = Path.of("..", "docs", "single-decree.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "single-decree.md");
     private static final Path SOURCES = Path.of("src/main/java/io/paxos/internal/simulation/synod");
     private static final Pattern EXCERPT = Pattern.compile("`(\\w+\\.java)`:\n\n```java\n(.*?)```\n", Pattern.DOTALL);
 

@@ -109,7 +109,7 @@ public final class ResultPage {
         out.element("pre", withMicroSign(String.join("\n", ResultTable.describeLimits(rawLimits))));
         out.element(
                 "p",
-                "paxos-kv bench --help explains the figures, and docs/benchmarks.md their limits.",
+                "paxos-kv bench --help explains the figures, and docs/reference/benchmarks.md their limits.",
                 "class",
                 "hint");
         return out.close().close().newLine().toString();

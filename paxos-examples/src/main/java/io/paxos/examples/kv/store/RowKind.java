@@ -7,7 +7,8 @@ import java.util.Arrays;
 
 /**
  * The kinds of rows in a {@link RocksStore}. The key of a row is its kind's letter, an optional big-endian number, and
- * an optional name. {@code docs/snapshot-format.md} describes the values. The engine uses the letters c and x.
+ * an optional name. {@code docs/reference/snapshot-format.md} describes the values. The engine uses the letters c and
+ * x.
  */
 enum RowKind {
     /** Indexes keys by their deadline. */

@@ -100,7 +100,7 @@ class CommandTableTest {
 
     @Test
     void manualListsEveryCommand() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "examples.md"));
+        String page = Files.readString(Path.of("..", "docs", "server", "examples.md"));
         assertEquals(
                 List.of(),
                 table.names().stream()

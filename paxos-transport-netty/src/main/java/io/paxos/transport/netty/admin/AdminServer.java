@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>Any client may read the probes {@code /live} and {@code /ready}, {@code /metrics} and the status page {@code /}.
  * Changes of the members or the leader need a {@linkplain AdminServerBuilder#secret secret}. The commands
  * {@code status}, {@code member}, {@code host}, {@code group}, {@code transfer} and {@code backup} of {@code paxos-kv}
- * accept the address {@code http://host:port}. {@code docs/monitoring.md} lists the paths for {@code GET}.
+ * accept the address {@code http://host:port}. {@code docs/one-log/monitoring.md} lists the paths for {@code GET}.
  *
  * <p>A change is a {@code POST} with the header {@code Authorization: Bearer SECRET}. The status is 200 or 202 for
  * success, and 400 or 409 for a refusal. After 503, the change was not sent. After 504, it may still take effect.
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *   <caption>Requests for changes</caption>
  *   <tr><th>Path</th><th>Body</th></tr>
  *   <tr><td>{@code /members}, {@code /hosts}, {@code /groups}</td><td>The arguments of {@code MEMBER}, {@code HOST} or
- *       {@code GROUP}; see {@code docs/examples.md#administration}.</td></tr>
+ *       {@code GROUP}; see {@code docs/server/examples.md#administration}.</td></tr>
  *   <tr><td>{@code /transactions}</td><td>The arguments of {@code TRANSACTION}.</td></tr>
  *   <tr><td>{@code /leader}</td><td>The id of the next leader, or nothing. Send it to the current leader.</td></tr>
  *   <tr><td>{@code /release}</td><td>The release to {@linkplain io.paxos.PaxosServer#confirmRelease confirm}.</td></tr>

@@ -55,8 +55,8 @@ import org.slf4j.LoggerFactory;
  *         .start();
  * }</pre>
  *
- * <p>A client is a {@link PaxosClient}, or any program that implements {@code docs/client-protocol.md}. Close the
- * endpoint before the node, so that clients move to another node at once. Thread-safe.
+ * <p>A client is a {@link PaxosClient}, or any program that implements {@code docs/reference/client-protocol.md}. Close
+ * the endpoint before the node, so that clients move to another node at once. Thread-safe.
  */
 public final class NettyClientEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NettyClientEndpoint.class);

@@ -2,7 +2,7 @@
 /**
  * The remote client of a replicated log, and the endpoint at which a node serves such clients. Start at
  * {@link io.paxos.transport.netty.client.PaxosClient} and {@link io.paxos.transport.netty.client.NettyClientEndpoint}.
- * They use a port of their own, and the protocol in {@code docs/client-protocol.md}.
+ * They use a port of their own, and the protocol in {@code docs/reference/client-protocol.md}.
  *
  * <pre>
  * application threads         the client's I/O thread                a node

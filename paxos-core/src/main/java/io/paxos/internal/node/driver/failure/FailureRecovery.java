@@ -348,6 +348,7 @@ public final class FailureRecovery {
         }
         return (reasons.isEmpty() ? "All voters have failed there" : "However, " + String.join("; ", reasons))
                 + ". Keep all directories. Start a corrected build, or run `command skip "
-                + open.failure().position() + " " + open.failure().checksumText() + "`. See docs/failed-commands.md";
+                + open.failure().position() + " " + open.failure().checksumText()
+                + "`. See docs/one-log/failed-commands.md";
     }
 }

@@ -38,7 +38,7 @@ public record Divergence(Subject subject, long slot, long ownHash, MemberId memb
     String reasonToStop(int voters, String remedy) {
         return "this member's state differs from the majority's: " + subject.label + " " + Long.toHexString(ownHash)
                 + " at slot " + slot + " here, " + Long.toHexString(otherHash) + " on " + voters + " members. "
-                + causes() + ". " + remedy + ". See docs/operations.md";
+                + causes() + ". " + remedy + ". See docs/one-log/operations.md";
     }
 
     private String causes() {
@@ -53,6 +53,6 @@ public record Divergence(Subject subject, long slot, long ownHash, MemberId memb
     public String toString() {
         return "the state at slot " + slot + " differs: " + subject.label + " " + Long.toHexString(ownHash) + " here, "
                 + Long.toHexString(otherHash) + " on " + member.node() + ". " + causes()
-                + ". This node continues, and its answers may be wrong. See docs/operations.md";
+                + ". This node continues, and its answers may be wrong. See docs/one-log/operations.md";
     }
 }

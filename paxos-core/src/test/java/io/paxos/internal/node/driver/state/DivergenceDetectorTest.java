@@ -169,7 +169,7 @@ class DivergenceDetectorTest {
         divergenceDetector.onApplied(digest(256, 0, 0xa));
         assertStopped("digest a at slot 256 here, b on 2 members");
         assertStopped("call snapshot() on the healthy nodes");
-        assertStopped("docs/operations.md");
+        assertStopped("docs/one-log/operations.md");
     }
 
     @Test

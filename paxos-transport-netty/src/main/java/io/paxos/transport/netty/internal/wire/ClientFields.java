@@ -27,8 +27,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the body of each {@link ClientMessage}, as {@code docs/client-protocol.md} specifies. Commands,
- * reads, pages and their answers are written without a copy. {@link ControlFields} encodes all other messages.
+ * Encodes and decodes the body of each {@link ClientMessage}, as {@code docs/reference/client-protocol.md} specifies.
+ * Commands, reads, pages and their answers are written without a copy. {@link ControlFields} encodes all other
+ * messages.
  */
 public final class ClientFields {
     /** The size of a result, without the state machine's bytes. */

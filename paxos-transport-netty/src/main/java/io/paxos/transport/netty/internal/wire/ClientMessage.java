@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages between a remote client and a node's endpoint. The client begins with a hello. After the welcome, both
- * ends may send at any time. {@code docs/client-protocol.md} specifies the protocol.
+ * ends may send at any time. {@code docs/reference/client-protocol.md} specifies the protocol.
  *
  * <p>A client numbers its commands within a <em>session</em>, so that the cluster can detect duplicates. A command's
  * number is its <em>sequence</em>. A <em>slot</em> is a log index.

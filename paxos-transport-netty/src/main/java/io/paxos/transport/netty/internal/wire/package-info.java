@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The messages of the client protocol, their encoding, and TLS. The client and the endpoint both use this package. It
- * is not part of the API. {@code docs/client-protocol.md} specifies the format.
+ * is not part of the API. {@code docs/reference/client-protocol.md} specifies the format.
  *
  * <p>In: untrusted bytes, or messages to send. Out: checked messages, or frames.
  *

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Fuzzes the hello and the whole stream of an unidentified connection. In {@code mvn verify}, Jazzer runs only the
- * seeds. See {@code docs/contributing.md} for how to search for new inputs.
+ * seeds. See {@code docs/reference/contributing.md} for how to search for new inputs.
  */
 class HelloFuzzTest {
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 public class ClientCodecTest {
     /**
      * Each message kind has one golden file. The script {@code write.py} in their directory generates them. It follows
-     * {@code docs/client-protocol.md} and is independent of the Java code.
+     * {@code docs/reference/client-protocol.md} and is independent of the Java code.
      */
     @Test
     void encodingAndDecodingMatchTheGoldenFiles() throws IOException, URISyntaxException {

@@ -13,9 +13,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the codes, names and field order of the messages in {@code docs/client-protocol.md} against the code. */
+/**
+ * Checks the codes, names and field order of the messages in {@code docs/reference/client-protocol.md} against the
+ * code.
+ */
 class ClientProtocolPageTest {
-    private static final Path PAGE = Path.of("..", "docs", "client-protocol.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "client-protocol.md");
 
     @Test
     void thePageListsEveryMessageWithItsCodeAndItsFieldsInOrder() throws IOException {
