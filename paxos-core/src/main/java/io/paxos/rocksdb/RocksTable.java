@@ -114,7 +114,9 @@ public final class RocksTable<K, V> {
     }
 
     private boolean write(byte[] row, byte @Nullable [] value) {
-        checkState(command.isOnThisThread(), "only a command may change a table; write within transact");
+        checkState(
+                command.isOnThisThread(),
+                "only a command may change a table; write within transact, or call execute within restore");
         if (!access(() -> rows.admits(row) || (value == null && rows.get(row) == null))) {
             int hashSlot = HashSlots.of(Arrays.copyOfRange(row, prefix.length, row.length));
             throw new EmittedEvents.LimitException(

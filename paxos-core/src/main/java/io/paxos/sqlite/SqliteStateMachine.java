@@ -149,7 +149,9 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
 
     /** Runs one statement of a command. Returns the number of rows that it has changed, without cascades. */
     protected final long update(String statement, @Nullable Object... arguments) {
-        checkState(running.isOnThisThread(), "only a command may change a table; call update within transact");
+        checkState(
+                running.isOnThisThread(),
+                "only a command may change a table; call update within transact, or execute within restore");
         SqlText checked = checkedForCommand(statement);
         long count = database().write(checked.text(), ignored -> {}, arguments);
         return checked.changesRows() ? count : 0;

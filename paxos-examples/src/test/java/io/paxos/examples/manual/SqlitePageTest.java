@@ -22,6 +22,8 @@ class SqlitePageTest {
         String source = MarkdownPage.contentOf(Path.of("../paxos-core/src/test/java/io/paxos/rocksdb/Visits.java"));
         assertEquals(
                 List.of(source.substring(source.indexOf("final class"))),
-                MarkdownPage.read("docs/one-log/state-on-disk.md").codeBlocks("java"));
+                MarkdownPage.read("docs/one-log/state-on-disk.md")
+                        .section("RocksDB")
+                        .codeBlocks("java"));
     }
 }
