@@ -325,8 +325,8 @@
                 <filter>
                   <artifact>io.micrometer:*</artifact>
                   <excludes>
-                    <!-- The server uses none of these integrations, which would add 0.6 MB. -->
-                    <exclude>%regex[io/micrometer/core/instrument/binder/[a-z0-9]+/.*]</exclude>
+                    <!-- The server uses only the integrations for the JVM and the process. -->
+                    <exclude>%regex[io/micrometer/core/instrument/binder/(?!jvm/|system/)[a-z0-9]+/.*]</exclude>
                     <exclude>io/micrometer/core/aop/**</exclude>
                     <exclude>io/micrometer/core/instrument/dropwizard/**</exclude>
                     <exclude>META-INF/LICENSE</exclude>

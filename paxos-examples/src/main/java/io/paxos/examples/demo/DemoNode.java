@@ -171,7 +171,8 @@ final class DemoNode {
         String lastLine = "";
         try {
             for (String line : Files.readAllLines(log, StandardCharsets.UTF_8)) {
-                lastLine = line.isBlank() ? lastLine : line;
+                boolean isStackFrame = line.startsWith("\t");
+                lastLine = line.isBlank() || isStackFrame ? lastLine : line;
             }
         } catch (IOException e) {
             lastLine = "its log " + log + " cannot be read: " + e;
