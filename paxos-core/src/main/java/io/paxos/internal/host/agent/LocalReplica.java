@@ -93,6 +93,9 @@ final class LocalReplica {
     /** The last order to replace this host after which the directory was read again. */
     private long checkedOrder;
 
+    /** No pause follows the check for an order. Otherwise repeated orders could postpone every later start. */
+    private boolean isChecking;
+
     private @Nullable RestoredDirectory restored;
 
     /** When the directory was last listed in the placement, or the placement could not tell. */
@@ -260,7 +263,7 @@ final class LocalReplica {
         startOverdueMillis = Long.MAX_VALUE;
         needsOperator = (needsOperator || result.needsOperator()) && directory != null;
         isStoppedByCommand |= result.needsOperator(); // A command has exhausted the heap of the last process.
-        if (!result.problem().isEmpty()) {
+        if (!result.problem().isEmpty() && !isChecking) {
             retryPauseMillis = needsOperator
                     ? timeoutMillis
                     : Math.min(RETRY_MILLIS_MAX, Math.max(timeoutMillis, 2 * retryPauseMillis));
@@ -268,6 +271,7 @@ final class LocalReplica {
         } else if (directory == null) {
             retryAtMillis = Long.MIN_VALUE;
         }
+        isChecking = false;
         if (!result.problem().equals(problem)) {
             problem = result.problem();
             work.ports().onProblem(group, problem.isEmpty() ? "" : problem + remedy());
@@ -383,6 +387,7 @@ final class LocalReplica {
             return false;
         }
         condition.onOrder();
+        isChecking = true;
         HostedNode running = node;
         String reason = problem;
         begin(() -> work.check(current, running, reason));

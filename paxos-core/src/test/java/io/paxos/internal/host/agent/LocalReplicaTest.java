@@ -70,8 +70,12 @@ class LocalReplicaTest {
     }
 
     private void runSteps(int steps) {
+        runSteps(steps, 30_000);
+    }
+
+    private void runSteps(int steps, long pauseMillis) {
         for (int step = 0; step < steps; step++) {
-            advance(30_000);
+            advance(pauseMillis);
             while (!background.isEmpty()) {
                 background.remove().run();
             }
@@ -144,6 +148,25 @@ class LocalReplicaTest {
         };
         background.remove().run();
         assertEquals(List.of("its start has not ended after 60 s; check its state machine"), problems);
+    }
+
+    @Test
+    void eachOrderToReplaceTheHostRetriesAFailedStartAtOnce() {
+        runSteps(1);
+        placement = founded(placement);
+        List<Long> attempts = new ArrayList<>();
+        start = () -> {
+            attempts.add(nowMillis);
+            throw new IllegalStateException("planted");
+        };
+        runSteps(2);
+
+        for (int order = 0; order < 2; order++) {
+            attempts.clear();
+            placement = plan(placement, planner -> planner.replaceHost(n(1)));
+            runSteps(4, 0);
+            assertEquals(List.of(nowMillis), attempts);
+        }
     }
 
     @Test
