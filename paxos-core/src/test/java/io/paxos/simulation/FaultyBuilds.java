@@ -210,6 +210,10 @@ final class FaultyBuilds implements Upgrades {
     public void onSkipped(SimulatedNode node, Skip skip) {
         SKIPS.add(skipped.containsKey(skip.position()) ? 0 : 1);
         skipped.computeIfAbsent(skip.position(), position -> new HashSet<>()).add(node.member());
+        if (hasEnded() && node.isDamaged() && log.config().has(FaultClass.DAMAGED_SNAPSHOTS)) {
+            // The rebuild stops the node if its snapshot is damaged. Only a start fetches another one.
+            log.scheduler().after(timeoutMicros(), node::start);
+        }
         checkNotBoth(node, skip.position());
     }
 
