@@ -4,6 +4,8 @@ package io.paxos.transport.netty.cost;
 import io.paxos.NodeStatus;
 import io.paxos.Outcome;
 import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
+import io.paxos.StateMachine;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
@@ -23,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * Three nodes with real directories and sockets, and one remote client, all in this JVM. Every node serves clients, so
@@ -39,6 +42,11 @@ final class SocketCluster implements Closeable {
     private final PaxosClient client;
 
     SocketCluster(Path directory) throws IOException {
+        this(directory, () -> entry -> new byte[Long.BYTES], 0);
+    }
+
+    /** The client declares the release of the state machines for each command. */
+    SocketCluster(Path directory, Supplier<StateMachine> machines, int automaticReleaseMax) throws IOException {
         Map<NodeId, Integer> ports = new TreeMap<>();
         for (int number = 1; number <= 3; number++) {
             ports.put(new NodeId(number), Ports.free());
@@ -61,7 +69,8 @@ final class SocketCluster implements Closeable {
                     .heartbeat(Duration.ofMillis(400))
                     .electionTimeout(Duration.ofMillis(1_500), Duration.ofMillis(2_000))
                     .transport(transports.get(transports.size() - 1))
-                    .stateMachine(entry -> new byte[Long.BYTES])
+                    .stateMachine(machines.get())
+                    .automaticReleaseMax(automaticReleaseMax)
                     .start());
         }
         nodes.forEach(node -> node.awaitReady(PATIENCE));
@@ -72,10 +81,21 @@ final class SocketCluster implements Closeable {
             endpoints.add(endpoint);
             dialling.address(LOOPBACK, endpoint.localAddress().getPort());
         }
+        int release = machines.get().release();
         client = dialling.cluster("cost")
+                .requiredRelease(command -> release)
                 .completeInline()
                 .inFlightCommandsMax(8_192)
                 .connect();
+    }
+
+    /** Waits until every node has applied all acknowledged commands. */
+    void awaitApplied() {
+        nodes.forEach(node -> node.read(ReadLevel.LINEARIZABLE, () -> "").join());
+    }
+
+    PaxosNode leader() {
+        return nodes.get(client.leader().orElseThrow().number() - 1);
     }
 
     /** Returns whether the named thread belongs to the current leader. */
