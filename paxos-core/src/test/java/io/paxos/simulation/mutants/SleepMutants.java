@@ -28,6 +28,11 @@ final class SleepMutants {
                         .in(LINK, "beat.afterChange() <= change && ", ""),
                 Mutant.of("claim-survives-replica", "V8", "a host keeps the claim of a replica that has ended")
                         .in("TickGate", "presence.end();", ""),
+                Mutant.of("freeze-counts-for-the-disk", "V8", "a frozen host stops the replicas that wait for a write")
+                        .in("TickPort", "parts.disk.unforcedBytes() > 0 ?", "false ?")
+                        .caughtBy(
+                                "NodeCoreTest#frozenProcessBetweenRareTicksIsNoStalledDisk",
+                                "a long pause must meet an unforced write on a very crowded host"),
                 Mutant.of("claim-survives-restart", "V8", "a new process inherits the claims of the old one")
                         .in(LINK, "claims.clear();", "")
                         .caughtBy(

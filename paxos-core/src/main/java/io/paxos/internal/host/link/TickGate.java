@@ -6,6 +6,7 @@ import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.work.NodeLoad;
 import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.protocol.Timing;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -45,6 +46,7 @@ public final class TickGate implements NodeTicks {
     private Timing timing = Timing.DEFAULT;
     private @Nullable NodeLoad load;
     private long sleepMillis;
+    private long plannedMillis;
 
     public TickGate(HostTicks ticks, ReplicaPresence presence) {
         this.ticks = ticks;
@@ -88,7 +90,7 @@ public final class TickGate implements NodeTicks {
             sleepMillis = 0;
             set(0, false);
             hasLongPause = false;
-            driver.tickPort().onSlept(TimeUnit.NANOSECONDS.toMillis(wokeNanos));
+            driver.tickPort().onSlept(TimeUnit.NANOSECONDS.toMillis(wokeNanos), Duration.ofMillis(plannedMillis));
         }
         presence.beforeIteration(driver);
     }
@@ -104,9 +106,9 @@ public final class TickGate implements NodeTicks {
     @Override
     public void afterIteration(Driver driver) {
         presence.afterIteration(driver);
-        long millis = sleepMillis > 0 ? sleepMillis : planPause(driver);
-        if (millis > 0) {
-            close(millis, sleepMillis > 0, Objects.requireNonNull(load));
+        plannedMillis = sleepMillis > 0 ? sleepMillis : planPause(driver);
+        if (plannedMillis > 0) {
+            close(plannedMillis, sleepMillis > 0, Objects.requireNonNull(load));
             if (presence.hasInputs()) {
                 open();
             }

@@ -36,8 +36,7 @@ import org.jspecify.annotations.Nullable;
  * layers extend the log only through the {@link LogRules}.
  *
  * <p>Every node applies the same log, so a session may attach to any node and results never travel between nodes. The
- * node's own session is always attached, and its results go to the driver. Client results go directly to their
- * receivers.
+ * node's own session is always attached, and its results go to the driver. Client results go to their receivers.
  *
  * <p>With a store, each call of {@link #apply} ends with a commit. Slots that the store includes update only the
  * tables, with the results from {@link ResultBatches}.

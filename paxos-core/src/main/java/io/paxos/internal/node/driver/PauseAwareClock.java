@@ -14,7 +14,7 @@ public final class PauseAwareClock {
     private long coreMillis;
     private boolean started;
     private boolean paused;
-    private boolean hasSlept;
+    private long sleepMillisMax;
 
     /**
      * @param pauseThresholdMillis a longer time between two iterations is a pause
@@ -43,17 +43,17 @@ public final class PauseAwareClock {
         if (elapsedMillis < 0) {
             throw new IllegalArgumentException("time went back by " + -elapsedMillis + " ms");
         }
-        paused = elapsedMillis > pauseThresholdMillis && !hasSlept;
-        hasSlept = false;
+        paused = elapsedMillis - pauseThresholdMillis > sleepMillisMax;
+        sleepMillisMax = 0;
         previousIterationMillis = iterationMillis;
         iterationMillis = nowMillis;
         coreMillis += paused ? advancePerPauseMillis : elapsedMillis;
         return elapsedMillis > 0;
     }
 
-    /** Lets the time until the next iteration count in full. */
-    void onSlept() {
-        hasSlept = true;
+    /** Allows this much more time until the next iteration, before that time counts as a pause. */
+    void onSlept(long millisMax) {
+        sleepMillisMax = millisMax;
     }
 
     /** Whether a pause preceded this iteration. */

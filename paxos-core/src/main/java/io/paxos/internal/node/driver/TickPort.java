@@ -7,6 +7,7 @@ import io.paxos.internal.protocol.HostView;
 import io.paxos.message.Claim;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
@@ -51,9 +52,12 @@ public final class TickPort {
         hasPermit = true;
     }
 
-    /** Reports that the driver has needed no iteration until this time. The gap does not count as a pause. */
-    public void onSlept(long untilMillis) {
-        parts.clock.onSlept();
+    /**
+     * Reports that the driver has needed no iteration until this time. The gap does not count as a pause, unless a
+     * write is unforced and the gap exceeds the plan. A frozen process would otherwise look like a stalled disk.
+     */
+    public void onSlept(long untilMillis, Duration planned) {
+        parts.clock.onSlept(parts.disk.unforcedBytes() > 0 ? planned.toMillis() : Long.MAX_VALUE);
         parts.leaderMonitor.onTickSkipped(untilMillis);
     }
 

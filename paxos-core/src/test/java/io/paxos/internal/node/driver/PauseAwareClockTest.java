@@ -51,7 +51,7 @@ class PauseAwareClockTest {
     @Test
     void aSleepCountsInFullButHidesNoLaterPause() {
         clock.advance(0);
-        clock.onSlept();
+        clock.onSlept(1_000);
         clock.advance(1_000);
         assertEquals(1_000, clock.coreMillis());
         clock.advance(2_000);

@@ -11,6 +11,7 @@ import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.model.SessionId;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -86,6 +87,32 @@ class NodeCoreTest {
         node.iterate(lookUp(client, 1));
         node.runMillis(100);
         assertEquals(List.of(NodeOutcomes.timedOut(client, 1, FIRST)), answers);
+    }
+
+    @Test
+    void frozenProcessBetweenRareTicksIsNoStalledDisk() throws IOException {
+        node.start();
+        node.submit(60_000);
+
+        iterateAfterPlannedSecond(600_000);
+
+        assertTrue(node.core.driver().status().disk().fitToLead());
+    }
+
+    @Test
+    void plannedTimeBetweenRareTicksCountsForAnUnforcedWrite() throws IOException {
+        node.start();
+        node.submit(60_000);
+
+        iterateAfterPlannedSecond(1_000);
+
+        assertEquals(1_000, node.core.driver().status().oldestUnforcedMillis());
+    }
+
+    private void iterateAfterPlannedSecond(long actualMillis) {
+        node.nowMillis += actualMillis;
+        node.core.driver().tickPort().onSlept(node.nowMillis, Duration.ofSeconds(1));
+        node.iterate();
     }
 
     /** Only a full iteration reports the pause, which ends a lease. */
