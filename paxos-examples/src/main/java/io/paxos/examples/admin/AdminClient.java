@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.examples.cli.BadFlagException.readFlags;
 import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paxos.examples.cli.UsageErrors;
+import io.paxos.examples.cli.BadFlagException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,8 +15,6 @@ import java.net.Proxy;
 import java.net.SocketException;
 import java.net.URI;
 import java.util.List;
-import picocli.CommandLine;
-import picocli.CommandLine.ParameterException;
 
 /**
  * Sends requests to the admin port of one node. It uses no proxy and follows no redirect, so that the secret reaches
@@ -42,12 +41,11 @@ public record AdminClient(ServerAddress server, int timeoutMillis) {
     }
 
     /** Reads the value of {@code --server}, which must be one admin port. */
-    static AdminClient of(CommandLine command, String server, int timeoutMillis) {
-        List<ServerAddress> addresses = server.isEmpty()
-                ? List.of()
-                : UsageErrors.read(command, () -> ServerAddress.parseList("--server", server));
+    static AdminClient of(String server, int timeoutMillis) {
+        List<ServerAddress> addresses =
+                server.isEmpty() ? List.of() : readFlags(() -> ServerAddress.parseList("--server", server));
         if (addresses.size() != 1 || !addresses.get(0).isHttp()) {
-            throw new ParameterException(command, "--server: name one admin port, as http://HOST:PORT");
+            throw new BadFlagException("--server: name one admin port, as http://HOST:PORT");
         }
         return new AdminClient(addresses.get(0), timeoutMillis);
     }

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import static io.paxos.examples.cli.UsageErrors.checkUsage;
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
 
 import ch.qos.logback.classic.LoggerContext;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionHost;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.transport.netty.admin.AdminServer;
@@ -17,9 +18,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** The options of a server for monitoring and for its admin port. */
 public final class AdminOptions {
@@ -43,35 +42,34 @@ public final class AdminOptions {
      *
      * @param otherPorts the ports that this server uses for members and clients
      */
-    public void apply(CommandLine command, List<Integer> otherPorts) {
-        OptionRange.require(command, "--admin-port", port, 0, 65_535);
+    public void apply(List<Integer> otherPorts) {
+        OptionRange.require("--admin-port", port, 0, 65_535);
         if (port != 0 && otherPorts.contains(port)) {
-            throw new ParameterException(
-                    command, "--admin-port: " + port + " is already a port for members or clients");
+            throw new BadFlagException("--admin-port: " + port + " is already a port for members or clients");
         }
-        checkUsage(command, !host.isBlank(), "--admin-host: the address is empty");
+        checkFlag(!host.isBlank(), "--admin-host: the address is empty");
         if (port != 0) {
-            OptionHost.require(command, "--admin-host", host);
+            OptionHost.require("--admin-host", host);
         }
         builder = port == 0 ? null : AdminServer.on(host, port);
         if (secretFile != null) {
-            allowChanges(command, secretFile);
+            allowChanges(secretFile);
         }
         if (logFormat.equalsIgnoreCase("json")) {
             JsonLogLayout.install((LoggerContext) LoggerFactory.getILoggerFactory());
         } else if (!logFormat.equalsIgnoreCase("text")) {
-            throw new ParameterException(command, "--log-format: '" + logFormat + "' is not text or json");
+            throw new BadFlagException("--log-format: '" + logFormat + "' is not text or json");
         }
     }
 
-    private void allowChanges(CommandLine command, Path file) {
+    private void allowChanges(Path file) {
         if (builder == null) {
-            throw new ParameterException(command, "--admin-secret-file needs --admin-port");
+            throw new BadFlagException("--admin-secret-file needs --admin-port");
         }
         try {
             builder.secret(SecretOption.read(file));
         } catch (IllegalArgumentException unusable) {
-            throw new ParameterException(command, "--admin-secret-file: " + unusable.getMessage());
+            throw new BadFlagException("--admin-secret-file: " + unusable.getMessage());
         }
     }
 

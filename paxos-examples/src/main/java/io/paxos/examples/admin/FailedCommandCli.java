@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.examples.cli.BadFlagException.readFlags;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.FailedCommand;
 import io.paxos.examples.admin.AdminClient.AdminReply;
 import io.paxos.examples.admin.ChangeClient.ChangeEnd;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
-import io.paxos.examples.cli.UsageErrors;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.internal.host.agent.ReplicaDirectory;
 import io.paxos.internal.host.runtime.FileHostStorage;
 import io.paxos.storage.FileStorage;
@@ -24,15 +26,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 /** Shows and skips a failed command of any node or host, also one of another application. */
 @Command(
@@ -40,7 +38,7 @@ import picocli.CommandLine.Spec;
         description =
                 "Shows or skips a command at which the state machine has thrown. See docs/one-log/failed-commands.md.",
         footer = {"", "Example:", "  paxos-kv command skip 5:0 0ba972b8 --server http://10.0.0.1:8001"})
-public final class FailedCommandCli {
+public final class FailedCommandCli extends Subcommand {
     private static final int TIMEOUT_MILLIS = 60_000;
 
     @Option(names = "--server", scope = ScopeType.INHERIT, paramLabel = "URL", descriptionKey = "failed-command.server")
@@ -52,30 +50,23 @@ public final class FailedCommandCli {
     @Mixin
     SecretOption secret = new SecretOption();
 
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Command(description = "Prints the failed command, or that of each group. Exits with 1 if there is none.")
     int show(
             @Option(names = "--data", paramLabel = "DIR") @Nullable Path data,
             @Option(names = "--out", paramLabel = "FILE") @Nullable Path out,
             @Mixin HelpOption help)
             throws IOException {
-        CommandLine command = subcommand("show");
+        checkGroup();
         if (server.isEmpty() == (data == null)) {
-            throw new ParameterException(command, "name either --server or --data");
+            throw new BadFlagException("name either --server or --data");
         }
         String text = data != null
                 ? read(data)
-                : post(command, "/failed-command", groupWords()).requireSuccess();
+                : post("/failed-command", groupWords()).requireSuccess();
         if (out != null && group == null && text.startsWith("group: ")) {
-            throw new ParameterException(command, "--out needs --group on a host");
+            throw new BadFlagException("--out needs --group on a host");
         }
-        command.getOut().println(text);
-        command.getOut().flush();
+        out().println(text);
         List<byte[]> commands = out == null ? List.of() : FailedCommandText.commandsIn(text);
         for (int i = 0; i < commands.size(); i++) {
             Path file = Path.of(out + (i == 0 ? "" : "." + (i + 1)));
@@ -117,41 +108,40 @@ public final class FailedCommandCli {
             @Option(names = "--force") boolean force,
             @Mixin HelpOption help)
             throws IOException {
-        CommandLine command = subcommand("skip");
+        checkGroup();
         if (!position.matches("[0-9]{1,18}:[0-9]{1,9}") || !checksum.matches("\\p{XDigit}{8}")) {
-            throw new ParameterException(command, "expected a position and a checksum, such as 5:0 0ba972b8");
+            throw new BadFlagException("expected a position and a checksum, such as 5:0 0ba972b8");
         }
         String request = position + " " + checksum + groupWords() + (force ? " FORCE" : "");
         AdminReply reply;
         try {
-            reply = post(command, "/skip", request);
+            reply = post("/skip", request);
         } catch (ConnectException notSent) {
             throw notSent;
         } catch (IOException unanswered) {
             reply = new AdminReply(false, "UNKNOWN the outcome is unknown: " + unanswered.getMessage());
         }
         if (reply.text().startsWith("UNKNOWN ")) {
-            command.getCommandSpec().exitCodeOnExecutionException(ChangeEnd.OPEN.exitCode);
+            Objects.requireNonNull(spec.subcommands().get("skip"))
+                    .getCommandSpec()
+                    .exitCodeOnExecutionException(ChangeEnd.OPEN.exitCode);
         }
-        command.getOut().println(reply.requireSuccess());
-        command.getOut().flush();
+        out().println(reply.requireSuccess());
         return 0;
     }
 
-    private CommandLine subcommand(String name) {
-        CommandLine command = Objects.requireNonNull(spec.subcommands().get(name));
-        OptionRange.require(command, "--group", group == null ? 1 : group, 1, 9_999_999);
-        return command;
+    private void checkGroup() {
+        OptionRange.require("--group", group == null ? 1 : group, 1, 9_999_999);
     }
 
     private String groupWords() {
         return group == null ? "" : " GROUP " + group;
     }
 
-    private AdminReply post(CommandLine command, String path, String body) throws IOException {
-        AdminClient client = AdminClient.of(command, server, TIMEOUT_MILLIS);
+    private AdminReply post(String path, String body) throws IOException {
+        AdminClient client = AdminClient.of(server, TIMEOUT_MILLIS);
         try {
-            return client.post(path, body, UsageErrors.read(command, secret::value));
+            return client.post(path, body, readFlags(secret::value));
         } catch (ConnectException | UnknownHostException notSent) {
             throw new ConnectException("cannot connect to " + server + ": " + notSent.getMessage());
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import java.io.File;
 import java.io.IOException;
@@ -27,7 +28,7 @@ public final class GroupCommand implements Runnable {
 
     @Override
     public void run() {
-        throw options.usageError("a command is missing: list, move, unpin, split or restore");
+        throw new BadFlagException("a command is missing: list, move, unpin, split or restore");
     }
 
     @Command(name = "list", description = "Prints the hash slots, hosts, size and load of each group.")
@@ -63,10 +64,10 @@ public final class GroupCommand implements Runnable {
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {
         if ((group == null) == (count == null)) {
-            throw options.usageError("name either a group or --to, as in 'split 7' or 'split --to 64'");
+            throw new BadFlagException("name either a group or --to, as in 'split 7' or 'split --to 64'");
         }
         if ((boundary == null ? 0 : 1) + (count == null ? 0 : 1) + (cancels ? 1 : 0) > 1) {
-            throw options.usageError("--at, --to and --cancel exclude each other");
+            throw new BadFlagException("--at, --to and --cancel exclude each other");
         }
         List<String> words;
         if (group == null) {
@@ -88,7 +89,7 @@ public final class GroupCommand implements Runnable {
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {
         if (source.isEmpty()) {
-            throw options.usageError("--from: the path is empty");
+            throw new BadFlagException("--from: the path is empty");
         }
         String path = new File(source).getAbsolutePath();
         List<String> words = new ArrayList<>(List.of("restore", group, LayoutRequest.encode(path)));

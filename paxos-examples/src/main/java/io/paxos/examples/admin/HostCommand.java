@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ public final class HostCommand implements Runnable {
 
     @Override
     public void run() {
-        throw options.usageError("a command is missing: list, add, drain or replace");
+        throw new BadFlagException("a command is missing: list, add, drain or replace");
     }
 
     @Command(name = "list", description = "Prints the hosts, and how many groups each holds and leads.")
@@ -67,12 +68,12 @@ public final class HostCommand implements Runnable {
             throws IOException, InterruptedException {
         if (successor == null) {
             if (zone != null) {
-                throw options.usageError("--zone needs a new host; change a zone with host add");
+                throw new BadFlagException("--zone needs a new host; change a zone with host add");
             }
             return change(List.of("replace", host), null, wait);
         }
         if (address == null) {
-            throw options.usageError("the address of " + successor + " is missing");
+            throw new BadFlagException("the address of " + successor + " is missing");
         }
         return change(List.of("replace", host, successor, address), zone, wait);
     }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.examples.cli.BadFlagException.readFlags;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.examples.admin.ChangeClient.ChangeEnd;
 import io.paxos.examples.admin.ChangeClient.ChangeKind;
 import io.paxos.examples.admin.ChangeClient.ChangeReport;
 import io.paxos.examples.admin.PortReply.Code;
-import io.paxos.examples.cli.UsageErrors;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.transport.netty.internal.operator.GroupLoads;
 import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import io.paxos.transport.netty.internal.operator.MemberListing;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
@@ -65,7 +65,6 @@ final class LayoutOptions {
         out.println(summary.get("groups") + " groups, " + summary.get("moving") + " moving, " + listing.source());
         listing.printTable(out);
         GroupLoads.notesOf(listing).forEach(out::println);
-        out.flush();
     }
 
     /** Returns whether the listing covers all groups. */
@@ -80,8 +79,7 @@ final class LayoutOptions {
 
     /** Returns where to split a group. With a fixed boundary, a repeated request cannot split it a second time. */
     String boundaryOf(String group) throws IOException {
-        var unused =
-                UsageErrors.read(spec.commandLine(), () -> LayoutRequest.parseGroup(List.of("split", group.strip())));
+        var unused = readFlags(() -> LayoutRequest.parseGroup(List.of("split", group.strip())));
         MemberListing listing = ports().list();
         checkIo(listing.isConfirmed(), "not sent: group 0, which stores the placement, has no quorum");
         long number = Long.parseLong(group.strip());
@@ -96,15 +94,16 @@ final class LayoutOptions {
     int change(List<String> arguments, Function<List<String>, LayoutRequest> parser, WaitOption wait)
             throws IOException, InterruptedException {
         if (wait.seconds != null && wait.seconds < 0) {
-            throw usageError("--wait: " + wait.seconds + " is negative");
+            throw new BadFlagException("--wait: " + wait.seconds + " is negative");
         }
         List<String> words = arguments.stream()
                 .map(word -> word.strip().replaceAll("\\s*,\\s*", ","))
                 .toList();
-        LayoutRequest request = UsageErrors.read(spec.commandLine(), () -> parser.apply(words));
+        LayoutRequest request = readFlags(() -> parser.apply(words));
         CommandPorts ports = ports();
         if (!request.isRepeatable() && ports.servers().size() > 1) {
-            throw usageError("--server: name only " + (isResolve(words) ? "one host" : "the host that has the files"));
+            throw new BadFlagException(
+                    "--server: name only " + (isResolve(words) ? "one host" : "the host that has the files"));
         }
         // A restore often follows the first start of its host, which has no listing yet.
         if (request.isRepeatable() || !ports.ask(ports.current(), null).is(Code.TRYAGAIN, Code.LOADING)) {
@@ -117,7 +116,6 @@ final class LayoutOptions {
                 text -> printToError("waiting: " + text));
         if (report.end() == ChangeEnd.DONE) {
             spec.commandLine().getOut().println(report.text());
-            spec.commandLine().getOut().flush();
             return 0;
         }
         if (report.end() == ChangeEnd.OPEN) {
@@ -148,16 +146,10 @@ final class LayoutOptions {
     }
 
     private CommandPorts ports() {
-        return UsageErrors.read(
-                spec.commandLine(), () -> connection.ports(spec.name().toUpperCase(Locale.ROOT)));
+        return readFlags(() -> connection.ports(spec.name().toUpperCase(Locale.ROOT)));
     }
 
     private void printToError(String line) {
         spec.commandLine().getErr().println(line);
-        spec.commandLine().getErr().flush();
-    }
-
-    ParameterException usageError(String problem) {
-        return new ParameterException(spec.commandLine(), problem);
     }
 }

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import static io.paxos.examples.cli.UsageErrors.checkUsage;
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+import static io.paxos.examples.cli.BadFlagException.readFlags;
+import static io.paxos.examples.cli.BadFlagException.validateFlags;
 
 import io.paxos.examples.admin.ChangeClient.ChangeEnd;
 import io.paxos.examples.admin.ChangeClient.ChangeKind;
 import io.paxos.examples.admin.ChangeClient.ChangeReport;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
-import io.paxos.examples.cli.UsageErrors;
 import io.paxos.examples.kv.Main;
 import io.paxos.transport.netty.internal.operator.MemberListing;
 import io.paxos.transport.netty.internal.operator.MemberRequest;
@@ -22,7 +24,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
@@ -67,7 +68,7 @@ public final class MemberCommand implements Runnable {
 
     @Override
     public void run() {
-        throw usageError("a command is missing: list, add, remove, replace, promote, demote, set or quorums");
+        throw new BadFlagException("a command is missing: list, add, remove, replace, promote, demote, set or quorums");
     }
 
     @Command(name = "list", description = "Prints the members. Ask the leader to see the lag of all of them.")
@@ -83,7 +84,7 @@ public final class MemberCommand implements Runnable {
             @Option(names = "--witness") boolean witness,
             @Mixin ChangeOptions options)
             throws IOException, InterruptedException {
-        checkUsage(spec.commandLine(), !learner || !witness, "--witness: a witness votes, so omit --learner");
+        checkFlag(!learner || !witness, "--witness: a witness votes, so omit --learner");
         String role = learner ? "LEARNER" : "WITNESS";
         return change(
                 learner || witness ? List.of("add", node, address, role) : List.of("add", node, address), options);
@@ -102,7 +103,7 @@ public final class MemberCommand implements Runnable {
             return change(List.of("replace", node), options);
         }
         if (address == null) {
-            throw usageError("the address of " + successor + " is missing");
+            throw new BadFlagException("the address of " + successor + " is missing");
         }
         return change(List.of("replace", node, successor, address), options);
     }
@@ -136,7 +137,7 @@ public final class MemberCommand implements Runnable {
             @Parameters(paramLabel = "VOTERS", description = "n4=host:port,n5=host:port,...") String voters,
             @Mixin ChangeOptions options)
             throws IOException, InterruptedException {
-        ClusterOption parsed = UsageErrors.read(spec.commandLine(), () -> ClusterOption.parse(voters));
+        ClusterOption parsed = readFlags(() -> ClusterOption.parse(voters));
         return change(List.of("set", parsed.toString()), options); // every release reads this form
     }
 
@@ -186,10 +187,10 @@ public final class MemberCommand implements Runnable {
     /** Checks the arguments, and returns them in the syntax of {@code MEMBER}. */
     private String requestOf(List<String> edit, ChangeOptions options) {
         if (options.baseVersion != null && options.baseVersion < 1) {
-            throw usageError("--base-version: " + options.baseVersion + " is below 1");
+            throw new BadFlagException("--base-version: " + options.baseVersion + " is below 1");
         }
         if (options.waitSeconds != null && options.waitSeconds < 0) {
-            throw usageError("--wait: " + options.waitSeconds + " is negative");
+            throw new BadFlagException("--wait: " + options.waitSeconds + " is negative");
         }
         List<String> words = new ArrayList<>(edit);
         if (options.quorums != null) {
@@ -198,7 +199,7 @@ public final class MemberCommand implements Runnable {
         if (options.force) {
             words.add("FORCE");
         }
-        UsageErrors.check(spec.commandLine(), () -> MemberRequest.parse(words));
+        validateFlags(() -> MemberRequest.parse(words));
         // Valid arguments may contain spaces. Remove them, because the server splits the request at spaces.
         return words.stream()
                 .map(word -> word.replaceAll("\\p{javaWhitespace}", ""))
@@ -218,20 +219,14 @@ public final class MemberCommand implements Runnable {
         } catch (IOException e) {
             printToError("cannot list the new members: " + e.getMessage());
         }
-        out.flush();
     }
 
     private CommandPorts ports() {
-        return UsageErrors.read(spec.commandLine(), () -> connection.ports("MEMBER"));
+        return readFlags(() -> connection.ports("MEMBER"));
     }
 
     private void printToError(String line) {
         PrintWriter err = spec.commandLine().getErr();
         err.println(line);
-        err.flush();
-    }
-
-    private ParameterException usageError(String problem) {
-        return new ParameterException(spec.commandLine(), problem);
     }
 }

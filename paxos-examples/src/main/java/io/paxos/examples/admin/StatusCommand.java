@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.examples.cli.BadFlagException.readFlags;
+
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionRange;
-import io.paxos.examples.cli.UsageErrors;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.login.LoginOptions;
 import io.paxos.examples.login.ServerLogin;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -18,11 +19,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code status} command asks several nodes at the same time, and prints one line for each. */
 @Command(
@@ -39,7 +37,7 @@ import picocli.CommandLine.Spec;
                     + " node cannot reach a listed voter, or a group moves or lacks a voter."
         },
         footer = {"", "Example:", "  paxos-kv status 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001"})
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand extends Subcommand implements Callable<Integer> {
     private static final int NODES_MAX = 100;
     private static final int TIMEOUT_MILLIS_MAX = 600_000;
 
@@ -57,19 +55,11 @@ public final class StatusCommand implements Callable<Integer> {
     @Mixin
     LoginOptions login = new LoginOptions();
 
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
     public Integer call() throws IOException {
-        OptionRange.require(spec.commandLine(), "--timeout-millis", timeoutMillis, 1, TIMEOUT_MILLIS_MAX);
-        ClusterTable table = new ClusterTable(askAll(addresses(), UsageErrors.read(spec.commandLine(), login::read)));
-        PrintWriter out = spec.commandLine().getOut();
-        table.lines().forEach(out::println);
-        out.flush();
+        OptionRange.require("--timeout-millis", timeoutMillis, 1, TIMEOUT_MILLIS_MAX);
+        ClusterTable table = new ClusterTable(askAll(addresses(), readFlags(login::read)));
+        table.lines().forEach(out()::println);
         if (table.mixesClusters()) {
             throw new IOException("these nodes belong to different clusters; check the addresses and the reasons");
         }
@@ -77,10 +67,9 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private List<ServerAddress> addresses() {
-        List<ServerAddress> addresses = UsageErrors.read(
-                spec.commandLine(), () -> ServerAddress.parseList("addresses", String.join(",", nodes)));
+        List<ServerAddress> addresses = readFlags(() -> ServerAddress.parseList("addresses", String.join(",", nodes)));
         if (addresses.size() > NODES_MAX) {
-            throw usageError(addresses.size() + " addresses are more than the allowed " + NODES_MAX);
+            throw new BadFlagException(addresses.size() + " addresses are more than the allowed " + NODES_MAX);
         }
         return addresses;
     }
@@ -100,9 +89,5 @@ public final class StatusCommand implements Callable<Integer> {
         } finally {
             threads.shutdown();
         }
-    }
-
-    private ParameterException usageError(String message) {
-        return new ParameterException(spec.commandLine(), message);
     }
 }

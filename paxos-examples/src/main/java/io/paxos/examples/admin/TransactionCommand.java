@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import java.io.IOException;
 import java.util.List;
@@ -23,7 +24,7 @@ public final class TransactionCommand implements Runnable {
 
     @Override
     public void run() {
-        throw options.usageError("a command is missing: list or resolve");
+        throw new BadFlagException("a command is missing: list or resolve");
     }
 
     @Command(

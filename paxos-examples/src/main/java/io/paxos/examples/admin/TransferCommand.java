@@ -1,32 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.BadFlagException;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.login.LoginOptions;
 import io.paxos.examples.login.ServerLogin;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.report.InfoFields;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code transfer} command moves the leadership, through the admin port or the Redis port of the leader. */
 @Command(
         name = "transfer",
         description = "Transfers the leadership to another voter.",
         footer = {"", "Example:", "  paxos-kv transfer n2 --server http://10.0.0.1:8001,http://10.0.0.2:8001"})
-public final class TransferCommand implements Callable<Integer> {
+public final class TransferCommand extends Subcommand implements Callable<Integer> {
 
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int SEARCH_TIMEOUT_MILLIS = 3_000;
@@ -43,23 +40,15 @@ public final class TransferCommand implements Callable<Integer> {
     @Mixin
     LoginOptions login = new LoginOptions();
 
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
     public Integer call() throws IOException {
         try {
             List<ServerAddress> addresses = ServerAddress.parseList("--server", servers);
             String body = successor == null ? "" : NodeId.parse(successor).toString();
-            PrintWriter out = spec.commandLine().getOut();
-            out.println(askLeader(addresses, body, secret.value(), login.read()));
-            out.flush();
+            out().println(askLeader(addresses, body, secret.value(), login.read()));
             return 0;
         } catch (IllegalArgumentException invalid) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(invalid.getMessage()));
+            throw new BadFlagException(invalid.getMessage());
         }
     }
 
@@ -72,10 +61,7 @@ public final class TransferCommand implements Callable<Integer> {
         AdminClient.AdminReply reply = leader.isHttp()
                 ? new AdminClient(leader, TIMEOUT_MILLIS).post("/leader", body, secret)
                 : sendFailover(leader, body, login);
-        if (!reply.isSuccess()) {
-            throw new IOException(reply.text().replaceFirst("^([A-Z]++ )++", ""));
-        }
-        return reply.text();
+        return reply.requireSuccess();
     }
 
     private static AdminClient.AdminReply sendFailover(ServerAddress leader, String successor, ServerLogin login)

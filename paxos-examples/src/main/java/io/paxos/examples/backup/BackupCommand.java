@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
-import static io.paxos.examples.cli.UsageErrors.checkUsage;
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+import static io.paxos.examples.cli.BadFlagException.readFlags;
+import static io.paxos.examples.cli.BadFlagException.validateFlags;
 
 import io.paxos.Backup;
 import io.paxos.BackupInfo;
@@ -10,9 +12,9 @@ import io.paxos.examples.admin.ChangeClient;
 import io.paxos.examples.admin.CommandPorts;
 import io.paxos.examples.admin.SecretOption;
 import io.paxos.examples.admin.ServerAddress;
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionRange;
-import io.paxos.examples.cli.UsageErrors;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.login.LoginOptions;
 import io.paxos.examples.login.ServerLogin;
 import io.paxos.internal.host.runtime.HostFiles;
@@ -28,10 +30,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The command {@code backup}, which copies a node's snapshot and chosen log into one file. */
 @Command(
@@ -39,7 +38,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         subcommands = BackupVerifyCommand.class,
         description = "Copies the data of a running or stopped node into one file, or one for each group.")
-public final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand extends Subcommand implements Callable<Integer> {
     private static final int WAIT_SECONDS_MAX = 86_400;
 
     // --data and --to are not marked as required, because picocli would then require them for "backup verify" too.
@@ -67,24 +66,15 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(names = "--consistent")
     private boolean isConsistent;
 
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    /** Creates the command. */
-    public BackupCommand() {}
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (isConsistent) {
             return writeConsistently();
         }
         if (data == null || target == null) {
-            throw new ParameterException(spec.commandLine(), "--data and --to are required");
+            throw new BadFlagException("--data and --to are required");
         }
-        OptionRange.require(spec.commandLine(), "--wait-seconds", waitSeconds, 1, WAIT_SECONDS_MAX);
+        OptionRange.require("--wait-seconds", waitSeconds, 1, WAIT_SECONDS_MAX);
         BackupConsole console = new BackupConsole(spec, System::nanoTime);
         BackupOption[] options = allowsStale ? new BackupOption[] {BackupOption.ALLOW_STALE} : new BackupOption[0];
         try {
@@ -96,8 +86,8 @@ public final class BackupCommand implements Callable<Integer> {
             if (server != null) {
                 new FreshSnapshot(
                                 addressOf(server),
-                                UsageErrors.read(spec.commandLine(), secret::value),
-                                UsageErrors.read(spec.commandLine(), login::read),
+                                readFlags(secret::value),
+                                readFlags(login::read),
                                 Duration.ofSeconds(waitSeconds),
                                 console)
                         .requestAndAwait(data, allowsStale);
@@ -122,16 +112,12 @@ public final class BackupCommand implements Callable<Integer> {
                 || data != null
                 || allowsStale
                 || target.toString().matches("-?")) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw new BadFlagException(
                     "--consistent needs --server, and a directory for --to. It takes neither --data nor --allow-stale");
         }
-        OptionRange.require(spec.commandLine(), "--wait-seconds", waitSeconds, 1, WAIT_SECONDS_MAX);
-        var ports = new CommandPorts(
-                "GROUP",
-                List.of(addressOf(server)),
-                UsageErrors.read(spec.commandLine(), secret::value),
-                UsageErrors.read(spec.commandLine(), login::read));
+        OptionRange.require("--wait-seconds", waitSeconds, 1, WAIT_SECONDS_MAX);
+        var ports =
+                new CommandPorts("GROUP", List.of(addressOf(server)), readFlags(secret::value), readFlags(login::read));
         BackupConsole console = new BackupConsole(spec, System::nanoTime);
         String request =
                 "backup " + LayoutRequest.encode(target.toAbsolutePath().toString());
@@ -152,12 +138,12 @@ public final class BackupCommand implements Callable<Integer> {
 
     private void writeGroups(HostFiles host, Path directory, BackupConsole console)
             throws IOException, InterruptedException {
-        checkUsage(spec.commandLine(), !directory.toString().equals("-"), "--to: a host with groups needs a directory");
+        checkFlag(!directory.toString().equals("-"), "--to: a host with groups needs a directory");
         GroupSnapshots snapshots = null;
         if (server != null) {
             ServerAddress address = addressOf(server);
-            String adminSecret = UsageErrors.read(spec.commandLine(), secret::value);
-            ServerLogin serverLogin = UsageErrors.read(spec.commandLine(), login::read);
+            String adminSecret = readFlags(secret::value);
+            ServerLogin serverLogin = readFlags(login::read);
             Duration timeout = Duration.ofSeconds(waitSeconds);
             new FreshSnapshot(address, adminSecret, serverLogin, timeout, console).requireOwner(host.placement());
             snapshots = new GroupSnapshots(address, adminSecret, serverLogin, timeout);
@@ -166,7 +152,7 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private ServerAddress addressOf(String text) {
-        UsageErrors.check(spec.commandLine(), () -> LoginOptions.requireNoLogin("--server", text));
+        validateFlags(() -> LoginOptions.requireNoLogin("--server", text));
         String bracketed = text.strip().replaceFirst("^([0-9A-Fa-f]*:[0-9A-Fa-f:]*):", "[$1]:"); // allows ::1:7001
         List<ServerAddress> addresses;
         try {
@@ -174,7 +160,7 @@ public final class BackupCommand implements Callable<Integer> {
         } catch (IllegalArgumentException malformed) {
             addresses = List.of();
         }
-        checkUsage(spec.commandLine(), addresses.size() == 1, "--server: '" + text + "' is not HOST:PORT of one node");
+        checkFlag(addresses.size() == 1, "--server: '" + text + "' is not HOST:PORT of one node");
         return addresses.get(0);
     }
 }

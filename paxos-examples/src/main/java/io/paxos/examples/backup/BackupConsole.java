@@ -89,6 +89,5 @@ final class BackupConsole implements BackupListener, BackupObserver {
 
     private static void print(PrintWriter writer, String text) {
         writer.println(text.replaceAll("\\p{Cc}", "?"));
-        writer.flush();
     }
 }

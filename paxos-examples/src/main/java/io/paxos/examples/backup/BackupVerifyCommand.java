@@ -3,7 +3,7 @@ package io.paxos.examples.backup;
 
 import io.paxos.Backup;
 import io.paxos.BackupDetails;
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.Subcommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,22 +12,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The command {@code backup verify}. */
 @Command(name = "verify", description = "Verifies every checksum of a backup, and shows its cluster and date.")
-final class BackupVerifyCommand implements Callable<Integer> {
+final class BackupVerifyCommand extends Subcommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE|DIR", description = "The backup, or a directory with the backups of all groups.")
     private Path file = Path.of("");
-
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() {

@@ -4,7 +4,8 @@ package io.paxos.examples.backup;
 import io.paxos.Backup;
 import io.paxos.RestoreOption;
 import io.paxos.RestoreReport;
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.BadFlagException;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.internal.host.backup.BackupCollection;
 import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.internal.node.backup.BackupFile;
@@ -24,11 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The command {@code restore}, which creates the directory of a new cluster with one voter. */
 @Command(
@@ -39,7 +36,7 @@ import picocli.CommandLine.Spec;
             "Stop all old members first. The new cluster has one voter, so restore on one machine only.",
             "Start the others empty with --join, and add them with 'member add'."
         })
-public final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--from", required = true, paramLabel = "FILE|DIR")
     private Path source = Path.of("");
 
@@ -58,15 +55,6 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--reset-commit-time")
     private boolean resetsCommitTime;
 
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    /** Creates the command. */
-    public RestoreCommand() {}
-
     @Override
     public Integer call() {
         BackupConsole console = new BackupConsole(spec, System::nanoTime);
@@ -75,7 +63,7 @@ public final class RestoreCommand implements Callable<Integer> {
             requireOneLog();
             report = Backup.restore(source, target, new ClusterId(clusterName), NodeId.parse(id), console, options());
         } catch (IllegalArgumentException invalid) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(invalid.getMessage()), invalid);
+            throw new BadFlagException(invalid.getMessage());
         } catch (IOException failed) {
             return console.fail(failed);
         }

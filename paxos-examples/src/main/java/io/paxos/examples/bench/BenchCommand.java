@@ -4,8 +4,7 @@ package io.paxos.examples.bench;
 import io.paxos.examples.bench.report.ResultPage;
 import io.paxos.examples.bench.report.ResultTable;
 import io.paxos.examples.bench.report.TsvFile;
-import io.paxos.examples.cli.BadFlagException;
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
@@ -18,9 +17,6 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code bench}: measures the library, and for comparison this machine's disk and network ({@link RawLimits}). The exit
@@ -56,7 +52,7 @@ import picocli.CommandLine.Spec;
             "  paxos-kv bench --kills 20",
             "  paxos-kv bench --soak 30"
         })
-public final class BenchCommand implements Callable<Integer> {
+public final class BenchCommand extends Subcommand implements Callable<Integer> {
 
     /** Maximum duration of one measurement of {@link RawLimits}. */
     private static final long RAW_SPAN_MILLIS_MAX = 1_000;
@@ -70,21 +66,12 @@ public final class BenchCommand implements Callable<Integer> {
     @Mixin
     private BenchFlags flags = new BenchFlags();
 
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    /** Creates the command for picocli. */
-    public BenchCommand() {}
-
     @Override
     public Integer call() throws IOException, InterruptedException {
-        BenchOptions options = checkedOptions();
+        BenchOptions options = flags.check();
         // Hides the expected warnings about killed leaders. Set this property before the first logger is created.
         System.setProperty("paxos.log.level", "ERROR");
-        Progress progress = new Progress(spec.commandLine().getErr(), Progress.errorStreamIsTerminal());
+        Progress progress = new Progress(err(), Progress.errorStreamIsTerminal());
         Path data = options.data() == null ? Path.of(System.getProperty("java.io.tmpdir")) : options.data();
         Leftovers leftovers = new Leftovers(data);
         try (leftovers;
@@ -106,14 +93,6 @@ public final class BenchCommand implements Callable<Integer> {
             throw e;
         } finally {
             progress.clear();
-        }
-    }
-
-    private BenchOptions checkedOptions() {
-        try {
-            return flags.check();
-        } catch (BadFlagException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
     }
 
@@ -150,19 +129,17 @@ public final class BenchCommand implements Callable<Integer> {
         Path html = Path.of(options.outputPrefix() + ".html");
 
         progress.clear();
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         facts.forEach(out::println);
         out.println();
         lines.forEach(out::println);
         out.println();
-        out.flush();
         try {
             Files.writeString(html, page.html());
         } catch (IOException e) {
             throw new IOException("--out: " + html + " cannot be written: " + e, e);
         }
         out.println("written: " + tsv.file() + ", " + html);
-        out.flush();
     }
 
     /** Describes the planned run and its maximum duration. */

@@ -2,6 +2,7 @@
 package io.paxos.examples.bench;
 
 import static io.paxos.examples.cli.BadFlagException.checkFlag;
+import static io.paxos.examples.cli.BadFlagException.validateFlags;
 
 import io.paxos.examples.bench.load.LoadPlace;
 import io.paxos.examples.cli.BadFlagException;
@@ -85,15 +86,11 @@ final class BenchFlags {
     @Mixin
     private ProtocolOptions protocol = new ProtocolOptions();
 
-    BenchOptions check() throws BadFlagException {
+    BenchOptions check() {
         OptionRange.require("--nodes", nodes, 1, NODES_MAX);
         OptionRange.require("--seconds", seconds, 1, 3_600);
         OptionRange.require("--warm-up", warmUp, 0, 600);
-        try {
-            protocol.validate(nodes);
-        } catch (IllegalArgumentException invalid) {
-            throw new BadFlagException(String.valueOf(invalid.getMessage()));
-        }
+        validateFlags(() -> protocol.validate(nodes));
         rejectConflictingFlags();
         boolean singleLoad = kills != null || soak != null;
         List<Integer> concurrencies = outstanding != null
@@ -139,7 +136,7 @@ final class BenchFlags {
     }
 
     /** Refuses flags that exclude each other. */
-    private void rejectConflictingFlags() throws BadFlagException {
+    private void rejectConflictingFlags() {
         rejectIfBoth("--outstanding", outstanding != null, "--rate", !rates.isEmpty());
         rejectIfBoth("--kills", kills != null, "--soak", soak != null);
         for (String flag : List.of("--kills", "--soak")) {
@@ -164,14 +161,13 @@ final class BenchFlags {
         }
     }
 
-    private static void rejectIfBoth(String one, boolean hasOne, String other, boolean hasOther)
-            throws BadFlagException {
+    private static void rejectIfBoth(String one, boolean hasOne, String other, boolean hasOther) {
         if (hasOne && hasOther) {
             throw new BadFlagException(one + " and " + other + ": use only one of them");
         }
     }
 
-    private void requireWithinByteLimit(List<Integer> concurrencies, List<Integer> bytes) throws BadFlagException {
+    private void requireWithinByteLimit(List<Integer> concurrencies, List<Integer> bytes) {
         for (int concurrency : rates.isEmpty() ? concurrencies : List.<Integer>of()) {
             for (int size : bytes) {
                 long totalBytes = (long) concurrency * size;
@@ -183,7 +179,7 @@ final class BenchFlags {
         }
     }
 
-    private LoadPlace place() throws BadFlagException {
+    private LoadPlace place() {
         if (inProcess == null) {
             return LoadPlace.CLIENT;
         }
@@ -198,7 +194,7 @@ final class BenchFlags {
         throw new BadFlagException("--in-process: '" + inProcess + "' is none of leader, follower");
     }
 
-    private List<Boolean> memberTls() throws BadFlagException {
+    private List<Boolean> memberTls() {
         List<Boolean> tlsPerCluster =
                 switch (memberTls) {
                     case "off" -> List.of(false);
@@ -212,7 +208,7 @@ final class BenchFlags {
         return tlsPerCluster;
     }
 
-    private List<Tuning> tunings() throws BadFlagException {
+    private List<Tuning> tunings() {
         boolean hasOtherPurpose = kills != null || soak != null || !prefills.isEmpty() || memberTls.equals("both");
         String mode = settings != null ? settings : hasOtherPurpose ? "tuned" : "both";
         return switch (mode) {
@@ -223,7 +219,7 @@ final class BenchFlags {
         };
     }
 
-    private long snapshotEveryBytes() throws BadFlagException {
+    private long snapshotEveryBytes() {
         if (snapshotEvery != null) {
             OptionRange.require("--snapshot-every", snapshotEvery, 0, SNAPSHOT_EVERY_BYTES_MAX);
             return snapshotEvery;
@@ -236,8 +232,7 @@ final class BenchFlags {
                 .format(LocalDateTime.now(ZoneId.systemDefault()));
     }
 
-    private static int checkOrDefault(String flag, @Nullable Integer value, int max, int fallback)
-            throws BadFlagException {
+    private static int checkOrDefault(String flag, @Nullable Integer value, int max, int fallback) {
         if (value == null) {
             return fallback;
         }
@@ -245,8 +240,7 @@ final class BenchFlags {
         return value;
     }
 
-    private static void requireEachInRange(String flag, List<? extends Number> values, long max)
-            throws BadFlagException {
+    private static void requireEachInRange(String flag, List<? extends Number> values, long max) {
         if (values.size() > VALUES_PER_FLAG_MAX) {
             throw new BadFlagException(flag + ": " + values.size() + " values are more than " + VALUES_PER_FLAG_MAX);
         }

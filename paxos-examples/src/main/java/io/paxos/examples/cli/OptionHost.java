@@ -3,21 +3,17 @@ package io.paxos.examples.cli;
 
 import io.netty.util.NetUtil;
 import io.paxos.transport.netty.internal.connect.FailureText;
-import picocli.CommandLine;
-import picocli.CommandLine.ParameterException;
 
 /** Checks the form of an option that names a host. A name that cannot be resolved may still appear later. */
 public final class OptionHost {
 
     private OptionHost() {}
 
-    /** Throws a {@link ParameterException} if the text can never be a host name or an IP address. */
-    public static void require(CommandLine command, String option, String host) {
+    /** Throws a {@link BadFlagException} if the text can never be a host name or an IP address. */
+    public static void require(String option, String host) {
         if (!host.matches("[\\w.-]+") && !(NetUtil.isValidIpV6Address(host) && host.matches("[\\w:.%\\[\\]-]+"))) {
-            throw new ParameterException(
-                    command,
-                    option + ": '" + FailureText.printable(host)
-                            + "' is not a host name or an IP address; write it without a port, quotes or a comment");
+            throw new BadFlagException(option + ": '" + FailureText.printable(host)
+                    + "' is not a host name or an IP address; write it without a port, quotes or a comment");
         }
     }
 }

@@ -31,9 +31,6 @@ public final class ProtocolOptions {
     @Option(names = "--election-timeout", paramLabel = "MIN[,MAX]")
     private @Nullable String electionTimeout;
 
-    /** Creates the defaults. */
-    public ProtocolOptions() {}
-
     /** Returns whether {@code --quorums} was given. */
     public boolean hasQuorums() {
         return quorums != null;

@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.consumer;
 
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.BadFlagException;
+import io.paxos.examples.cli.Subcommand;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The command {@code log}, which reads the log of a running cluster through {@code PaxosClient}. */
 @Command(
@@ -16,16 +13,10 @@ import picocli.CommandLine.Spec;
             "Reads the applied commands of a running cluster.",
             "The servers need --client-port and --log-reads."
         })
-public final class LogCommand implements Runnable {
-
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class LogCommand extends Subcommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing: tail, copy or release");
+        throw new BadFlagException("a command is missing: tail, copy or release");
     }
 }

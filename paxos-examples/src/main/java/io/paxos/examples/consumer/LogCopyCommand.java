@@ -3,12 +3,13 @@ package io.paxos.examples.consumer;
 
 import io.paxos.LogOrigin;
 import io.paxos.LogReader;
+import io.paxos.examples.cli.BadFlagException;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.kv.LogFamily;
 import io.paxos.examples.kv.ParallelTasks;
 import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -18,11 +19,8 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code log copy}: runs the example consumer {@link LogCopier}. */
 @Command(
@@ -35,7 +33,7 @@ import picocli.CommandLine.Spec;
             "To accept a gap or another cluster, copy into a new file."
         },
         footer = {"", "Exit code: 0 done; 1 failed; 2 invalid flags."})
-final class LogCopyCommand implements Callable<Integer> {
+final class LogCopyCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "FILE", description = "The copy. Its lines that begin with # store the position.")
     private Path path = Path.of("");
@@ -49,15 +47,12 @@ final class LogCopyCommand implements Callable<Integer> {
     @Mixin
     private LogServers servers = new LogServers();
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
     public Integer call() throws Exception {
         if (path.toString().equals("-")) {
-            throw new ParameterException(spec.commandLine(), "FILE: a copy needs a file; 'log tail' prints the log");
+            throw new BadFlagException("FILE: a copy needs a file; 'log tail' prints the log");
         }
-        return servers.run(spec.commandLine(), this::copy);
+        return servers.run(this::copy);
     }
 
     private int copy(LogFamily logs) throws IOException, InterruptedException {
@@ -98,8 +93,7 @@ final class LogCopyCommand implements Callable<Integer> {
     /** A child that is younger than the copy has inherited its hold, and is copied from its first entry. */
     private void copyChild(int child, LogReader reader, boolean isEarlier) throws IOException, InterruptedException {
         Path ofChild = path.resolveSibling(path.getFileName() + ".group-" + child);
-        PrintWriter err = spec.commandLine().getErr();
-        err.println("group " + child + " was split from this log; its entries go to " + ofChild);
+        err().println("group " + child + " was split from this log; its entries go to " + ofChild);
         try (CopyFile file = CopyFile.open(ofChild, EntryText::of)) {
             copyInto(
                     file,
@@ -111,7 +105,7 @@ final class LogCopyCommand implements Callable<Integer> {
                                     .map(LogOrigin::first)
                                     .orElseGet(() -> reader.first().join())));
         } catch (RuntimeException failure) {
-            err.println("the copy of group " + child + " has failed; --only-group omits it");
+            err().println("the copy of group " + child + " has failed; --only-group omits it");
             throw failure;
         }
     }

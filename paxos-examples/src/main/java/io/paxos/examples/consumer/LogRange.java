@@ -25,11 +25,7 @@ final class LogRange {
         T call() throws InterruptedException;
     }
 
-    @Option(
-            names = "--from",
-            paramLabel = "POSITION",
-            converter = LogStart.StartConverter.class,
-            descriptionKey = "log-range.from")
+    @Option(names = "--from", paramLabel = "POSITION", descriptionKey = "log-range.from")
     private LogStart from = reader -> reader.first().join();
 
     @Option(names = {"-f", "--follow"})

@@ -3,6 +3,7 @@ package io.paxos.examples.consumer;
 
 import io.paxos.LogReader;
 import io.paxos.examples.cli.OptionTime;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.model.NodeId;
 import java.util.List;
@@ -18,10 +19,8 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code log release}: removes the hold of a reader. */
 @Command(
@@ -33,7 +32,7 @@ import picocli.CommandLine.Spec;
             "A member that is not reached keeps the hold, and the command fails. Repeat it when that member runs."
         },
         footer = {"", "Exit code: 0 no member has the hold; 1 failed, or missed a member; 2 invalid flags."})
-final class LogReleaseCommand implements Callable<Integer> {
+final class LogReleaseCommand extends Subcommand implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(LogReleaseCommand.class);
 
     /** A host allows the start of a replica this long. */
@@ -50,12 +49,9 @@ final class LogReleaseCommand implements Callable<Integer> {
     @Mixin
     private LogServers servers = new LogServers();
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
     public Integer call() throws Exception {
-        return servers.run(spec.commandLine(), logs -> {
+        return servers.run(logs -> {
             Set<NodeId> missed = new TreeSet<>(release(logs.reader()));
             for (int child : logs.children()) {
                 missed.addAll(release(logs.readerOf(child)));

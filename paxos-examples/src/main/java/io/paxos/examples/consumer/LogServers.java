@@ -3,7 +3,7 @@ package io.paxos.examples.consumer;
 
 import io.paxos.LogTrimmedException;
 import io.paxos.OtherLogException;
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.kv.LogFamily;
 import io.paxos.examples.kv.Main.OperatorException;
@@ -19,10 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Connects the {@code log} commands to their servers, and words the failures for an operator. */
 final class LogServers {
@@ -45,22 +43,19 @@ final class LogServers {
     @Mixin
     LoginOptions login = new LoginOptions();
 
-    @Mixin
-    HelpOption help = new HelpOption();
-
     boolean hasGroup() {
         return group != null;
     }
 
     /** Runs the task with a new client, and returns its exit code. */
-    int run(CommandLine command, ReaderTask task) throws IOException, InterruptedException, OperatorException {
+    int run(ReaderTask task) throws IOException, InterruptedException, OperatorException {
         if (group != null) {
-            OptionRange.require(command, "--group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
+            OptionRange.require("--group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
         }
         try (PaxosClient client = connect()) {
             return runUnwrapped(task, new LogFamily(client, group, !isOnlyGroup));
         } catch (IllegalArgumentException invalid) {
-            throw new ParameterException(command, invalid.getMessage(), invalid);
+            throw new BadFlagException(invalid.getMessage());
         } catch (LogTrimmedException | OtherLogException | RemoteReadException failed) {
             throw new OperatorException(withOptionNames(failed));
         }

@@ -4,6 +4,7 @@ package io.paxos.examples.consumer;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.kv.LogFamily;
 import io.paxos.examples.kv.ParallelTasks;
 import io.paxos.model.Entry;
@@ -20,9 +21,7 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code log tail}: prints the entries of the log. It sets no hold. */
 @Command(
@@ -33,7 +32,7 @@ import picocli.CommandLine.Spec;
             "Commands appear as the store applies them: INCR is ADD, and a TICK expires keys."
         },
         footer = {"", "Exit code: 0 done; 1 failed; 2 invalid flags; 3 the output is closed or full."})
-final class LogTailCommand implements Callable<Integer> {
+final class LogTailCommand extends Subcommand implements Callable<Integer> {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogTailCommand.class);
 
@@ -52,15 +51,12 @@ final class LogTailCommand implements Callable<Integer> {
     @Mixin
     private LogServers servers = new LogServers();
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     private final Set<Integer> reported = new HashSet<>();
 
     @Override
     public Integer call() throws Exception {
-        OptionRange.require(spec.commandLine(), "--count", count, 1, Long.MAX_VALUE);
-        return servers.run(spec.commandLine(), this::print);
+        OptionRange.require("--count", count, 1, Long.MAX_VALUE);
+        return servers.run(this::print);
     }
 
     private int print(LogFamily logs) throws InterruptedException {
@@ -80,11 +76,10 @@ final class LogTailCommand implements Callable<Integer> {
 
     /** The positions of two groups overlap, so their entries cannot share one output. */
     private void reportChildren(LogFamily logs) {
-        PrintWriter err = spec.commandLine().getErr();
         try {
             for (int child : logs.children()) {
                 if (reported.add(child)) {
-                    err.println("group " + child + " was split from this log, and has the later entries of its keys;"
+                    err().println("group " + child + " was split from this log, and has the later entries of its keys;"
                             + " print them with 'log tail --group " + child + "'");
                 }
             }
@@ -94,7 +89,7 @@ final class LogTailCommand implements Callable<Integer> {
     }
 
     private int printEntries(LogReader reader) throws InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         Position from = range.start(reader);
         Position end = range.end(reader);
         long remaining = count;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.demo;
 
-import static io.paxos.examples.cli.UsageErrors.checkUsage;
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+import static io.paxos.examples.cli.BadFlagException.validateFlags;
 
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
-import io.paxos.examples.cli.UsageErrors;
 import io.paxos.examples.kv.KvStoreOptions;
 import io.paxos.examples.kv.Main;
 import io.paxos.examples.kv.Main.OperatorException;
@@ -100,7 +100,7 @@ public final class DemoCommand implements Callable<Integer> {
                     + CERTIFICATES + ".")
     private boolean tls;
 
-    @Option(names = "--store", paramLabel = "KIND", converter = KvStoreOptions.MediumConverter.class)
+    @Option(names = "--store", paramLabel = "KIND")
     private KvStoreOptions.@Nullable Medium store;
 
     @Mixin
@@ -111,11 +111,11 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        OptionRange.require(spec.commandLine(), "--nodes", nodes, 1, ClusterOption.MEMBERS_MAX);
+        OptionRange.require("--nodes", nodes, 1, ClusterOption.MEMBERS_MAX);
         if (groups != null) {
-            OptionRange.require(spec.commandLine(), "--groups", groups, 1, PlacementSettings.GROUPS_MAX);
+            OptionRange.require("--groups", groups, 1, PlacementSettings.GROUPS_MAX);
             nodes = spec.commandLine().getParseResult().hasMatchedOption("--nodes") ? nodes : HOSTS_DEFAULT;
-            checkUsage(spec.commandLine(), !protocol.hasQuorums(), "--quorums is for one log; omit it with --groups");
+            checkFlag(!protocol.hasQuorums(), "--quorums is for one log; omit it with --groups");
         }
         DemoDirectory home = DemoDirectory.open(dir);
         try {
@@ -179,10 +179,10 @@ public final class DemoCommand implements Callable<Integer> {
         nodes = ids.size();
         int firstPortMax = DemoPorts.PORT_MAX - ids.get(nodes - 1).number() + 1;
         if (adminPort != null) {
-            OptionRange.require(spec.commandLine(), "--admin-port", adminPort, 0, firstPortMax);
+            OptionRange.require("--admin-port", adminPort, 0, firstPortMax);
         }
-        OptionRange.require(spec.commandLine(), "--base-port", basePort, 1, firstPortMax - PEER_PORT_OFFSET);
-        UsageErrors.check(spec.commandLine(), () -> protocol.validate(nodes));
+        OptionRange.require("--base-port", basePort, 1, firstPortMax - PEER_PORT_OFFSET);
+        validateFlags(() -> protocol.validate(nodes));
         return ids;
     }
 

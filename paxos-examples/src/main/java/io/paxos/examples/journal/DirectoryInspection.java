@@ -48,7 +48,6 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
             if (++calls % CALLS_PER_LINE == 0) {
                 inspection.err.printf(
                         Locale.ROOT, "%.0f of %.0f MiB read%n", bytesRead / MEBIBYTE, bytesTotal / MEBIBYTE);
-                inspection.err.flush();
             }
         }
     }
@@ -94,15 +93,10 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
 
     private @Nullable JournalInspection fail(String reason) {
         err.println(command + ": " + directory + " " + reason);
-        err.flush();
         return null;
     }
 
     void print(String format, @Nullable Object... values) {
         out.println(String.format(Locale.ROOT, format, values));
-    }
-
-    void flushOutput() {
-        out.flush();
     }
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.journal;
 
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.JournalInspection.Damage;
 import io.paxos.journal.JournalInspection.Line;
@@ -11,12 +12,8 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The command {@code journal inspect}. It exits with 0 even if it finds damage, and with 3 if it cannot check the log.
@@ -28,7 +25,7 @@ import picocli.CommandLine.Spec;
         exitCodeOnExecutionException = DirectoryInspection.EXIT_NO_VERDICT,
         description = "Prints the journal's owner, segments, snapshots, promise, slots and damage.",
         footer = {"", "Exit code: 0 after any findings; 3 if a node runs, there is no journal, or a flag is wrong."})
-final class InspectCommand implements Callable<Integer> {
+final class InspectCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "DIR", description = "The node's directory.")
     private Path directory = Path.of("");
@@ -39,26 +36,19 @@ final class InspectCommand implements Callable<Integer> {
     @Option(names = "--segment", paramLabel = "N")
     private @Nullable Long segment;
 
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
     public Integer call() {
         if (segment != null) {
-            OptionRange.require(spec.commandLine(), "--segment", segment, 1, Long.MAX_VALUE);
+            OptionRange.require("--segment", segment, 1, Long.MAX_VALUE);
         }
-        DirectoryInspection directoryInspection = new DirectoryInspection(
-                directory, spec.commandLine().getOut(), spec.commandLine().getErr(), spec.qualifiedName());
+        DirectoryInspection directoryInspection =
+                new DirectoryInspection(directory, out(), err(), spec.qualifiedName());
         JournalInspection result = directoryInspection.readJournal(new Listing(directoryInspection));
         if (result == null) {
             return DirectoryInspection.EXIT_NO_VERDICT;
         }
         if (segment != null && result.segments().stream().map(Segment::sequence).noneMatch(segment::equals)) {
-            throw new ParameterException(
-                    spec.commandLine(), "--segment: there is no segment " + segment + " in " + directory);
+            throw new BadFlagException("--segment: there is no segment " + segment + " in " + directory);
         }
         Report report =
                 new Report(directoryInspection, result, segment == null ? null : JournalInspection.fileOf(segment));

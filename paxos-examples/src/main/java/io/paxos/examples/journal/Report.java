@@ -238,7 +238,6 @@ final class Report {
             inspection.print("store     %s", exists ? "not checked; only a start can read it" : "missing");
         }
         inspection.print("verdict   %s", verdict());
-        inspection.flushOutput();
     }
 
     private String verdict() {

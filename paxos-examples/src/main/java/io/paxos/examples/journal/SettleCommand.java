@@ -2,16 +2,13 @@
 package io.paxos.examples.journal;
 
 import io.paxos.PaxosHost;
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The command {@code journal settle}, which does for a crashed host what an orderly stop would have done. */
 @Command(
@@ -22,25 +19,19 @@ import picocli.CommandLine.Spec;
             "Run it as the server's user, before a rollback or before you copy a single replica.",
             "Exit code: 0 settled; 1 not settled; 2 invalid flags."
         })
-final class SettleCommand implements Callable<Integer> {
+final class SettleCommand extends Subcommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", description = "The directory of a stopped host with groups.")
     private Path directory = Path.of("");
-
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() {
         try {
             PaxosHost.settle(directory);
         } catch (IOException failed) {
-            spec.commandLine().getErr().println(spec.qualifiedName() + ": " + IoFailures.describe(failed));
+            err().println(spec.qualifiedName() + ": " + IoFailures.describe(failed));
             return 1;
         }
-        spec.commandLine().getOut().println(directory + " is settled: each replica now holds its whole log.");
+        out().println(directory + " is settled: each replica now holds its whole log.");
         return 0;
     }
 }

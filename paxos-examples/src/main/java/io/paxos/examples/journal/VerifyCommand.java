@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.journal;
 
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.journal.JournalInspection;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The command {@code journal verify}. It prints damage and verdict, and returns the verdict as its exit code. */
 @Command(
@@ -29,7 +25,7 @@ import picocli.CommandLine.Spec;
             "           3 not judged: a node runs on it, there is no journal, or a flag is wrong.",
             "For a host, it is the highest code of its logs."
         })
-final class VerifyCommand implements Callable<Integer> {
+final class VerifyCommand extends Subcommand implements Callable<Integer> {
 
     private static final int SOUND = 0;
     private static final int DAMAGED = 1;
@@ -38,37 +34,27 @@ final class VerifyCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", description = "The directory of a node, or of a host with groups.")
     private Path directory = Path.of("");
 
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
     public Integer call() throws IOException {
         HostFiles host = HostFiles.of(directory).orElse(null);
         if (host == null) {
             return verify(directory);
         }
-        PrintWriter out = spec.commandLine().getOut();
         int worst = SOUND;
         int unsound = 0;
         for (Path log : host.logs()) {
-            out.println(log + ":");
-            out.flush();
+            out().println(log + ":");
             int verdict = verify(log);
             worst = Math.max(worst, verdict);
             unsound += verdict == SOUND ? 0 : 1;
         }
-        out.println((host.logs().size() - unsound) + " of the " + host.logs().size() + " logs of " + host.host()
+        out().println((host.logs().size() - unsound) + " of the " + host.logs().size() + " logs of " + host.host()
                 + " are sound.");
-        out.flush();
         return worst;
     }
 
     private int verify(Path log) {
-        DirectoryInspection inspection = new DirectoryInspection(
-                log, spec.commandLine().getOut(), spec.commandLine().getErr(), spec.qualifiedName());
+        DirectoryInspection inspection = new DirectoryInspection(log, out(), err(), spec.qualifiedName());
         JournalInspection result = inspection.readJournal(new DirectoryInspection.Progress(inspection));
         if (result == null) {
             return DirectoryInspection.EXIT_NO_VERDICT;
@@ -76,7 +62,6 @@ final class VerifyCommand implements Callable<Integer> {
         Report report = new Report(inspection, result, null);
         report.printDamage();
         if (result.verdict() == JournalInspection.Verdict.SOUND && !report.isComplete()) {
-            inspection.flushOutput();
             return DirectoryInspection.EXIT_NO_VERDICT;
         }
         report.printVerdict();

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import static io.paxos.examples.cli.UsageErrors.checkUsage;
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
 
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionHost;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.OptionSwitch;
@@ -20,9 +21,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** The options of a server for logins and TLS on its two ports for clients. */
 final class ClientSecurityOptions {
@@ -33,7 +32,7 @@ final class ClientSecurityOptions {
     @Option(names = "--user-sessions", paramLabel = "N")
     private int userSessions = SessionQuota.SESSIONS_DEFAULT;
 
-    @Option(names = "--client-tls", paramLabel = "MODE", converter = TlsOptions.ModeConverter.class)
+    @Option(names = "--client-tls", paramLabel = "MODE")
     private @Nullable TlsMode mode;
 
     @Option(names = "--client-tls-certificate", paramLabel = "FILE")
@@ -45,18 +44,18 @@ final class ClientSecurityOptions {
     @Option(names = "--protected-mode", arity = "0..1", fallbackValue = "yes", paramLabel = "yes|no")
     private String protectedMode = "no";
 
-    void validate(CommandLine command, String host, TlsOptions memberTls) {
-        checkUsage(command, !host.isBlank(), "--host: is empty; set an address, such as 127.0.0.1 or 0.0.0.0");
-        OptionHost.require(command, "--host", host);
-        OptionRange.require(command, "--user-sessions", userSessions, 1, SessionTable.CLIENT_SESSIONS_MAX);
+    void validate(String host, TlsOptions memberTls) {
+        checkFlag(!host.isBlank(), "--host: is empty; set an address, such as 127.0.0.1 or 0.0.0.0");
+        OptionHost.require("--host", host);
+        OptionRange.require("--user-sessions", userSessions, 1, SessionTable.CLIENT_SESSIONS_MAX);
         if (OptionSwitch.parse(protectedMode).isEmpty()) {
-            throw new ParameterException(command, "--protected-mode: '" + protectedMode + "' is not yes or no");
+            throw new BadFlagException("--protected-mode: '" + protectedMode + "' is not yes or no");
         }
-        if ((certificate == null) != (key == null)) {
-            throw new ParameterException(command, "--client-tls-certificate and --client-tls-key need each other");
-        }
+        checkFlag(
+                (certificate == null) == (key == null),
+                "--client-tls-certificate and --client-tls-key need each other");
         if (mode() != TlsMode.OFF && files(memberTls) == null) {
-            throw new ParameterException(command, "--client-tls needs --client-tls-certificate and --client-tls-key");
+            throw new BadFlagException("--client-tls needs --client-tls-certificate and --client-tls-key");
         }
     }
 

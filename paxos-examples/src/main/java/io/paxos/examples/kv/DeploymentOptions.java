@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 /** The options of {@code server} and {@code witness} for containers and service managers. */
 public final class DeploymentOptions {
 
-    @Option(names = "--listen", paramLabel = "HOST:PORT", converter = ServerCommand.MemberAddressConverter.class)
+    @Option(names = "--listen", paramLabel = "HOST:PORT")
     private @Nullable Address listen;
 
     @Option(names = "--no-format")

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import static io.paxos.examples.cli.UsageErrors.checkUsage;
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.internal.host.placement.PlacementSettings;
@@ -18,9 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** The options with which all hosts found a cluster with groups. */
 final class FoundingOptions {
@@ -61,18 +60,17 @@ final class FoundingOptions {
     }
 
     /** Checks the options that do not depend on the hosts. */
-    void validate(CommandLine command, ClusterId name) {
+    void validate(ClusterId name) {
         if (groups == null) {
             if (replicas != null || zones != null || restoring) {
                 String option = replicas != null ? "--replicas" : zones != null ? "--zones" : "--restoring";
-                throw new ParameterException(command, option + " needs --groups");
+                throw new BadFlagException(option + " needs --groups");
             }
             return;
         }
-        OptionRange.require(command, "--groups", groups, 1, PlacementSettings.GROUPS_MAX);
-        checkUsage(command, List.of(1, 3, 5).contains(replicas()), "--replicas: " + replicas + " is not 1, 3 or 5");
-        checkUsage(
-                command,
+        OptionRange.require("--groups", groups, 1, PlacementSettings.GROUPS_MAX);
+        checkFlag(List.of(1, 3, 5).contains(replicas()), "--replicas: " + replicas + " is not 1, 3 or 5");
+        checkFlag(
                 name.name().length() <= GroupName.CLUSTER_LENGTH_MAX,
                 "--cluster-name: use at most " + GroupName.CLUSTER_LENGTH_MAX + " characters with --groups");
     }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import static io.paxos.examples.cli.UsageErrors.checkUsage;
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+import static io.paxos.examples.cli.BadFlagException.readFlags;
 
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
-import io.paxos.examples.cli.UsageErrors;
 import io.paxos.examples.kv.cluster.HostCapacity;
 import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.model.ClusterId;
@@ -19,10 +20,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** The options of {@code server} for a cluster with many groups. */
 public final class GroupOptions {
@@ -72,10 +71,7 @@ public final class GroupOptions {
     @Mixin
     private FoundingOptions founding = new FoundingOptions();
 
-    @Option(
-            names = "--advertise-redis",
-            paramLabel = "HOST:PORT",
-            converter = ServerCommand.MemberAddressConverter.class)
+    @Option(names = "--advertise-redis", paramLabel = "HOST:PORT")
     private @Nullable Address redisAddress;
 
     @Option(names = "--list-all-groups")
@@ -96,22 +92,20 @@ public final class GroupOptions {
      *
      * @param singleLogOptions the given options that only a single log has
      */
-    void validate(CommandLine command, ClusterId name, List<String> singleLogOptions) {
-        founding.validate(command, name);
+    void validate(ClusterId name, List<String> singleLogOptions) {
+        founding.validate(name);
         if (!isEnabled()) {
-            checkUsage(command, redisAddress == null, "--advertise-redis needs --groups");
-            checkUsage(command, meteredGroupsMax == null, "--metered-groups-max needs --groups");
-            checkUsage(command, !listsAllGroups, "--list-all-groups needs --groups");
+            checkFlag(redisAddress == null, "--advertise-redis needs --groups");
+            checkFlag(meteredGroupsMax == null, "--metered-groups-max needs --groups");
+            checkFlag(!listsAllGroups, "--list-all-groups needs --groups");
             return;
         }
         if (meteredGroupsMax != null) {
-            OptionRange.require(command, "--metered-groups-max", meteredGroupsMax, 0, PlacementSettings.GROUPS_MAX);
+            OptionRange.require("--metered-groups-max", meteredGroupsMax, 0, PlacementSettings.GROUPS_MAX);
         }
         if (!singleLogOptions.isEmpty()) {
-            throw new ParameterException(
-                    command,
-                    singleLogOptions.get(0) + " is for one log; omit it with --groups."
-                            + " Use --replicas, and 'group move' to choose hosts and leaders");
+            throw new BadFlagException(singleLogOptions.get(0) + " is for one log; omit it with --groups."
+                    + " Use --replicas, and 'group move' to choose hosts and leaders");
         }
     }
 
@@ -126,7 +120,7 @@ public final class GroupOptions {
      * @param memberHost the host of the member address
      */
     @Nullable
-    Settings settings(CommandLine command, ClusterOption hosts, Address bound, String memberHost) {
+    Settings settings(ClusterOption hosts, Address bound, String memberHost) {
         if (!isEnabled()) {
             return null;
         }
@@ -134,12 +128,12 @@ public final class GroupOptions {
         int hostCount = Math.max(founding.replicas(), hosts.voters().size());
         Address reached = isWildcard(bound.host()) ? new Address(memberHost, bound.port()) : bound;
         if (redisAddress != null && isWildcard(redisAddress.host())) {
-            throw new ParameterException(command, "--advertise-redis: clients cannot connect to " + redisAddress);
+            throw new BadFlagException("--advertise-redis: clients cannot connect to " + redisAddress);
         }
         return new Settings(
                 groups,
                 founding.replicas(),
-                UsageErrors.read(command, () -> founding.zonesOf(hosts)),
+                readFlags(() -> founding.zonesOf(hosts)),
                 founding.isRestoring(),
                 (groups * founding.replicas() + hostCount - 1) / hostCount,
                 Objects.requireNonNullElse(redisAddress, reached),

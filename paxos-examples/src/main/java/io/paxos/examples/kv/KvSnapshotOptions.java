@@ -2,7 +2,6 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.OptionRange;
-import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** The options of {@code server} for writing and fetching snapshots. */
@@ -19,10 +18,10 @@ final class KvSnapshotOptions {
     @Option(names = "--snapshot-retained", paramLabel = "BYTES", defaultValue = "1073741824")
     private long snapshotRetained;
 
-    void validate(CommandLine command) {
-        OptionRange.require(command, "--snapshot-rate", snapshotRate, 0, BYTES_LIMIT);
-        OptionRange.require(command, "--snapshot-write-percent", snapshotWritePercent, 1, 100);
-        OptionRange.require(command, "--snapshot-retained", snapshotRetained, 0, BYTES_LIMIT);
+    void validate() {
+        OptionRange.require("--snapshot-rate", snapshotRate, 0, BYTES_LIMIT);
+        OptionRange.require("--snapshot-write-percent", snapshotWritePercent, 1, 100);
+        OptionRange.require("--snapshot-retained", snapshotRetained, 0, BYTES_LIMIT);
     }
 
     KvServer.SnapshotSettings settings(long everyBytes) {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** The options of {@code server} that depend on the kind of its store. */
@@ -35,7 +34,7 @@ public final class KvStoreOptions {
         }
     }
 
-    @Option(names = "--store", paramLabel = "KIND", converter = MediumConverter.class)
+    @Option(names = "--store", paramLabel = "KIND")
     private @Nullable Medium medium;
 
     @Option(names = "--store-bytes-max", paramLabel = "N")
@@ -53,11 +52,11 @@ public final class KvStoreOptions {
     }
 
     /** Checks the options, and returns the limit of the store. */
-    StoreBound bound(CommandLine command, Path data) throws LastingFailure {
-        OptionRange.require(command, "--store-cache-bytes", cacheBytes, 8 << 20, BYTES_LIMIT);
-        OptionRange.require(command, "--snapshot-every", snapshotEvery == null ? 0 : snapshotEvery, 0, BYTES_LIMIT);
+    StoreBound bound(Path data) throws LastingFailure {
+        OptionRange.require("--store-cache-bytes", cacheBytes, 8 << 20, BYTES_LIMIT);
+        OptionRange.require("--snapshot-every", snapshotEvery == null ? 0 : snapshotEvery, 0, BYTES_LIMIT);
         if (bytesMax != null) {
-            OptionRange.require(command, "--store-bytes-max", bytesMax, 1, BYTES_LIMIT);
+            OptionRange.require("--store-bytes-max", bytesMax, 1, BYTES_LIMIT);
             return new StoreBound(bytesMax);
         }
         return isOnDisk(data) ? StoreBound.ofVolume(storeIn(data)) : StoreBound.ofThisHeap();
@@ -105,16 +104,5 @@ public final class KvStoreOptions {
 
     private static Path storeIn(Path data) {
         return PathCheck.locate(data).resolve("store");
-    }
-
-    public static final class MediumConverter extends ServerCommand.Converter<Medium> {
-        @Override
-        public Medium parse(String text) {
-            return switch (text.toLowerCase(Locale.ROOT)) {
-                case "memory" -> Medium.MEMORY;
-                case "disk" -> Medium.DISK;
-                default -> throw new IllegalArgumentException("expected memory or disk, but got '" + text + "'");
-            };
-        }
     }
 }

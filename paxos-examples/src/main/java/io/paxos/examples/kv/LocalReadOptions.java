@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.examples.cli.BadFlagException.readFlags;
+
 import io.paxos.NodeBuilder;
-import io.paxos.examples.cli.UsageErrors;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.AddressList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** The option of {@code server} and {@code witness} for current reads on followers. */
@@ -24,8 +24,8 @@ final class LocalReadOptions {
     @Option(names = OPTION, paramLabel = "IDS")
     private @Nullable String nodes;
 
-    void validate(CommandLine command, NodeId self) {
-        var unused = UsageErrors.read(command, () -> readers(self));
+    void validate(NodeId self) {
+        var unused = readFlags(() -> readers(self));
     }
 
     private List<NodeId> readers(NodeId self) {

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import static io.paxos.examples.cli.UsageErrors.checkUsage;
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+import static io.paxos.examples.cli.BadFlagException.validateFlags;
 import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.NodeBuilder;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.OptionTime;
-import io.paxos.examples.cli.UsageErrors;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** The options of {@code server} for readers of the log. */
@@ -32,14 +31,14 @@ final class LogOptions {
     private @Nullable Long retainedBytesMax;
 
     /** Checks the ranges, and that readers have a port. */
-    void validate(CommandLine command, boolean hasClientPort) {
-        checkUsage(command, !allowsReads || hasClientPort, "--log-reads: readers connect to --client-port; set it too");
+    void validate(boolean hasClientPort) {
+        checkFlag(!allowsReads || hasClientPort, "--log-reads: readers connect to --client-port; set it too");
         long bytesMin = retainedBytes == null ? 0 : retainedBytes;
-        OptionRange.require(command, "--log-retained-bytes", bytesMin, 0, BYTES_LIMIT);
+        OptionRange.require("--log-retained-bytes", bytesMin, 0, BYTES_LIMIT);
         if (retainedBytesMax != null) {
-            OptionRange.require(command, "--log-retained-bytes-max", retainedBytesMax, bytesMin, BYTES_LIMIT);
+            OptionRange.require("--log-retained-bytes-max", retainedBytesMax, bytesMin, BYTES_LIMIT);
         }
-        UsageErrors.check(command, this::parseAge);
+        validateFlags(this::parseAge);
     }
 
     boolean allowsReads() {

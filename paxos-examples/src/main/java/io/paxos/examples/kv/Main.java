@@ -12,16 +12,13 @@ import io.paxos.examples.admin.TransferCommand;
 import io.paxos.examples.backup.BackupCommand;
 import io.paxos.examples.backup.RestoreCommand;
 import io.paxos.examples.bench.BenchCommand;
-import io.paxos.examples.cli.OptionSwitch;
-import io.paxos.examples.cli.UsageErrors;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.consumer.LogCommand;
 import io.paxos.examples.demo.DemoCommand;
 import io.paxos.examples.journal.JournalCommand;
 import io.paxos.examples.lock.LockCli;
 import io.paxos.examples.login.UserCommand;
 import io.paxos.examples.simulate.SimulateCommand;
-import io.paxos.storage.PathCheck;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -30,13 +27,9 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * The command line of {@code paxos-kv}. An expected failure prints one line to standard error. The exit code is 2 for
@@ -94,9 +87,6 @@ public final class Main implements Runnable {
         }
     }
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     private Main() {}
 
     /** Runs one command and exits with its code. */
@@ -138,13 +128,9 @@ public final class Main implements Runnable {
         });
         mentionArgumentFiles(root);
         // With two equal method references for a picocli interface, JDK 17 crashes when it writes a class archive.
-        ITypeConverter<Boolean> switches = Main::checkedSwitch;
-        return root.setUsageHelpWidth(100)
+        return CommandSetup.applyTo(root)
+                .setUsageHelpWidth(100)
                 .setExpandAtFiles(false)
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .registerConverter(boolean.class, switches)
-                .registerConverter(Boolean.class, switches)
-                .registerConverter(Path.class, Main::checkedPath)
                 .setParameterExceptionHandler(reporter)
                 .setExecutionExceptionHandler(reporter);
     }
@@ -152,9 +138,13 @@ public final class Main implements Runnable {
     /** Expands argument files and variables in picocli's stack, whose last element is the first argument. */
     private static void expand(List<String> stack, ArgumentFiles files, OptionVariables variables, CommandLine root) {
         Collections.reverse(stack);
-        List<String> expanded = UsageErrors.read(root, () -> variables.addTo(files.expand(stack), root));
-        stack.clear();
-        stack.addAll(expanded);
+        try {
+            List<String> expanded = variables.addTo(files.expand(stack), root);
+            stack.clear();
+            stack.addAll(expanded);
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(root, String.valueOf(invalid.getMessage()));
+        }
         Collections.reverse(stack);
     }
 
@@ -166,27 +156,9 @@ public final class Main implements Runnable {
                 .toArray(String[]::new));
     }
 
-    /** As in picocli, the empty value of {@code --flag=} is false. */
-    private static Boolean checkedSwitch(String text) {
-        return !text.isEmpty()
-                && OptionSwitch.parse(text)
-                        .orElseThrow(() -> new TypeConversionException("'" + text + "' is not true or false"));
-    }
-
-    /** Converts the value of every option and parameter that is a path. */
-    private static Path checkedPath(String text) {
-        Path path = Path.of(text);
-        String problem = PathCheck.problemOf(path);
-        if (problem != null) {
-            throw new TypeConversionException(problem);
-        }
-        return path;
-    }
-
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(),
+        throw new BadFlagException(
                 "a command is missing: " + COMMANDS.stream().map(Main::nameOf).collect(Collectors.joining(", ")));
     }
 

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.examples.cli.BadFlagException.readFlags;
+import static io.paxos.examples.cli.BadFlagException.validateFlags;
+
 import io.paxos.FailedCommand;
 import io.paxos.examples.admin.AdminOptions;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
-import io.paxos.examples.cli.UsageErrors;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.examples.kv.cluster.HostCapacity;
 import io.paxos.examples.kv.redis.MemberAccess;
@@ -27,13 +30,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 
 /** The {@code server} command runs one node until it is stopped or fails. */
 @Command(
@@ -56,13 +56,13 @@ public final class ServerCommand implements Callable<Integer> {
 
     private static final int VALUE_BYTES_LIMIT = (1 << 20) - (128 << 10);
 
-    @Option(names = "--id", required = true, paramLabel = "ID", converter = NodeIdConverter.class)
+    @Option(names = "--id", required = true, paramLabel = "ID")
     private NodeId id = NodeId.NONE;
 
-    @Option(names = "--cluster", required = true, paramLabel = "MEMBERS", converter = MembersConverter.class)
+    @Option(names = "--cluster", required = true, paramLabel = "MEMBERS")
     private ClusterOption cluster = ClusterOption.parse("n1=localhost:1");
 
-    @Option(names = "--learners", paramLabel = "NODES", converter = MembersConverter.class)
+    @Option(names = "--learners", paramLabel = "NODES")
     private @Nullable ClusterOption learners;
 
     @Option(names = "--data", required = true, paramLabel = "DIR")
@@ -77,7 +77,7 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(names = "--join")
     private boolean join;
 
-    @Option(names = "--advertise", paramLabel = "HOST:PORT", converter = MemberAddressConverter.class)
+    @Option(names = "--advertise", paramLabel = "HOST:PORT")
     private @Nullable Address advertise;
 
     @Mixin
@@ -86,7 +86,7 @@ public final class ServerCommand implements Callable<Integer> {
     @Mixin
     private DeploymentOptions deployment = new DeploymentOptions();
 
-    @Option(names = "--member-commands", paramLabel = "FROM", converter = MemberAccess.AccessConverter.class)
+    @Option(names = "--member-commands", paramLabel = "FROM")
     private MemberAccess memberAccess = MemberAccess.LOCAL;
 
     @Option(names = "--port", required = true, paramLabel = "PORT")
@@ -98,11 +98,7 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(names = "--host", paramLabel = "HOST", defaultValue = "127.0.0.1")
     private String host = "127.0.0.1";
 
-    @Option(
-            names = "--cluster-name",
-            paramLabel = "NAME",
-            defaultValue = "paxos-kv",
-            converter = ClusterIdConverter.class)
+    @Option(names = "--cluster-name", paramLabel = "NAME", defaultValue = "paxos-kv")
     private ClusterId name = new ClusterId("paxos-kv");
 
     @Option(names = "--timeout-millis", paramLabel = "N", defaultValue = "5000")
@@ -177,15 +173,14 @@ public final class ServerCommand implements Callable<Integer> {
     /** Checks the options and starts the server. */
     KvServer start() throws IOException, OperatorException {
         checkRanges();
-        StoreBound storeBound = store.bound(spec.commandLine(), data);
-        ClusterOption members = withLearners();
+        StoreBound storeBound = store.bound(data);
+        ClusterOption members = readFlags("--", () -> cluster.withLearners(learners));
         // A member that was added later is not listed in --cluster. For such a node, --rejoin implies --join.
         join |= rejoin && advertise != null && !members.addresses().containsKey(id);
         Address ownAddress = checkMembers(members);
         String memberHost = Objects.requireNonNullElse(advertise, ownAddress).host();
         OptionVariables.warnAboutUnknown(System.getenv(), spec);
-        GroupOptions.Settings hostSettings =
-                groups.settings(spec.commandLine(), members, new Address(host, port), memberHost);
+        GroupOptions.Settings hostSettings = groups.settings(members, new Address(host, port), memberHost);
         if (hostSettings != null) {
             boolean isFounding = !join && !rejoin && !DataDirectory.hasReplicas(data);
             hostSettings.check(HostCapacity.ofThisProcess(), members.voters().size(), store.isOnDisk(data), isFounding);
@@ -232,38 +227,33 @@ public final class ServerCommand implements Callable<Integer> {
                 || preferredLeaders.strip().equalsIgnoreCase("none")) {
             return List.of();
         }
-        try {
-            return AddressList.entriesOf("the value", preferredLeaders, "n1,n2").stream()
-                    .map(NodeId::parse)
-                    .distinct()
-                    .toList();
-        } catch (IllegalArgumentException invalid) {
-            throw invalidOption("--preferred-leaders", String.valueOf(invalid.getMessage()));
-        }
+        return readFlags(
+                "--preferred-leaders: ", () -> AddressList.entriesOf("the value", preferredLeaders, "n1,n2").stream()
+                        .map(NodeId::parse)
+                        .distinct()
+                        .toList());
     }
 
     private void checkRanges() {
-        CommandLine command = spec.commandLine();
-        groups.validate(command, name, singleLogOptions());
-        tls.validate(command);
-        security.validate(command, host, tls);
-        log.validate(command, clientPort != 0);
-        time.validate(command, protocol);
-        localReads.validate(command, id);
-        OptionRange.require(command, "--port", port, 1, 65_535);
-        OptionRange.require(command, "--client-port", clientPort, 0, 65_535);
+        groups.validate(name, singleLogOptions());
+        tls.validate();
+        security.validate(host, tls);
+        log.validate(clientPort != 0);
+        time.validate(protocol);
+        localReads.validate(id);
+        OptionRange.require("--port", port, 1, 65_535);
+        OptionRange.require("--client-port", clientPort, 0, 65_535);
         OptionRange.require(
-                command,
                 "--once-timeout-millis",
                 onceTimeoutMillis,
                 SessionOpening.TIMEOUT_MILLIS_MIN,
                 SessionOpening.TIMEOUT_MILLIS_MAX);
-        OptionRange.require(command, "--timeout-millis", timeoutMillis, 1, 86_400_000);
-        OptionRange.require(command, "--value-bytes-max", valueBytesMax, 1, VALUE_BYTES_LIMIT);
+        OptionRange.require("--timeout-millis", timeoutMillis, 1, 86_400_000);
+        OptionRange.require("--value-bytes-max", valueBytesMax, 1, VALUE_BYTES_LIMIT);
         if (clientBufferBytes != null) {
-            OptionRange.require(command, "--client-buffer-bytes", clientBufferBytes, 1 << 20, 1L << 40);
+            OptionRange.require("--client-buffer-bytes", clientBufferBytes, 1 << 20, 1L << 40);
         }
-        snapshots.validate(command);
+        snapshots.validate();
     }
 
     private List<String> singleLogOptions() {
@@ -293,41 +283,32 @@ public final class ServerCommand implements Callable<Integer> {
         boolean isFirstStart = deployment.checkDirectory(data, groups.isEnabled());
         join |= groups.founding().mustJoin(members, isFirstStart);
         boolean mustBeListed = !join && isFirstStart;
-        UsageErrors.check(spec.commandLine(), () -> checkProtocol(members, mustBeListed && !rejoin));
+        validateFlags(() -> checkProtocol(members, mustBeListed && !rejoin));
         Address ownAddress = members.addresses().getOrDefault(id, mustBeListed ? null : advertise);
         if (ownAddress == null) {
-            throw invalidOption(
-                    "--id",
-                    id + " is not among the cluster's " + cluster.voters()
-                            + (members.learners().isEmpty() ? "" : " nor its learners " + members.learners())
-                            + (mustBeListed
-                                    ? "; to join a running cluster, use --join and --advertise"
-                                    : "; set its member address with --advertise"));
+            throw new BadFlagException("--id: " + id + " is not among the cluster's " + cluster.voters()
+                    + (members.learners().isEmpty() ? "" : " nor its learners " + members.learners())
+                    + (mustBeListed
+                            ? "; to join a running cluster, use --join and --advertise"
+                            : "; set its member address with --advertise"));
         }
         if ((join || rejoin) && members.voters().equals(List.of(id)) && isFirstStart) {
-            throw invalidOption(
-                    join ? "--join" : "--rejoin", "--cluster must name another member, which provides the log");
+            throw new BadFlagException(
+                    (join ? "--join" : "--rejoin") + ": --cluster must name another member, which provides the log");
         }
         if (rejoin && members.learners().contains(id)) {
-            throw invalidOption("--rejoin", id + " is a learner and has no vote to lose; omit this option");
+            throw new BadFlagException("--rejoin: " + id + " is a learner and has no vote to lose; omit this option");
         }
         Address bound = deployment.listenAddressOr(ownAddress);
         if (bound.port() == port && bound.host().equals(host)) {
-            throw invalidOption("--port", port + " is already the member port of " + id);
+            throw new BadFlagException("--port: " + port + " is already the member port of " + id);
         }
         if (clientPort == port || (bound.port() == clientPort && bound.host().equals(host))) {
-            throw invalidOption("--client-port", clientPort + " is already the Redis port or the member port");
+            throw new BadFlagException(
+                    "--client-port: " + clientPort + " is already the Redis port or the member port");
         }
-        admin.apply(spec.commandLine(), List.of(port, clientPort, bound.port()));
+        admin.apply(List.of(port, clientPort, bound.port()));
         return ownAddress;
-    }
-
-    private ClusterOption withLearners() {
-        try {
-            return cluster.withLearners(learners);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--" + e.getMessage());
-        }
     }
 
     private void stopWithParent(KvServer server) {
@@ -336,52 +317,6 @@ public final class ServerCommand implements Callable<Integer> {
                     .map(ProcessHandle::onExit)
                     .orElseGet(() -> CompletableFuture.completedFuture(null))
                     .thenRun(server::stop);
-        }
-    }
-
-    private ParameterException invalidOption(String option, String problem) {
-        return new ParameterException(spec.commandLine(), option + ": " + problem);
-    }
-
-    /** Reports a parser's {@link IllegalArgumentException} as a usage error. */
-    public abstract static class Converter<T> implements ITypeConverter<T> {
-        @Override
-        public T convert(String text) {
-            try {
-                return parse(text);
-            } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(e.getMessage());
-            }
-        }
-
-        public abstract T parse(String text);
-    }
-
-    static final class NodeIdConverter extends Converter<NodeId> {
-        @Override
-        public NodeId parse(String text) {
-            return NodeId.parse(text);
-        }
-    }
-
-    static final class MembersConverter extends Converter<ClusterOption> {
-        @Override
-        public ClusterOption parse(String text) {
-            return ClusterOption.parseHosts(text);
-        }
-    }
-
-    static final class ClusterIdConverter extends Converter<ClusterId> {
-        @Override
-        public ClusterId parse(String text) {
-            return new ClusterId(text);
-        }
-    }
-
-    static final class MemberAddressConverter extends Converter<Address> {
-        @Override
-        public Address parse(String text) {
-            return ClusterOption.parseAddress(text);
         }
     }
 }

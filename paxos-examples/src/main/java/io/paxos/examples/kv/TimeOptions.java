@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.examples.cli.BadFlagException.readFlags;
+
 import io.paxos.HostBuilder;
 import io.paxos.NodeBuilder;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.OptionTime;
 import io.paxos.examples.cli.ProtocolOptions;
-import io.paxos.examples.cli.UsageErrors;
 import io.paxos.internal.protocol.Timing;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** The options of {@code server} for commit time. */
@@ -27,11 +27,11 @@ public final class TimeOptions {
     @Option(names = ERROR_OPTION, paramLabel = "TIME")
     private @Nullable String errorMax;
 
-    void validate(CommandLine command, ProtocolOptions protocol) {
-        UsageErrors.read(command, this::error).ifPresent(error -> {
-            Timing timing = UsageErrors.read(command, () -> protocol.timing(Timing.DEFAULT));
+    void validate(ProtocolOptions protocol) {
+        readFlags(this::error).ifPresent(error -> {
+            Timing timing = readFlags(() -> protocol.timing(Timing.DEFAULT));
             long microsMax = timing.electionTimeoutMinMillis() * 1_000 / 4;
-            OptionRange.require(command, ERROR_OPTION + " in us", TimeUnit.MICROSECONDS.convert(error), 1, microsMax);
+            OptionRange.require(ERROR_OPTION + " in us", TimeUnit.MICROSECONDS.convert(error), 1, microsMax);
         });
     }
 

@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.tls.CredentialFiles;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** The options of {@code server} for TLS between members. */
 final class TlsOptions {
@@ -26,21 +24,16 @@ final class TlsOptions {
     @Option(names = "--tls-ca", paramLabel = "FILE", descriptionKey = "tls.tls-ca")
     private @Nullable Path ca;
 
-    @Option(
-            names = "--member-tls",
-            paramLabel = "MODE",
-            converter = ModeConverter.class,
-            descriptionKey = "tls.member-tls")
+    @Option(names = "--member-tls", paramLabel = "MODE", descriptionKey = "tls.member-tls")
     private @Nullable TlsMode mode;
 
     /** Checks that the three files are given together, and that a mode with TLS has them. */
-    void validate(CommandLine command) {
+    void validate() {
         boolean needsFiles = mode == null ? certificate != null || key != null || ca != null : mode != TlsMode.OFF;
         String missing =
                 certificate == null ? "--tls-certificate" : key == null ? "--tls-key" : ca == null ? "--tls-ca" : null;
         if (needsFiles && missing != null) {
-            throw new ParameterException(
-                    command,
+            throw new BadFlagException(
                     missing + ": missing; TLS between members needs --tls-certificate, --tls-key and --tls-ca");
         }
     }
@@ -77,15 +70,5 @@ final class TlsOptions {
     @Nullable
     CredentialFiles ownFiles() {
         return certificate == null || key == null ? null : new CredentialFiles(certificate, key, null);
-    }
-
-    static final class ModeConverter extends ServerCommand.Converter<TlsMode> {
-        @Override
-        public TlsMode parse(String text) {
-            return Arrays.stream(TlsMode.values())
-                    .filter(value -> value.name().equalsIgnoreCase(text))
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not off, optional or required"));
-        }
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.examples.cli.BadFlagException.readFlags;
+
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.paxos.HostBuilder;
@@ -11,10 +13,10 @@ import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.StateMachine;
 import io.paxos.examples.admin.AdminOptions;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
-import io.paxos.examples.cli.UsageErrors;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.micrometer.PaxosMetrics;
 import io.paxos.model.ClusterId;
@@ -28,12 +30,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The {@code witness} command runs a voter without a state until it is stopped or fails. */
@@ -57,30 +57,22 @@ final class WitnessCommand implements Callable<Integer> {
     private static final long QUEUE_BYTES_MIN = 4 << 20;
     private static final long QUEUE_BYTES_MAX = 64 << 20;
 
-    @Option(names = "--id", required = true, paramLabel = "ID", converter = ServerCommand.NodeIdConverter.class)
+    @Option(names = "--id", required = true, paramLabel = "ID")
     private NodeId id = NodeId.NONE;
 
-    @Option(
-            names = "--cluster",
-            required = true,
-            paramLabel = "MEMBERS",
-            converter = ServerCommand.MembersConverter.class)
+    @Option(names = "--cluster", required = true, paramLabel = "MEMBERS")
     private ClusterOption cluster = ClusterOption.parse("n1=localhost:1");
 
-    @Option(names = "--learners", paramLabel = "NODES", converter = ServerCommand.MembersConverter.class)
+    @Option(names = "--learners", paramLabel = "NODES")
     private @Nullable ClusterOption learners;
 
-    @Option(names = "--advertise", paramLabel = "HOST:PORT", converter = ServerCommand.MemberAddressConverter.class)
+    @Option(names = "--advertise", paramLabel = "HOST:PORT")
     private @Nullable Address advertise;
 
     @Option(names = "--data", required = true, paramLabel = "DIR")
     private Path data = Path.of("");
 
-    @Option(
-            names = "--cluster-name",
-            paramLabel = "NAME",
-            defaultValue = "paxos-kv",
-            converter = ServerCommand.ClusterIdConverter.class)
+    @Option(names = "--cluster-name", paramLabel = "NAME", defaultValue = "paxos-kv")
     private ClusterId name = new ClusterId("paxos-kv");
 
     @Option(names = "--join")
@@ -139,27 +131,23 @@ final class WitnessCommand implements Callable<Integer> {
     }
 
     private ClusterOption validate() throws OperatorException {
-        CommandLine command = spec.commandLine();
-        ClusterOption members = UsageErrors.read(command, () -> cluster.withLearners(learners));
+        ClusterOption members = readFlags(() -> cluster.withLearners(learners));
         Address listed = cluster.addresses().get(id);
         if ((listed == null) == (advertise == null) || (listed == null && !join && !rejoin)) {
-            throw new ParameterException(
-                    command, "--id: either list " + id + " in --cluster, or pass --join and --advertise");
+            throw new BadFlagException("--id: either list " + id + " in --cluster, or pass --join and --advertise");
         }
-        OptionRange.require(command, "--log-bytes-max", logBytesMax, 1 << 20, 1L << 50);
-        founding.validate(command, name);
+        OptionRange.require("--log-bytes-max", logBytesMax, 1 << 20, 1L << 50);
+        founding.validate(name);
         if (founding.isEnabled() && (learners != null || protocol.hasQuorums())) {
-            throw new ParameterException(command, "--learners and --quorums are for one log; omit them with --groups");
+            throw new BadFlagException("--learners and --quorums are for one log; omit them with --groups");
         }
-        var unused = UsageErrors.read(command, () -> protocol.applyTo(PaxosNode.builder()));
-        time.validate(command, protocol);
+        var unused = readFlags(() -> protocol.applyTo(PaxosNode.builder()));
+        time.validate(protocol);
         OptionVariables.warnAboutUnknown(System.getenv(), spec);
-        tls.validate(command);
-        admin.apply(
-                command,
-                List.of(deployment
-                        .listenAddressOr(Objects.requireNonNullElse(listed, advertise))
-                        .port()));
+        tls.validate();
+        admin.apply(List.of(deployment
+                .listenAddressOr(Objects.requireNonNullElse(listed, advertise))
+                .port()));
         boolean isFirstStart = deployment.checkDirectory(data, founding.isEnabled());
         join |= rejoin || founding.mustJoin(members, isFirstStart);
         return members;

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
+import static io.paxos.examples.lock.Servers.printable;
+
+import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.cli.Subcommand;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code lock acquire}: acquires a lock and prints its fencing token. The lock stays held after the command ends. */
 @Command(
@@ -20,10 +20,9 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = "Acquires a lock until its lease ends, and prints its fencing token.",
         footer = {"", "Exit code: 0 acquired; 1 failed or unknown; 2 invalid flags; 3 already held."})
-final class AcquireCommand implements Callable<Integer> {
+final class AcquireCommand extends Subcommand implements Callable<Integer> {
 
     private static final int HELD_BY_ANOTHER = 3;
-    private static final int FAILED = 1;
 
     @Parameters(paramLabel = "LOCK", description = "The lock's name.")
     private String name = "";
@@ -31,41 +30,32 @@ final class AcquireCommand implements Callable<Integer> {
     @Mixin
     private Servers servers = new Servers();
 
-    @Option(names = "--owner", paramLabel = "NAME")
+    @Option(names = "--owner", paramLabel = "NAME", order = HelpOption.ORDER + 1)
     private String owner = System.getProperty("user.name", "unknown") + ":"
             + ProcessHandle.current().pid();
 
-    @Option(names = "--lease-millis", paramLabel = "N", defaultValue = "30000")
+    @Option(names = "--lease-millis", paramLabel = "N", defaultValue = "30000", order = HelpOption.ORDER + 1)
     private long leaseMillis;
 
-    @Option(names = "--wait-millis", paramLabel = "N", defaultValue = "0")
+    @Option(names = "--wait-millis", paramLabel = "N", defaultValue = "0", order = HelpOption.ORDER + 1)
     private long waitMillis;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() throws InterruptedException {
-        CommandLine command = spec.commandLine();
-        OptionRange.require(
-                command, "--lease-millis", leaseMillis, LockCommand.LEASE_MILLIS_MIN, LockCommand.LEASE_MILLIS_MAX);
-        try (LockClient client = servers.connect(owner)) {
-            Optional<Lease> lease =
-                    client.acquire(name, Duration.ofMillis(leaseMillis), Duration.ofMillis(Math.max(0, waitMillis)));
-            if (lease.isEmpty()) {
-                String holder = client.holder(name).owner();
-                command.getErr()
-                        .println(TerminalText.printable("lock " + name
-                                + (holder.isEmpty() ? " was held until the wait ended" : " is held by " + holder)));
-                return HELD_BY_ANOTHER;
-            }
-            command.getOut().println(lease.get().token());
-            return 0;
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(command, TerminalText.printable(String.valueOf(e.getMessage())), e);
-        } catch (LockClient.LockException e) {
-            command.getErr().println(TerminalText.printable("lock " + name + ": " + e.getMessage()));
-            return FAILED;
+        OptionRange.require("--lease-millis", leaseMillis, LockCommand.LEASE_MILLIS_MIN, LockCommand.LEASE_MILLIS_MAX);
+        return servers.withClient(name, owner, err(), this::acquire);
+    }
+
+    private int acquire(LockClient client) throws InterruptedException {
+        Optional<Lease> lease =
+                client.acquire(name, Duration.ofMillis(leaseMillis), Duration.ofMillis(Math.max(0, waitMillis)));
+        if (lease.isEmpty()) {
+            String holder = client.holder(name).owner();
+            err().println(printable(
+                    "lock " + name + (holder.isEmpty() ? " was held until the wait ended" : " is held by " + holder)));
+            return HELD_BY_ANOTHER;
         }
+        out().println(lease.get().token());
+        return 0;
     }
 }

@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.BadFlagException;
+import io.paxos.examples.cli.Subcommand;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code lock}: the server and the client commands of the lock service. */
 @Command(
@@ -22,19 +19,10 @@ import picocli.CommandLine.Spec;
             "  TOKEN=$(paxos-kv lock acquire backup --servers 10.0.0.1:7301,10.0.0.2:7301 --lease-millis 60000)",
             "  paxos-kv lock release backup $TOKEN --servers 10.0.0.1:7301,10.0.0.2:7301"
         })
-public final class LockCli implements Runnable {
-
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    /** Creates the command for picocli. */
-    public LockCli() {}
+public final class LockCli extends Subcommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing: serve, acquire, release or watch");
+        throw new BadFlagException("a command is missing: serve, acquire, release or watch");
     }
 }

@@ -4,8 +4,9 @@ package io.paxos.examples.lock;
 import io.paxos.NodeBuilder;
 import io.paxos.NodeEnd;
 import io.paxos.examples.admin.AdminOptions;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.admin.AdminServer;
 import java.io.IOException;
@@ -14,17 +15,14 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code lock serve}: runs one node until it is stopped or fails. */
 @Command(
         name = "serve",
         sortOptions = false,
         description = "Runs one node of a lock service. The first start of a cluster needs all nodes.")
-final class ServeCommand implements Callable<Integer> {
+final class ServeCommand extends Subcommand implements Callable<Integer> {
 
     @Option(names = "--id", required = true, paramLabel = "ID")
     private String id = "";
@@ -53,15 +51,9 @@ final class ServeCommand implements Callable<Integer> {
     @Mixin
     AdminOptions admin = new AdminOptions();
 
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
     public Integer call() throws IOException, InterruptedException {
-        admin.apply(spec.commandLine(), List.of(port));
+        admin.apply(List.of(port));
         try (AdminServer adminServer =
                         admin.isEnabled() ? admin.open(builder -> builder.application("paxos-lock")) : null;
                 LockServer server = LockServer.start(nodeSettings(), host, port)) {
@@ -72,11 +64,11 @@ final class ServeCommand implements Callable<Integer> {
             Runtime.getRuntime().addShutdownHook(new Thread(server::close, "lock-shutdown"));
             NodeEnd end = server.node().awaitEnd();
             if (end.failed()) {
-                spec.commandLine().getErr().println(id + " stopped: " + end.reason());
+                err().println(id + " stopped: " + end.reason());
             }
             return end.failed() ? 1 : 0;
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+            throw new BadFlagException(e.getMessage());
         }
     }
 

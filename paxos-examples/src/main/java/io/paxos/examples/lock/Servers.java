@@ -1,40 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
-import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.AddressList;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine.Mixin;
+import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
-/** The options that all client commands share. */
+/** The option {@code --servers} of the commands that use the lock service, as a picocli mixin. */
 final class Servers {
+    /** The owner's name for a command that acquires no lock. */
+    static final String NO_OWNER = "-";
+
+    /** Uses a connected client, and returns the exit code. */
+    interface LockTask {
+        int run(LockClient client) throws InterruptedException;
+    }
 
     @Option(names = "--servers", required = true, paramLabel = "HOST:PORT", descriptionKey = "servers.servers")
     private List<String> servers = new ArrayList<>();
 
-    @Mixin
-    HelpOption help = new HelpOption();
+    /** Runs a task for the named lock with a new client. Returns its exit code, or 1 if a request has failed. */
+    int withClient(String name, String owner, PrintWriter err, LockTask task) throws InterruptedException {
+        try (LockClient client = new LockClient(connect(), owner)) {
+            return task.run(client);
+        } catch (IllegalArgumentException invalid) {
+            throw new BadFlagException(printable(String.valueOf(invalid.getMessage())));
+        } catch (LockClient.LockException failed) {
+            err.println(printable("lock " + name + ": " + failed.getMessage()));
+            return CommandLine.ExitCode.SOFTWARE;
+        }
+    }
 
-    /**
-     * Connects a client.
-     *
-     * @throws IllegalArgumentException if an address is malformed
-     */
-    LockClient connect(String owner) {
+    private PaxosClient connect() {
         PaxosClientBuilder builder = PaxosClient.builder();
         for (Address address : AddressList.parse("--servers", String.join(",", servers))) {
             builder.address(address.host(), address.port());
         }
-        return new LockClient(builder.connect(), owner);
+        return builder.connect();
     }
 
-    /** Connects a client that acquires no locks, and so needs no owner. */
-    LockClient connect() {
-        return connect("-");
+    /** Replaces control characters, so that another client's name cannot control the terminal. */
+    static String printable(String text) {
+        return text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
     }
 }

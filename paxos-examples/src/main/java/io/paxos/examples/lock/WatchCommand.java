@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
+import static io.paxos.examples.lock.Servers.printable;
+
 import io.paxos.Watch;
-import java.io.PrintWriter;
+import io.paxos.examples.cli.HelpOption;
+import io.paxos.examples.cli.Subcommand;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code lock watch}: prints each change of a lock's holder, as the service pushes it. */
 @Command(
         name = "watch",
         sortOptions = false,
         description = "Prints the holder of a lock, and each change of the holder.")
-final class WatchCommand implements Callable<Integer> {
+final class WatchCommand extends Subcommand implements Callable<Integer> {
 
     private static final int UNPRINTED_MAX = 1_024;
 
@@ -33,33 +33,30 @@ final class WatchCommand implements Callable<Integer> {
     @Mixin
     private Servers servers = new Servers();
 
-    @Option(names = "--every-millis", paramLabel = "N", defaultValue = "200")
+    @Option(names = "--every-millis", paramLabel = "N", defaultValue = "200", order = HelpOption.ORDER + 1)
     private long retryPauseMillis;
 
-    @Option(names = "--changes", paramLabel = "N", defaultValue = "0")
+    @Option(names = "--changes", paramLabel = "N", defaultValue = "0", order = HelpOption.ORDER + 1)
     private long changes;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     private String lastLine = "";
     private long printedLines;
 
     @Override
     public Integer call() throws InterruptedException {
-        try (LockClient client = servers.connect()) {
-            while (!isDone()) {
-                try {
-                    follow(client);
-                } catch (LockClient.LockException unreachable) {
-                    print(name + " cannot be read: " + unreachable.getMessage());
-                    TimeUnit.MILLISECONDS.sleep(isDone() ? 0 : Math.max(1, retryPauseMillis));
-                }
+        return servers.withClient(name, Servers.NO_OWNER, err(), this::watch);
+    }
+
+    private int watch(LockClient client) throws InterruptedException {
+        while (!isDone()) {
+            try {
+                follow(client);
+            } catch (LockClient.LockException unreachable) {
+                print(name + " cannot be read: " + unreachable.getMessage());
+                TimeUnit.MILLISECONDS.sleep(isDone() ? 0 : Math.max(1, retryPauseMillis));
             }
-            return 0;
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), TerminalText.printable(String.valueOf(e.getMessage())), e);
         }
+        return 0;
     }
 
     /**
@@ -115,9 +112,7 @@ final class WatchCommand implements Callable<Integer> {
 
     private void print(String line) {
         if (!line.equals(lastLine)) {
-            PrintWriter out = spec.commandLine().getOut();
-            out.println(TerminalText.printable(line));
-            out.flush();
+            out().println(printable(line));
             lastLine = line;
             printedLines++;
         }

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.login;
 
-import static io.paxos.examples.cli.UsageErrors.checkUsage;
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+import static io.paxos.examples.cli.BadFlagException.readFlags;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.HelpOption;
-import io.paxos.examples.cli.UsageErrors;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -17,16 +19,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code user} command writes the lines of a users file. */
 @Command(
@@ -37,22 +34,16 @@ import picocli.CommandLine.Spec;
             "Example:",
             "  paxos-kv user add billing --right write --users users.txt --new-password-file billing.password"
         })
-public final class UserCommand implements Runnable {
+public final class UserCommand extends Subcommand implements Runnable {
 
     /** The hash is fast, so only a long password resists guessing. */
     private static final int PASSWORD_CHARS_MIN = 24;
 
     private static final int RANDOM_BYTES = 20;
 
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing: add");
+        throw new BadFlagException("a command is missing: add");
     }
 
     @Command(
@@ -66,26 +57,23 @@ public final class UserCommand implements Runnable {
             @Option(names = "--new-password-file", paramLabel = "FILE") @Nullable Path newPasswordFile,
             @Mixin HelpOption addHelp)
             throws IOException {
-        CommandLine command = Objects.requireNonNull(spec.subcommands().get("add"));
         if (passwordFile != null && newPasswordFile != null) {
-            throw new ParameterException(command, "--password-file and --new-password-file exclude each other");
+            throw new BadFlagException("--password-file and --new-password-file exclude each other");
         }
         if (file != null
                 && newPasswordFile != null
                 && file.toAbsolutePath()
                         .normalize()
                         .equals(newPasswordFile.toAbsolutePath().normalize())) {
-            throw new ParameterException(command, "--users and --new-password-file must be different files");
+            throw new BadFlagException("--users and --new-password-file must be different files");
         }
         String password = passwordFile == null ? newPassword() : SecretText.readPassword(passwordFile);
-        checkUsage(
-                command,
+        checkFlag(
                 password.length() >= PASSWORD_CHARS_MIN,
                 "--password-file: the password needs at least " + PASSWORD_CHARS_MIN + " characters");
-        User user = UsageErrors.read(
-                command,
+        User user = readFlags(
                 () -> new User(name, UserRight.parse(right), List.of(PasswordHash.of(password.getBytes(UTF_8)))));
-        register(user, passwordFile == null ? password : null, newPasswordFile, file, command.getOut());
+        register(user, passwordFile == null ? password : null, newPasswordFile, file, out());
         return 0;
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
-import io.paxos.examples.cli.BadFlagException;
 import io.paxos.simulation.ComparisonResult;
 import io.paxos.simulation.Conflicts;
 import io.paxos.simulation.PaxosVariant;
@@ -22,7 +21,7 @@ final class ComparedSeeds {
     private final Conflicts conflicts;
     private volatile long passedSeeds;
 
-    ComparedSeeds(ComparisonFlags flags, RunOptions run, Output output) throws BadFlagException {
+    ComparedSeeds(ComparisonFlags flags, RunOptions run, Output output) {
         this.flags = flags;
         this.run = run;
         this.output = output;
@@ -35,7 +34,7 @@ final class ComparedSeeds {
      * Runs {@code count} consecutive seeds. Prints the measurements of the first failing seed, or of the only seed if
      * {@code count} is 1.
      */
-    Finding run(long firstSeed, long count) throws BadFlagException {
+    Finding run(long firstSeed, long count) {
         InterruptSummary summary =
                 new InterruptSummary(output.out(), () -> passedSeeds + " of " + count + " seeds passed");
         try {
@@ -56,7 +55,6 @@ final class ComparedSeeds {
             return Finding.GOOD;
         } finally {
             summary.cancel();
-            output.out().flush();
         }
     }
 

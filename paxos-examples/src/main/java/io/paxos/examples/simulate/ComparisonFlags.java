@@ -2,6 +2,7 @@
 package io.paxos.examples.simulate;
 
 import static io.paxos.examples.cli.BadFlagException.checkFlag;
+import static io.paxos.examples.cli.BadFlagException.readFlags;
 
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.simulation.Conflicts;
@@ -38,7 +39,7 @@ final class ComparisonFlags {
     private boolean answersAtCommit;
 
     /** Returns whether the flags ask for a comparison. */
-    boolean isRequested() throws BadFlagException {
+    boolean isRequested() {
         boolean requested = protocols != null || regions != null;
         checkFlag(requested || clients == null, "--clients: only with --protocol or --regions");
         if (!requested) {
@@ -47,25 +48,22 @@ final class ComparisonFlags {
         return requested;
     }
 
-    private void requireNoConflictFlags() throws BadFlagException {
+    private void requireNoConflictFlags() {
         if (conflictPercent != null || answersAtCommit) {
             throw new BadFlagException((answersAtCommit ? "--answer-at-commit" : "--conflicts")
                     + ": only epaxos depends on conflicts; add it to --protocol");
         }
     }
 
-    Conflicts conflicts(List<PaxosVariant> variants) throws BadFlagException {
+    Conflicts conflicts(List<PaxosVariant> variants) {
         if (!variants.contains(PaxosVariant.EPAXOS)) {
             requireNoConflictFlags();
         }
-        try {
-            return new Conflicts(conflictPercent == null ? Conflicts.ALL.percent() : conflictPercent, !answersAtCommit);
-        } catch (IllegalArgumentException invalid) {
-            throw new BadFlagException("--" + invalid.getMessage());
-        }
+        int percent = conflictPercent == null ? Conflicts.ALL.percent() : conflictPercent;
+        return readFlags("--", () -> new Conflicts(percent, !answersAtCommit));
     }
 
-    List<PaxosVariant> variants(RunOptions runOptions) throws BadFlagException {
+    List<PaxosVariant> variants(RunOptions runOptions) {
         boolean hasQuorums = runOptions.protocol().hasQuorums();
         if (protocols == null) {
             return List.of(hasQuorums ? PaxosVariant.FLEXIBLE : PaxosVariant.MULTI);
@@ -88,7 +86,7 @@ final class ComparisonFlags {
         return variants.stream().distinct().toList();
     }
 
-    ProtocolComparison toComparison(RunOptions runOptions) throws BadFlagException {
+    ProtocolComparison toComparison(RunOptions runOptions) {
         try {
             Regions placement = regions == null ? Regions.local(NODES_DEFAULT) : Regions.parse(regions);
             SimulationOptions options =
@@ -113,7 +111,7 @@ final class ComparisonFlags {
         }
     }
 
-    String replayLine(RunOptions runOptions, ProtocolComparison comparison, long seed) throws BadFlagException {
+    String replayLine(RunOptions runOptions, ProtocolComparison comparison, long seed) {
         return runOptions.replayLine(seed, comparison.options(), runOptions.hasLoad()) + " --protocol "
                 + variants(runOptions).stream().map(PaxosVariant::toString).collect(Collectors.joining(","))
                 + (clients == null ? "" : " --clients " + clients)

@@ -11,12 +11,7 @@ final class InterruptSummary {
 
     /** Registers the summary. The shutdown thread calls the supplier. */
     InterruptSummary(PrintWriter out, Supplier<String> summary) {
-        hook = new Thread(
-                () -> {
-                    out.println("interrupted: " + summary.get());
-                    out.flush();
-                },
-                "simulate-shutdown");
+        hook = new Thread(() -> out.println("interrupted: " + summary.get()), "simulate-shutdown");
         Runtime.getRuntime().addShutdownHook(hook);
     }
 

@@ -115,7 +115,6 @@ final class ManySeeds {
                     output.err()
                             .println(done + " of " + count + " seeds"
                                     + (done == 0 ? "" : ", " + formatRate(done, System.nanoTime() - startNanos)));
-                    output.err().flush();
                     reportedNanos = System.nanoTime();
                 }
             }
@@ -130,7 +129,6 @@ final class ManySeeds {
                 .println(count + " seeds from " + firstSeed + ": " + verdict() + "; "
                         + formatRate(count, System.nanoTime() - startNanos) + " on " + threads
                         + (threads == 1 ? " thread" : " threads"));
-        output.out().flush();
         return undecided.isEmpty() ? Finding.GOOD : Finding.UNDECIDED;
     }
 
@@ -169,7 +167,6 @@ final class ManySeeds {
             output.out()
                     .println("seed " + (firstSeed + offset) + " is undecided: " + result.undecided() + " | replay: "
                             + flags.replayLine(firstSeed + offset, options));
-            output.out().flush();
         }
     }
 
@@ -212,7 +209,6 @@ final class ManySeeds {
             }
         } finally {
             output.out().println(line); // also if the report cannot be written
-            output.out().flush();
         }
     }
 }

@@ -93,7 +93,6 @@ final class OneSeed {
 
     private void print(String format, @Nullable Object... values) {
         output.out().println(String.format(Locale.ROOT, format, values));
-        output.out().flush();
     }
 
     /**
@@ -126,7 +125,6 @@ final class OneSeed {
                                 "%.1f s of virtual time (faults end at %.1f s)%n",
                                 event.atMicros() / 1e6,
                                 safetyMillis / 1e3);
-                output.err().flush();
             }
             return null;
         }

@@ -2,9 +2,11 @@
 package io.paxos.examples.simulate;
 
 import static io.paxos.examples.cli.BadFlagException.checkFlag;
+import static io.paxos.examples.cli.BadFlagException.readFlags;
 
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.cli.OptionTime;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.model.NodeId;
@@ -97,7 +99,7 @@ final class RunOptions {
         return rate != null || operations != null;
     }
 
-    SimulationOptions toOptions() throws BadFlagException {
+    SimulationOptions toOptions() {
         SimulationOptions defaults = SimulationOptions.DEFAULT;
         return toOptions(
                 protocol.hasQuorums()
@@ -111,7 +113,7 @@ final class RunOptions {
      *
      * @param drawable the fault classes from which the seed may choose with {@code --faults drawn}
      */
-    SimulationOptions toOptions(SimulationOptions defaults, Set<FaultClass> drawable) throws BadFlagException {
+    SimulationOptions toOptions(SimulationOptions defaults, Set<FaultClass> drawable) {
         try {
             String[] range = (nodes == null ? defaults.nodesMin() + "-" + defaults.nodesMax() : nodes).split("-", 2);
             int min = parseNumber("--nodes", range[0], 1, SimulationOptions.NODES_MOST);
@@ -148,7 +150,7 @@ final class RunOptions {
                 timing.retransmitMillis());
     }
 
-    private int operationCount(int defaultCount, long millis) throws BadFlagException {
+    private int operationCount(int defaultCount, long millis) {
         checkFlag(rate == null || operations == null, "--rate and --operations: use only one of them");
         if (rate != null) {
             OptionRange.require("--rate", rate, 1, 1_000_000);
@@ -164,7 +166,7 @@ final class RunOptions {
         return operations == null ? defaultCount : operations;
     }
 
-    private FaultPlan faultPlan(int nodesMax, FaultPlan defaults, Set<FaultClass> drawable) throws BadFlagException {
+    private FaultPlan faultPlan(int nodesMax, FaultPlan defaults, Set<FaultClass> drawable) {
         String requested = faults;
         if (requested == null) {
             requested = drop == null && partitions.isEmpty() && defaults.equals(FaultPlan.drawn()) ? "drawn" : "none";
@@ -193,7 +195,7 @@ final class RunOptions {
         return plan.withSplits(splits);
     }
 
-    private static FaultPlan parseFaultList(String list) throws BadFlagException {
+    private static FaultPlan parseFaultList(String list) {
         FaultPlan plan = FaultPlan.none();
         for (String each : list.split(",", -1)) {
             boolean isDrawn = each.endsWith("?");
@@ -211,14 +213,14 @@ final class RunOptions {
         return plan;
     }
 
-    private static Split parsePartition(String text, int nodesMax) throws BadFlagException {
+    private static Split parsePartition(String text, int nodesMax) {
         Matcher matcher = PARTITION.matcher(text);
         checkFlag(matcher.matches(), "--partition: '" + text + "' is not of the form 1s-2s:n1,n2/n3,n4,n5");
         List<List<NodeId>> parts = new ArrayList<>();
         for (String part : matcher.group(3).split("/", -1)) {
             List<NodeId> members = new ArrayList<>();
             for (String member : part.split(",", -1)) {
-                NodeId node = parseNodeId(member);
+                NodeId node = readFlags("--partition: ", () -> NodeId.parse(member));
                 checkFlag(node.number() <= nodesMax, "--partition: " + node + " is not among n1..n" + nodesMax);
                 members.add(node);
             }
@@ -226,42 +228,24 @@ final class RunOptions {
         }
         long from = parseMillis("--partition", matcher.group(1));
         long until = parseMillis("--partition", matcher.group(2));
-        try {
-            return new Split(from, until, parts);
-        } catch (IllegalArgumentException e) {
-            throw new BadFlagException("--partition: " + e.getMessage());
-        }
+        return readFlags("--partition: ", () -> new Split(from, until, parts));
     }
 
-    private static NodeId parseNodeId(String text) throws BadFlagException {
-        try {
-            return NodeId.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new BadFlagException("--partition: " + e.getMessage());
-        }
-    }
-
-    private static int parseNumber(String flag, String text, int min, int max) throws BadFlagException {
+    private static int parseNumber(String flag, String text, int min, int max) {
         checkFlag(text.matches("\\d{1,9}"), flag + ": '" + text + "' is not a number");
         int number = Integer.parseInt(text);
         OptionRange.require(flag, number, min, max);
         return number;
     }
 
-    private static long parseMillis(String flag, String text) throws BadFlagException {
-        Matcher matcher = DURATION.matcher(text);
-        checkFlag(matcher.matches(), flag + ": '" + text + "' is not a time such as 500ms, 3s, 10m or 1h");
-        long number = Long.parseLong(matcher.group(1));
-        return switch (matcher.group(2)) {
-            case "ms" -> number;
-            case "s" -> 1_000 * number;
-            case "m" -> 60_000 * number;
-            default -> 3_600_000 * number;
-        };
+    private static long parseMillis(String flag, String text) {
+        checkFlag(
+                DURATION.matcher(text).matches(), flag + ": '" + text + "' is not a time such as 500ms, 3s, 10m or 1h");
+        return OptionTime.parseMillis(flag, text);
     }
 
     /** Returns a simulation of the chosen workload. */
-    Simulation<?, ?, ?> simulation() throws BadFlagException {
+    Simulation<?, ?, ?> simulation() {
         Simulation<?, ?, ?> simulation = simulationOf(workload());
         if (hosts) {
             checkFlag(
@@ -278,7 +262,7 @@ final class RunOptions {
         return Simulation.of(workload);
     }
 
-    private Workload<?, ?, ?> workload() throws BadFlagException {
+    private Workload<?, ?, ?> workload() {
         return switch (workload) {
             case "kv" -> new KeyValueWorkload(keys());
             case "register" -> new RegisterWorkload();
@@ -291,11 +275,10 @@ final class RunOptions {
     void warnOfUnusedFlags(PrintWriter err) {
         if (keys != null && !workload.equals("kv")) {
             err.println("paxos-kv simulate: --keys has no effect without --workload kv");
-            err.flush();
         }
     }
 
-    private int keys() throws BadFlagException {
+    private int keys() {
         if (keys != null) {
             OptionRange.require("--keys", keys, 1, 1_000);
         }

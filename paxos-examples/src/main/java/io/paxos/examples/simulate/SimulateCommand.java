@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
-import static io.paxos.examples.cli.UsageErrors.checkUsage;
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
 
 import io.paxos.examples.cli.BadFlagException;
-import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
+import io.paxos.examples.cli.Subcommand;
 import io.paxos.simulation.report.Recording;
 import io.paxos.simulation.report.RunReport;
 import java.io.UncheckedIOException;
@@ -16,10 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code simulate}: runs clusters in virtual time. The help text lists the exit codes. */
 @Command(
@@ -31,7 +28,7 @@ import picocli.CommandLine.Spec;
             "--protocol and --regions compare variants of Paxos under equal conditions."
         },
         footer = {"", "Exit code: 0 passed; 1 violation or unwritable report; 2 invalid flags; 3 undecided."})
-public final class SimulateCommand implements Callable<Integer> {
+public final class SimulateCommand extends Subcommand implements Callable<Integer> {
 
     private static final int THREADS_MAX = 256;
 
@@ -62,36 +59,23 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--part", paramLabel = "PART")
     private @Nullable String part;
 
-    @Mixin
-    HelpOption help = new HelpOption();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    /** Creates the command for picocli. */
-    public SimulateCommand() {}
-
     @Override
     public Integer call() throws InterruptedException {
         // Hides the expected warnings about incomplete journal writes after simulated crashes. The property must be set
         // before the first logger exists.
         System.setProperty("paxos.log.level", "ERROR");
-        Output output = new Output(
-                spec.commandLine().getOut(), spec.commandLine().getErr(), report, checkedEvents(), checkedPart());
+        Output output = new Output(out(), err(), report, checkedEvents(), checkedPart());
         run.warnOfUnusedFlags(output.err());
         try {
             Finding finding = seeds == null ? runOne(output) : runMany(output);
             return finding.exitCode();
-        } catch (BadFlagException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         } catch (UncheckedIOException e) {
-            spec.commandLine().getErr().println("paxos-kv simulate: " + e.getMessage());
-            spec.commandLine().getErr().flush();
+            err().println("paxos-kv simulate: " + e.getMessage());
             return CommandLine.ExitCode.SOFTWARE;
         }
     }
 
-    private Finding runOne(Output output) throws BadFlagException {
+    private Finding runOne(Output output) {
         rejectWithoutSeeds("--from", from);
         rejectWithoutSeeds("--threads", threads);
         if (comparison.isRequested()) {
@@ -100,22 +84,22 @@ public final class SimulateCommand implements Callable<Integer> {
         return new OneSeed(run, run.simulation(), run.toOptions(), output).run(seed == null ? 1 : seed);
     }
 
-    private Finding runMany(Output output) throws BadFlagException, InterruptedException {
-        checkUsage(spec.commandLine(), seed == null, "--seed and --seeds: use only one of them");
+    private Finding runMany(Output output) throws InterruptedException {
+        checkFlag(seed == null, "--seed and --seeds: use only one of them");
         long count = seeds == null ? 0 : seeds;
-        OptionRange.require(spec.commandLine(), "--seeds", count, 1, Long.MAX_VALUE / 2);
+        OptionRange.require("--seeds", count, 1, Long.MAX_VALUE / 2);
         long firstSeed = from == null ? 1 : from;
-        OptionRange.require(spec.commandLine(), "--from", firstSeed, Long.MIN_VALUE / 2, Long.MAX_VALUE / 2);
+        OptionRange.require("--from", firstSeed, Long.MIN_VALUE / 2, Long.MAX_VALUE / 2);
         if (comparison.isRequested()) {
             return compare(output, firstSeed, count);
         }
         int workers =
                 threads == null ? Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()) : threads;
-        OptionRange.require(spec.commandLine(), "--threads", workers, 1, THREADS_MAX);
+        OptionRange.require("--threads", workers, 1, THREADS_MAX);
         return new ManySeeds(run, run.simulation(), run.toOptions(), output, firstSeed, count, workers).run();
     }
 
-    private Finding compare(Output output, long firstSeed, long count) throws BadFlagException {
+    private Finding compare(Output output, long firstSeed, long count) {
         for (String flag :
                 List.of("--workload", "--keys", "--check-steps", "--events", "--part", "--threads", "--hosts")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(flag)) {
@@ -126,11 +110,11 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private void rejectWithoutSeeds(String flag, @Nullable Object value) {
-        checkUsage(spec.commandLine(), value == null, flag + ": only with --seeds");
+        checkFlag(value == null, flag + ": only with --seeds");
     }
 
     private int checkedEvents() {
-        OptionRange.require(spec.commandLine(), "--events", events, 1, 1_000_000);
+        OptionRange.require("--events", events, 1, 1_000_000);
         return events;
     }
 
@@ -141,8 +125,7 @@ public final class SimulateCommand implements Callable<Integer> {
         return switch (part) {
             case "beginning" -> RunReport.Part.BEGINNING;
             case "end" -> RunReport.Part.END;
-            default ->
-                throw new ParameterException(spec.commandLine(), "--part: '" + part + "' is none of beginning, end");
+            default -> throw new BadFlagException("--part: '" + part + "' is none of beginning, end");
         };
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.bench.report.TsvFile;
+import io.paxos.examples.kv.CommandSetup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,7 +28,7 @@ class BenchCleanupTest {
         Path existing = Files.createDirectory(home.resolve("existing"));
         StringWriter err = new StringWriter();
 
-        int code = new CommandLine(new BenchCommand())
+        int code = CommandSetup.applyTo(new CommandLine(new BenchCommand()))
                 .setErr(new PrintWriter(err, true))
                 .execute(
                         "--data",

@@ -8,6 +8,7 @@ import io.paxos.HoldResult;
 import io.paxos.LogReader;
 import io.paxos.NoLeaderException;
 import io.paxos.Outcome;
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import java.lang.reflect.Proxy;
@@ -39,7 +40,7 @@ class LogRetriesTest {
 
     @Test
     void onlyFollowWaitsForItsStartPosition() throws Exception {
-        LogRange following = CommandLine.populateCommand(new LogRange(), "--follow", "--from=end");
+        LogRange following = ParsedOptions.of(new LogRange(), "--follow", "--from=end");
         assertEquals(new Position(7, 0), following.start(answering(down, new Position(7, 0))));
         assertThrows(CompletionException.class, () -> following.start(answering(new IllegalArgumentException())));
         assertThrows(CompletionException.class, () -> new LogRange().start(answering(down)));

@@ -4,6 +4,7 @@ package io.paxos.examples.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.kv.CommandSetup;
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
@@ -100,7 +101,7 @@ class JournalCommandTest {
     private int run(String... arguments) {
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
-        return new CommandLine(new JournalCommand())
+        return CommandSetup.applyTo(new CommandLine(new JournalCommand()))
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(arguments);

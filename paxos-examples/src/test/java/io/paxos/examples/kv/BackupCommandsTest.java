@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.PaxosNode;
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.journal.JournalInspection;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -24,7 +25,6 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Runs the backup commands in this JVM, on data of the first release. */
 class BackupCommandsTest {
@@ -54,7 +54,7 @@ class BackupCommandsTest {
     private KvServer serve(String name, int port) throws Exception {
         String line = "--id n1 --cluster n1=127.0.0.1:" + KvCluster.freePorts(1)[0] + " --data ~/" + name
                 + " --cluster-name " + name + " --port " + port;
-        return CommandLine.populateCommand(new ServerCommand(), wordsOf(line)).start();
+        return ParsedOptions.of(new ServerCommand(), wordsOf(line)).start();
     }
 
     @Test
@@ -126,8 +126,8 @@ class BackupCommandsTest {
         ClusterId name = JournalInspection.of(home.resolve("n1")).owner().cluster();
         String options = "--id n1 --data ~/n1 --timeout-millis 50 --port " + ports[0] + " --cluster-name " + name
                 + " --cluster n1=127.0.0.1:" + ports[1] + ",n2=127.0.0.1:" + ports[2] + ",n3=127.0.0.1:" + ports[3];
-        KvServer survivor = CommandLine.populateCommand(new ServerCommand(), wordsOf(options))
-                .start();
+        KvServer survivor =
+                ParsedOptions.of(new ServerCommand(), wordsOf(options)).start();
         try (survivor) {
             String backup = "backup --data ~/n1 --to ~/file --server 127.0.0.1:" + ports[0];
             run(backup).assertFailed(1, "cannot confirm that it is up to date");

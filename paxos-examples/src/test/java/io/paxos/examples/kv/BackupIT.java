@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Outcome;
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.transport.netty.client.PaxosClient;
@@ -23,7 +24,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Follows docs/one-log/backup.md with real processes. */
 class BackupIT {
@@ -156,7 +156,7 @@ class BackupIT {
     }
 
     private KvServer serve(String id, String members, int port, String option) throws Exception {
-        return CommandLine.populateCommand(
+        return ParsedOptions.of(
                         new ServerCommand(),
                         "--id=" + id,
                         "--cluster=" + members,

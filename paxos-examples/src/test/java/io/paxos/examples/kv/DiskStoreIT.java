@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.examples.kv.store.StorePair;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Runs servers with {@code --store disk}. */
 class DiskStoreIT {
@@ -200,7 +200,7 @@ class DiskStoreIT {
     }
 
     private KvServer serve(String name, int port, String option) throws Exception {
-        return CommandLine.populateCommand(
+        return ParsedOptions.of(
                         new ServerCommand(),
                         "--id=n1",
                         "--cluster=n1=127.0.0.1:" + KvCluster.freePorts(1)[0],

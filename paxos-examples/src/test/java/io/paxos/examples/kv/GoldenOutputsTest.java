@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.admin.HttpAnswer;
@@ -67,8 +68,7 @@ class GoldenOutputsTest {
         Files.writeString(home.resolve("secret"), "the-secret-of-this-test");
         String[] arguments = expand("--cluster-name=golden --id=" + id + " --cluster=" + id + "=<member> --data=~/data"
                 + " --port=" + redisPort + " --admin-port=" + adminPort + " --admin-secret-file=~/secret " + options);
-        try (KvServer server =
-                CommandLine.populateCommand(new ServerCommand(), arguments).start()) {
+        try (KvServer server = ParsedOptions.of(new ServerCommand(), arguments).start()) {
             awaitGolden(kind + "-names.txt", () -> {
                 writeToEachGroup(server.address().getPort()); // idle pools have no threads
                 return namesOf(id);

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.build.Release;
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.internal.report.InfoParser;
@@ -19,7 +20,6 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 
 /** A local cluster of three initial voters, and further nodes on request. Closing the cluster stops all nodes. */
 public final class KvCluster implements AutoCloseable {
@@ -177,7 +177,7 @@ public final class KvCluster implements AutoCloseable {
     /** Starts a node in this JVM, which is much faster. Such a node cannot be killed, and has no log file. */
     public void embed(int node, List<String> more) {
         try {
-            embedded[node] = CommandLine.populateCommand(new ServerCommand(), serverOptions(node, more))
+            embedded[node] = ParsedOptions.of(new ServerCommand(), serverOptions(node, more))
                     .start();
         } catch (IOException | Main.OperatorException e) {
             throw new AssertionError("n" + (node + 1) + " did not start", e);

@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.PaxosHost;
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.examples.kv.cluster.ClusterRoutes;
 import io.paxos.examples.kv.cluster.HostBackend;
 import io.paxos.examples.kv.store.KvStateMachine;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import picocli.CommandLine;
 
 /** Servers with groups on loopback ports, in this JVM or as processes. Hosts are numbered from 1. */
 public final class KvHosts implements AutoCloseable {
@@ -89,9 +89,7 @@ public final class KvHosts implements AutoCloseable {
 
     public void embed(int host, String... more) throws IOException, Main.OperatorException {
         String[] arguments = arguments(host, more).stream().skip(1).toArray(String[]::new);
-        embedded.put(
-                host,
-                CommandLine.populateCommand(new ServerCommand(), arguments).start());
+        embedded.put(host, ParsedOptions.of(new ServerCommand(), arguments).start());
     }
 
     /** Starts all of the first hosts in this JVM, and waits until they can redirect to each other. */

@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.examples.kv.store.DiskKvStateMachine;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.kv.store.StoreBound;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 class KvStoreOptionsTest {
 
@@ -48,18 +48,17 @@ class KvStoreOptionsTest {
         Path absent = data.resolve("a/b");
         assertEquals(64 << 20, options().snapshotEveryBytes(absent, false));
         assertEquals(16 << 20, options("--store=disk").snapshotEveryBytes(absent, false));
-        CommandLine command = new CommandLine(new KvStoreOptions());
-        assertEquals(StoreBound.ofThisHeap(), options().bound(command, absent));
+        assertEquals(StoreBound.ofThisHeap(), options().bound(absent));
         assertEquals(
                 new StoreBound(Files.getFileStore(data).getTotalSpace() / 3),
-                options("--store=disk").bound(command, absent));
+                options("--store=disk").bound(absent));
         assertEquals(
                 new StoreBound(7),
-                options("--store=disk", "--store-bytes-max=7").bound(command, absent));
+                options("--store=disk", "--store-bytes-max=7").bound(absent));
     }
 
     private static KvStoreOptions options(String... arguments) {
-        return CommandLine.populateCommand(new KvStoreOptions(), arguments);
+        return ParsedOptions.of(new KvStoreOptions(), arguments);
     }
 
     private CommandRun server(String option) {

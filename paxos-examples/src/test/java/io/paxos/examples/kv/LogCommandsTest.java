@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Outcome;
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.Ports;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /** Runs the {@code log} commands against one server in this JVM. */
 @Timeout(120)
@@ -200,8 +200,7 @@ class LogCommandsTest {
 
     private void start(String options) throws Exception {
         String arguments = serverOptions() + " --client-port " + clientPort + " " + options;
-        server = CommandLine.populateCommand(
-                        new ServerCommand(), arguments.strip().split(" ", -1))
+        server = ParsedOptions.of(new ServerCommand(), arguments.strip().split(" ", -1))
                 .start();
         client = PaxosClient.builder().address("127.0.0.1", clientPort).connect();
     }

@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.examples.consumer.CopyFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /** Other users cannot read a node's data, even in a directory that an operator has created with open permissions. */
 class OwnerOnlyFilesTest {
@@ -32,7 +32,7 @@ class OwnerOnlyFilesTest {
         Path data = Files.createDirectory(home.resolve("data"));
         Path restored = Files.createDirectory(home.resolve("restored"));
         Path backup = home.resolve("backup");
-        ServerCommand command = CommandLine.populateCommand(
+        ServerCommand command = ParsedOptions.of(
                 new ServerCommand(),
                 "--id=n1",
                 "--cluster=n1=127.0.0.1:" + ports[0],

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.journal.JournalInspection;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,7 +15,6 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 import redis.clients.jedis.Jedis;
 
 /** Starts this build on the data directories of released versions. See {@code resources/compatibility/README.md}. */
@@ -137,7 +137,7 @@ class ReleasedDataIT {
         CommandRun.of("restore", "--from", backup, "--to", data, "--id=n1", "--cluster-name=restored")
                 .assertSucceeded();
         int[] ports = KvCluster.freePorts(2);
-        KvServer server = CommandLine.populateCommand(
+        KvServer server = ParsedOptions.of(
                         new ServerCommand(),
                         "--id=n1",
                         "--cluster=n1=127.0.0.1:" + ports[1],

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.transport.netty.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine;
 
 /** The only server of the new cluster {@code restored}, into which a test restores sample data. */
 final class RestoreTarget {
@@ -22,7 +22,7 @@ final class RestoreTarget {
                 "--data=" + home.resolve("restored"),
                 "--port=" + port));
         arguments.addAll(List.of(more));
-        return CommandLine.populateCommand(new ServerCommand(), arguments.toArray(String[]::new))
+        return ParsedOptions.of(new ServerCommand(), arguments.toArray(String[]::new))
                 .start();
     }
 

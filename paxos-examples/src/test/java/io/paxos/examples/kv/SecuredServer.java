@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.transport.netty.internal.tls.CaTrust;
 import io.paxos.transport.netty.internal.tls.PemFile;
 import io.paxos.transport.netty.internal.tls.SampleCa;
@@ -21,7 +22,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import picocli.CommandLine;
 
 /** A server of one node in this process, with the users reader, writer and admin. It has a certificate. */
 public final class SecuredServer implements AutoCloseable {
@@ -62,7 +62,7 @@ public final class SecuredServer implements AutoCloseable {
                 "--client-tls-certificate=" + home.resolve("server.crt"),
                 "--client-tls-key=" + home.resolve("server.key")));
         arguments.addAll(List.of(options));
-        server = CommandLine.populateCommand(new ServerCommand(), arguments.toArray(String[]::new))
+        server = ParsedOptions.of(new ServerCommand(), arguments.toArray(String[]::new))
                 .start();
         await(
                 "the server is ready",

@@ -16,6 +16,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
+import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStateMachine;
@@ -53,7 +54,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
 
 /** A real server with users and TLS, used through both client ports and through the commands of the jar. */
 @Timeout(120)
@@ -268,8 +268,7 @@ class SecuredServerTest {
                             home.resolve("users"),
                             users.equals("default") ? "default read none" : SecuredServer.USERS));
         }
-        ClientSecurityOptions options =
-                CommandLine.populateCommand(new ClientSecurityOptions(), arguments.toArray(String[]::new));
+        ClientSecurityOptions options = ParsedOptions.of(new ClientSecurityOptions(), arguments.toArray(String[]::new));
         String outcome;
         try (ClientSecurity security = options.load(new NodeId(1), host, new TlsOptions(), false)) {
             security.warnIfUnprotected();

@@ -101,7 +101,7 @@ public final class Soak implements Callable<Integer> {
     }
 
     static CommandLine commandLine() {
-        return new CommandLine(new Soak())
+        return CommandSetup.applyTo(new CommandLine(new Soak()))
                 .registerConverter(Duration.class, Soak::parseTime)
                 .registerConverter(SoakServers.Address.class, SoakServers.Address::parse);
     }
@@ -114,7 +114,7 @@ public final class Soak implements Callable<Integer> {
     }
 
     private SoakTarget target() {
-        OptionRange.require(spec.commandLine(), "--rate", rate, 1, 100_000);
+        OptionRange.require("--rate", rate, 1, 100_000);
         require((dir == null) != servers.isEmpty(), "give either --dir or --servers");
         if (dir == null) {
             boolean hasPause = spec.commandLine().getParseResult().hasMatchedOption("--fault-every");

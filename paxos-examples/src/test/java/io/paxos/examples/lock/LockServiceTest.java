@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.NodeStartException;
 import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.kv.CommandSetup;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.client.PaxosClient;
@@ -189,9 +190,10 @@ class LockServiceTest {
             }
         };
         String where = "127.0.0.1:" + servers.get(0).clientPort();
-        CompletableFuture<Integer> exitCode = CompletableFuture.supplyAsync(() -> new CommandLine(new LockCli())
-                .setOut(out)
-                .execute("watch", "door", "--servers", where, "--changes", "3"));
+        CompletableFuture<Integer> exitCode =
+                CompletableFuture.supplyAsync(() -> CommandSetup.applyTo(new CommandLine(new LockCli()))
+                        .setOut(out)
+                        .execute("watch", "door", "--servers", where, "--changes", "3"));
         assertEquals("door is free", lines.take());
         try (LockClient owner = client("me")) {
             Lease lease = owner.acquire("door", SHORT_LEASE, Duration.ZERO).orElseThrow();
@@ -223,7 +225,7 @@ class LockServiceTest {
     private static Run run(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int code = new CommandLine(new LockCli())
+        int code = CommandSetup.applyTo(new CommandLine(new LockCli()))
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(arguments);

@@ -4,6 +4,7 @@ package io.paxos.examples.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.kv.CommandSetup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,7 +30,7 @@ class ComparisonCommandTest {
                 .results()
                 .map(word -> word.group(1) == null ? word.group() : word.group(1))
                 .toArray(String[]::new);
-        int code = new CommandLine(new SimulateCommand())
+        int code = CommandSetup.applyTo(new CommandLine(new SimulateCommand()))
                 .setOut(new PrintWriter(text))
                 .setErr(new PrintWriter(text))
                 .execute(words);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.kv.CommandSetup;
 import io.paxos.simulation.FaultPlan;
 import io.paxos.simulation.Simulation;
 import io.paxos.simulation.SimulationOptions;
@@ -309,7 +310,7 @@ class SimulateCommandTest {
     }
 
     private int execute(String... flags) {
-        return new CommandLine(new SimulateCommand())
+        return CommandSetup.applyTo(new CommandLine(new SimulateCommand()))
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(flags);

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.redis;
 
-import io.paxos.examples.kv.ServerCommand;
 import io.paxos.examples.kv.resp.RespReply;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Which Redis clients may change the membership. It checks the client's address, besides any login. */
@@ -29,15 +27,5 @@ public enum MemberAccess {
                 this == OFF
                         ? "NOPERM this node runs with --member-commands off"
                         : "NOPERM use the node's own machine, or start the node with --member-commands any");
-    }
-
-    public static final class AccessConverter extends ServerCommand.Converter<MemberAccess> {
-        @Override
-        public MemberAccess parse(String text) {
-            return Arrays.stream(values())
-                    .filter(value -> value.name().equalsIgnoreCase(text))
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not off, local or any"));
-        }
     }
 }
