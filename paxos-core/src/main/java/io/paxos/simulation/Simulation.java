@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.internal.simulation.client.AdaptedWorkload;
+import io.paxos.StateMachine;
+import io.paxos.internal.base.jvm.UsedMachines;
 import io.paxos.internal.simulation.client.TemporaryStores;
 import io.paxos.internal.simulation.host.HostRun;
+import io.paxos.internal.simulation.machine.CheckedWorkload;
 import io.paxos.internal.simulation.node.LogRun;
 import io.paxos.internal.simulation.world.RunOverrides;
 import io.paxos.internal.simulation.world.SearchBudget;
@@ -133,11 +135,21 @@ public final class Simulation<S, I, O> {
     /** Runs one seed to its end, or to its first violation. */
     public SimulationResult run(long seed) {
         try (TemporaryStores stores = new TemporaryStores(seed, null)) {
-            Workload<S, I, O> adapted = new AdaptedWorkload<>(workload, stores);
+            Supplier<StateMachine> machines = () -> newStateMachine(stores);
             return overrides.hosts()
-                    ? newHostRun(seed, adapted).execute()
-                    : new LogRun<>(seed, workload, adapted, options, overrides, properties.get(), budget).execute();
+                    ? newHostRun(seed, machines).execute()
+                    : new LogRun<>(seed, workload, machines, options, overrides, properties.get(), budget).execute();
         }
+    }
+
+    /** A machine on disk gets a store that ends with the run. */
+    private StateMachine newStateMachine(TemporaryStores stores) {
+        if (workload instanceof CheckedWorkload<?, ?, ?> checked) {
+            return checked.newStateMachine(stores);
+        }
+        StateMachine machine = workload.newStateMachine();
+        UsedMachines.claimForTest(machine, "a simulated node");
+        return stores.adapt(machine);
     }
 
     /**
@@ -178,8 +190,8 @@ public final class Simulation<S, I, O> {
         return withOverrides(overrides.with(ofLog));
     }
 
-    HostRun<S, I, O> newHostRun(long seed, Workload<S, I, O> adapted) {
+    HostRun<S, I, O> newHostRun(long seed, Supplier<StateMachine> machines) {
         IntFunction<List<Property>> ofGroup = index -> index == 0 ? properties.get() : propertiesFor(workload);
-        return new HostRun<>(seed, adapted, options, overrides, ofGroup, budget);
+        return new HostRun<>(seed, workload, machines, options, overrides, ofGroup, budget);
     }
 }

@@ -189,7 +189,7 @@ class HostCrashTest {
     private static <S, I, O> HostRun<S, I, O> newRun(Workload<S, I, O> workload) {
         return Simulation.of(workload)
                 .with(SimulationOptions.DEFAULT.withLoad(1, 0).withFaults(FaultPlan.none()))
-                .newHostRun(1, workload);
+                .newHostRun(1, workload::newStateMachine);
     }
 
     @Test

@@ -39,7 +39,7 @@ class HostMistakesTest {
     private static <S, I, O> HostCluster newCluster(long seed, Workload<S, I, O> workload) {
         return Simulation.of(workload)
                 .with(SimulationOptions.DEFAULT.withLoad(5, 0).withFaults(FaultPlan.none()))
-                .newHostRun(seed, workload)
+                .newHostRun(seed, workload::newStateMachine)
                 .cluster();
     }
 

@@ -9,8 +9,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,10 +89,10 @@ final class BackupScenes {
     }
 
     /** Call it after the faults, while the clients still run. */
-    void requireBackup(SimulatedHostProcess caller, Predicate<BooleanSupplier> await) {
+    void requireBackup(SimulatedHostProcess caller) {
         int earlier = restored.size();
         boolean succeeds = hosts.config().hasStores()
-                || await.test(() -> {
+                || hosts.await(ExchangeScenes.END_ELECTION_TIMEOUTS, () -> {
                     if (restored.size() == earlier) {
                         begin(caller);
                     }

@@ -28,10 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +49,7 @@ final class ExchangeScenes {
     private static final int BURST_MAX = 3;
     private static final int MISSING_GROUP = 99;
     private static final int AUDIT_ATTEMPTS_MAX = 10;
-    private static final int END_ELECTION_TIMEOUTS = 200;
+    static final int END_ELECTION_TIMEOUTS = 200;
 
     /** This number of open transactions shows that the groups cannot keep up. */
     private static final int OVERLOAD = 8;
@@ -83,7 +80,7 @@ final class ExchangeScenes {
     private final List<Attempt> open = new ArrayList<>();
 
     /** The payments and notes without an outcome. They could fill an outbox that a scene needs empty. */
-    private final List<Attempt> openSenders = new ArrayList<>();
+    private final List<Attempt> openCommands = new ArrayList<>();
 
     private boolean isStopped;
 
@@ -115,12 +112,10 @@ final class ExchangeScenes {
         }
         Placement placement = hosts.checks().latest();
         if (isEnabledEarly && !placement.hasExchange() && placement.settings() != null) {
-            var unused = hosts.submit(
-                    hosts.host(placement.servingHosts().get(0).node()), new PlacementCommand.EnableExchange());
+            var unused = hosts.submit(hosts.firstServingHost(), new PlacementCommand.EnableExchange());
         }
         for (int left = random.nextInt(BURST_MAX); left >= 0 && placement.settings() != null; left--) {
-            SimulatedHostProcess process =
-                    hosts.hosts().get(random.nextInt(hosts.hosts().size())).process();
+            SimulatedHostProcess process = hosts.drawHost(random).process();
             Optional.ofNullable(process).ifPresent(timedReads::maybeRead);
             Optional.ofNullable(process).ifPresent(backups::maybeBegin);
             if (process != null && hasPayments && (!hasTransactions || random.nextBoolean())) {
@@ -141,8 +136,7 @@ final class ExchangeScenes {
 
     /** Two keys fill their outboxes with messages to each other. */
     private void fanOutBothWays() {
-        SimulatedHostProcess process =
-                hosts.hosts().get(random.nextInt(hosts.hosts().size())).process();
+        SimulatedHostProcess process = hosts.drawHost(random).process();
         int one = random.nextInt(KeyedCommand.KEYS);
         int other = random.nextInt(KeyedCommand.KEYS);
         if (process != null) {
@@ -161,10 +155,7 @@ final class ExchangeScenes {
     private void pay(SimulatedHostProcess process, Placement placement) {
         int payer = random.nextInt(accounts);
         int payee = random.nextInt(accounts);
-        int owner = placement.groups().values().stream()
-                .filter(group -> group.hashSlots().contains(KeyedCommand.hashSlotOf(payee)))
-                .mapToInt(GroupRecord::number)
-                .sum();
+        int owner = KeyedClients.ownerOf(KeyedCommand.hashSlotOf(payee), placement);
         int group = random.nextInt(4) > 0 ? 0 : random.nextInt(4) > 0 ? owner : MISSING_GROUP;
         for (int left = random.nextInt(BURST_MAX); left >= 0; left--) {
             int number = histories.begin(3);
@@ -176,10 +167,10 @@ final class ExchangeScenes {
 
     private void submit(SimulatedHostProcess process, KeyedCommand command, Consumer<CommandOutcome> listener) {
         var attempt = new Attempt(List.of(command), process);
-        openSenders.add(attempt);
+        openCommands.add(attempt);
         int hashSlot = KeyedCommand.hashSlotOf(command.key());
         process.relayThread().submitToOwner(hashSlot, command.toPayload(), 8 * timeoutMillis, outcome -> {
-            openSenders.remove(attempt);
+            openCommands.remove(attempt);
             listener.accept(outcome);
         });
     }
@@ -283,46 +274,41 @@ final class ExchangeScenes {
     // ---- after the faults ----
 
     /** Repeats the audit while a tiny witness is still full, because a voter may be catching up. */
-    private void requireAudit(
-            SimulatedHostProcess process,
-            Predicate<BooleanSupplier> await,
-            BiPredicate<Integer, BooleanSupplier> awaitUpTo) {
+    private void requireAudit(SimulatedHostProcess process) {
         List<TransactionOutcome> outcomes = new ArrayList<>();
         for (int attempt = 1; ; attempt++) {
             outcomes.clear();
             begin(process, audit(), outcomes::add);
-            requireEnd(await);
+            requireEnd();
             boolean meetsFullWitness = outcomes.stream()
                     .anyMatch(outcome -> outcome instanceof TransactionOutcome.Refused refused
                             && refused.detail().equals(WitnessGate.FULL.reason()));
             if (!meetsFullWitness || attempt == AUDIT_ATTEMPTS_MAX) {
                 break;
             }
-            var unused = awaitUpTo.test(1, () -> false);
+            var unused = hosts.await(1, () -> false);
         }
         outcomes.forEach(outcome -> hosts.require(outcome.isCommitted(), "LocksEnd", "an audit ends with " + outcome));
     }
 
-    /** @param awaitUpTo runs the cluster until the condition holds. Returns false after that many election timeouts */
-    void finish(BiPredicate<Integer, BooleanSupplier> awaitUpTo, HostOperator operator, Runnable reachTargets) {
-        Predicate<BooleanSupplier> await = condition -> awaitUpTo.test(END_ELECTION_TIMEOUTS, condition);
-        SimulatedHostProcess process =
-                hosts.host(hosts.checks().latest().servingHosts().get(0).node()).process();
+    void finish(HostOperator operator, Runnable reachTargets) {
+        SimulatedHostProcess process = hosts.firstServingHost().process();
         if (process != null) {
-            backups.requireBackup(process, await);
+            backups.requireBackup(process);
         }
         isStopped = true;
-        requireEnd(await);
-        if (process != null && hasTinyLimits && hosts.checks().violation() == null) {
-            var unused = await.test(() -> openSenders.stream().allMatch(attempt -> attempt.process.hasEnded()));
-            requireEnd(await);
-            new FailedGroupScene(hosts, histories, this, process, awaitUpTo).run(operator);
+        requireEnd();
+        if (process != null && hasTinyLimits && !hosts.hasViolation()) {
+            var unused = hosts.await(
+                    END_ELECTION_TIMEOUTS, () -> openCommands.stream().allMatch(attempt -> attempt.process.hasEnded()));
+            requireEnd();
+            new FailedGroupScene(hosts, histories, this, process).run(operator);
             reachTargets.run();
-            requireEnd(await);
+            requireEnd();
         }
         if (process != null) {
-            requireAudit(process, await, awaitUpTo);
-            timedReads.finish(process, await);
+            requireAudit(process);
+            timedReads.finish(process);
         }
         backups.checkMoments();
         for (Attempt attempt : transactions) {
@@ -349,8 +335,8 @@ final class ExchangeScenes {
         hosts.require(total == 0, "AuditsBalance", "the bank ends with a gain of " + total);
     }
 
-    private void requireEnd(Predicate<BooleanSupplier> await) {
-        if (!await.test(() -> unfinishedWork() == null)) {
+    private void requireEnd() {
+        if (!hosts.await(END_ELECTION_TIMEOUTS, () -> unfinishedWork() == null)) {
             hosts.require(false, "LocksEnd", String.valueOf(unfinishedWork()));
         }
     }
@@ -372,7 +358,7 @@ final class ExchangeScenes {
                                 && status.messages().count() == 0
                                 && !status.messages().isHeld());
                 if (!isIdle
-                        || replica.appliedSlot() < group.appliedSlot()
+                        || replica.appliedSlot() < group.cluster().appliedSlot()
                         || !Objects.equals(
                                 replica.ranges().range(),
                                 Objects.requireNonNull(known).range())) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.bank;
 
-import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.simulation.bank.KeyedCommand.Booking;
 import io.paxos.internal.simulation.bank.KeyedCommand.Kind;
 import io.paxos.internal.simulation.host.HostCluster;
@@ -10,7 +9,6 @@ import io.paxos.internal.simulation.host.SimulatedHostProcess;
 import io.paxos.internal.simulation.world.SimulatedNetwork;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -18,12 +16,7 @@ import java.util.stream.IntStream;
  * Fails one group after all other faults. Another group sends it a message, splits, and then tries transactions with
  * it. {@code FailuresStayLocal}: meanwhile, parent and child still exchange messages, and commit transactions.
  */
-record FailedGroupScene(
-        HostCluster hosts,
-        KeyHistories histories,
-        ExchangeScenes bank,
-        SimulatedHostProcess process,
-        BiPredicate<Integer, BooleanSupplier> await) {
+record FailedGroupScene(HostCluster hosts, KeyHistories histories, ExchangeScenes bank, SimulatedHostProcess process) {
     private static final int ATTEMPTS_MAX = 8;
     private static final int ATTEMPT_ELECTION_TIMEOUTS = 8;
 
@@ -61,7 +54,7 @@ record FailedGroupScene(
         var unused = send(ofParent, ofFailed);
         boolean hasSplit = succeeds(() -> {
             operator.plan(planner -> planner.splitGroup(parent, KeyedCommand.hashSlotOf(ofChild)));
-            return await.test(ATTEMPT_ELECTION_TIMEOUTS, () -> ownerOf(ofChild) != parent);
+            return hosts.await(ATTEMPT_ELECTION_TIMEOUTS, () -> ownerOf(ofChild) != parent);
         });
         if (hasSplit) {
             require(succeeds(() -> send(ofChild, ofParent)), "no message of a child reaches its parent");
@@ -76,10 +69,7 @@ record FailedGroupScene(
     }
 
     private int ownerOf(int key) {
-        return hosts.checks().latest().owners().stream()
-                .filter(group -> group.hashSlots().contains(KeyedCommand.hashSlotOf(key)))
-                .mapToInt(GroupRecord::number)
-                .sum();
+        return KeyedClients.ownerOf(KeyedCommand.hashSlotOf(key), hosts.checks().latest());
     }
 
     private static boolean succeeds(BooleanSupplier attempt) {
@@ -88,7 +78,7 @@ record FailedGroupScene(
 
     private boolean send(int from, int to) {
         int message = bank.fanOut(process, from, new FanOut(to, 1, 1)) + 1;
-        return await.test(ATTEMPT_ELECTION_TIMEOUTS, () -> histories.hasNote(message));
+        return hosts.await(ATTEMPT_ELECTION_TIMEOUTS, () -> histories.hasNote(message));
     }
 
     private boolean commit(int first, int second) {
@@ -99,12 +89,10 @@ record FailedGroupScene(
                 new KeyedCommand(unit + 1, KeyedCommand.UNORDERED, second, booking));
         bank.beginOnce(
                 process, commands, ATTEMPT_ELECTION_TIMEOUTS * hosts.config().electionTimeoutMaxMillis());
-        return await.test(ATTEMPT_ELECTION_TIMEOUTS, () -> commands.stream().allMatch(histories::hasApplied));
+        return hosts.await(ATTEMPT_ELECTION_TIMEOUTS, () -> commands.stream().allMatch(histories::hasApplied));
     }
 
     private void require(boolean condition, String explanation) {
-        if (!condition && hosts.checks().violation() == null) {
-            hosts.checks().report("FailuresStayLocal", "while a third group is down, " + explanation);
-        }
+        hosts.require(condition, "FailuresStayLocal", "while a third group is down, " + explanation);
     }
 }

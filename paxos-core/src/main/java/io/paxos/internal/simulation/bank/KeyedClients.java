@@ -93,6 +93,14 @@ final class KeyedClients {
         return openCommands == 0;
     }
 
+    /** Returns the group that owns the hash slot, or 0. */
+    static int ownerOf(int hashSlot, Placement placement) {
+        return placement.groups().values().stream()
+                .filter(group -> group.hashSlots().contains(hashSlot))
+                .mapToInt(GroupRecord::number)
+                .sum();
+    }
+
     void submit(SimulatedHostProcess process, int key, Consumer<CommandOutcome> listener) {
         if (!senders.contains(process)) {
             senders.add(process);

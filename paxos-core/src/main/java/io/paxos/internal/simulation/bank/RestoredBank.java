@@ -152,10 +152,7 @@ final class RestoredBank implements CourierPorts {
 
     @Override
     public int ownerOf(int hashSlot) {
-        return placement.groups().values().stream()
-                .filter(group -> group.hashSlots().contains(hashSlot))
-                .mapToInt(GroupRecord::number)
-                .sum();
+        return KeyedClients.ownerOf(hashSlot, placement);
     }
 
     @Override

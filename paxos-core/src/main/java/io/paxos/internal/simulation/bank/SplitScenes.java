@@ -19,9 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +54,7 @@ public final class SplitScenes {
         this.operator = operator;
         this.clients = new KeyedClients(cluster, histories);
         this.exchange = histories.hasExchange() ? new ExchangeScenes(cluster, histories, clients) : null;
-        this.faults = new FaultScheduler(cluster.scheduler());
+        this.faults = new FaultScheduler(cluster.placementGroup());
         this.random = faults.random();
         this.lateSteps = cluster.scheduler().independentRandom("late range steps");
         this.timeoutMillis = cluster.config().electionTimeoutMaxMillis();
@@ -83,18 +81,13 @@ public final class SplitScenes {
         return cluster.checks().latest();
     }
 
-    private long children() {
-        return latest().groups().values().stream()
-                .filter(group -> group.lineage().origin() != null)
-                .count();
-    }
-
     /** The boundary lies at a key or just after it, so that keys move, and the edges are tested. */
     private void split(long childrenMax) {
         int hashSlot = KeyedCommand.hashSlotOf(random.nextInt(KeyedCommand.KEYS));
         int boundary = hashSlot + (random.nextInt(4) == 0 ? 1 : 0);
         latest().groups().values().stream()
-                .filter(group -> children() < childrenMax && group.hashSlots().contains(hashSlot))
+                .filter(group -> cluster.checks().children() < childrenMax
+                        && group.hashSlots().contains(hashSlot))
                 .forEach(parent -> operator.plan(planner -> planner.splitGroup(parent.number(), boundary)));
     }
 
@@ -144,51 +137,49 @@ public final class SplitScenes {
     }
 
     /** Splits once more, and then checks the final state. */
-    public void finish(BiPredicate<Integer, BooleanSupplier> await, Runnable reachTargets) {
+    public void finish(Runnable reachTargets) {
         long before = latest().groups().values().stream()
                 .filter(group -> group.lineage().origin() != null && !group.isUnborn())
                 .count();
-        BooleanSupplier hasSplit =
-                () -> children() > before && latest().groups().values().stream().noneMatch(GroupRecord::isUnborn);
-        for (int i = 0; i < SETTLE_ELECTION_TIMEOUTS && !await.test(1, hasSplit); i++) {
+        BooleanSupplier hasSplit = () -> cluster.checks().children() > before
+                && latest().groups().values().stream().noneMatch(GroupRecord::isUnborn);
+        for (int i = 0; i < SETTLE_ELECTION_TIMEOUTS && !cluster.await(1, hasSplit); i++) {
             split(before + 1);
         }
-        require(
+        cluster.require(
                 hasSplit.getAsBoolean(),
                 "SplitsSucceed",
-                () -> "no split succeeds: " + latest().groups().values());
+                "no split succeeds: " + latest().groups().values());
         reachTargets.run();
         clients.stop();
         if (exchange != null) {
-            exchange.finish(await, operator, reachTargets);
+            exchange.finish(operator, reachTargets);
         }
-        require(await.test(SETTLE_ELECTION_TIMEOUTS, clients::isDone), "SplitsSucceed", () -> "a command stays open");
-        requireAnswers(await);
-        var unused = await.test(SETTLE_ELECTION_TIMEOUTS, () -> wrongState() == null);
+        cluster.require(
+                cluster.await(SETTLE_ELECTION_TIMEOUTS, clients::isDone), "SplitsSucceed", "a command stays open");
+        requireAnswers();
+        var unused = cluster.await(SETTLE_ELECTION_TIMEOUTS, () -> wrongState() == null);
         WrongState wrong = wrongState();
         if (wrong != null) {
-            require(false, wrong.property, wrong::explanation);
+            cluster.require(false, wrong.property, wrong.explanation);
         }
-        if (cluster.checks().violation() == null) {
+        if (!cluster.hasViolation()) {
             histories.checkSerialOrder();
         }
     }
 
-    private void requireAnswers(BiPredicate<Integer, BooleanSupplier> await) {
-        SimulatedHostProcess sender =
-                cluster.host(latest().servingHosts().get(0).node()).process();
-        if (sender == null
-                || cluster.processes().stream()
-                        .anyMatch(each -> each.transport().isOld())) {
+    private void requireAnswers() {
+        SimulatedHostProcess sender = cluster.firstServingHost().process();
+        if (sender == null || cluster.hasOldHost()) {
             return; // A host with an older version does not relay.
         }
         List<CommandOutcome> outcomes = new ArrayList<>();
         IntStream.range(0, KeyedCommand.KEYS).forEach(key -> clients.submit(sender, key, outcomes::add));
-        require(
-                await.test(SETTLE_ELECTION_TIMEOUTS, clients::isDone)
+        cluster.require(
+                cluster.await(SETTLE_ELECTION_TIMEOUTS, clients::isDone)
                         && outcomes.stream().allMatch(CommandOutcome.Applied.class::isInstance),
                 "SplitsSucceed",
-                () -> "after all faults, the keys answer with " + outcomes);
+                "after all faults, the keys answer with " + outcomes);
     }
 
     private record WrongState(String property, String explanation) {}
@@ -218,11 +209,5 @@ public final class SplitScenes {
             }
         }
         return null;
-    }
-
-    private void require(boolean condition, String property, Supplier<String> explanation) {
-        if (!condition && cluster.checks().violation() == null) {
-            cluster.checks().report(property, explanation.get());
-        }
     }
 }

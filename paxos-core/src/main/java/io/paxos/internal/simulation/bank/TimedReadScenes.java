@@ -16,8 +16,6 @@ import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -179,15 +177,17 @@ final class TimedReadScenes {
     }
 
     /** Call it after all commands have ended, because a command can get its time after the read. */
-    void finish(SimulatedHostProcess caller, Predicate<BooleanSupplier> await) {
+    void finish(SimulatedHostProcess caller) {
         hosts.require(
-                await.test(() -> caller.core().commitClock().problems().isEmpty()
-                        && caller.core().commitClock().presentMicros() > 0),
+                hosts.await(
+                        ExchangeScenes.END_ELECTION_TIMEOUTS,
+                        () -> caller.core().commitClock().problems().isEmpty()
+                                && caller.core().commitClock().presentMicros() > 0),
                 "JointReadsEnd",
                 "commit time does not work: " + caller.core().commitClock().problems());
         int earlier = jointSuccesses;
         readJointly(new SimulatedReadPort(hosts, caller, random), LAST_READ_TIMEOUTS);
-        boolean succeeds = await.test(() -> jointSuccesses > earlier);
+        boolean succeeds = hosts.await(ExchangeScenes.END_ELECTION_TIMEOUTS, () -> jointSuccesses > earlier);
         hosts.require(succeeds, "JointReadsEnd", "no joint read succeeds after the faults: " + lastFailure);
         for (Answer answer : answers) {
             int count = histories.countAt(answer.key, answer.micros);

@@ -14,7 +14,6 @@ import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,80 +21,43 @@ import org.jspecify.annotations.Nullable;
  * A consumer that reads and holds a group's log through any host, with the production {@link ReaderSession}. It checks
  * {@code ReadersSeeTheLog}, and supplies the facts for {@code HoldsReachAllReplicas}.
  */
-public final class RelayedLogReader {
+public final class RelayedLogReader extends PagedReader {
     private static final HoldName NAME = new HoldName("relayed-reader");
     private static final long WAIT_MILLIS_MAX = 1_000;
     private static final long RETRY_MICROS = 50_000;
     private static final int CHANGES_HOST_ONE_IN = 32;
     private static final int ASKS_FOR_BOUND_ONE_IN = 12;
 
-    private final SimulatedCluster cluster;
     private final RelayedClients relays;
-    private final LogChecks checks;
-    private final SplittableRandom random;
     private final long pauseMicrosMax;
     private final int rewindOneIn;
 
-    /** The number of pages per change of the hold, on average, or 0 if the reader leaves its hold as it is. */
-    private int holdOneIn;
-
     private @Nullable Attachment attachment;
-    private Position from = Position.FIRST;
-
-    /** Increases when the reader abandons its call, or its pause. */
-    private long attempt;
 
     private Runnable cancelRead = () -> {};
 
-    /** The last slot to read once the faults have ended. */
-    private long lastSlot = Long.MAX_VALUE;
-
     RelayedLogReader(SimulatedCluster cluster, RelayedClients relays, LogChecks checks) {
-        this.cluster = cluster;
+        super(cluster, checks, NAME, cluster.scheduler().independentRandom("relayed reader of " + cluster.name()));
         this.relays = relays;
-        this.checks = checks;
-        this.random = cluster.scheduler().independentRandom("relayed reader of " + cluster.name());
         this.pauseMicrosMax = 100_000L << random.nextInt(5);
         this.rewindOneIn = 4 << random.nextInt(4);
         this.holdOneIn = random.nextBoolean() ? 0 : 2 << random.nextInt(4);
     }
 
+    @Override
     void start() {
         stepAfter(random.nextLong(1, pauseMicrosMax));
     }
 
+    @Override
     void stop() {
-        attempt++;
+        super.stop();
         cancelRead.run();
     }
 
-    /** Reads from the current position to the slot, without pauses and without rewinding. */
-    void readUpTo(long slot) {
-        lastSlot = slot;
-        stepAfter(1);
-    }
-
+    @Override
     boolean isDone() {
-        return from.slot() > lastSlot || !relays.hasUsableHost();
-    }
-
-    private boolean isFinishing() {
-        return lastSlot != Long.MAX_VALUE;
-    }
-
-    private void stepAfter(long micros) {
-        stop();
-        Consumer<Boolean> step = unlessAbandoned(due -> step());
-        cluster.scheduler().after(micros, () -> step.accept(true));
-    }
-
-    private <T> Consumer<T> unlessAbandoned(Consumer<T> action) {
-        long current = attempt;
-        return value -> {
-            if (attempt == current) {
-                action.accept(value);
-            }
-        };
+        return super.isDone() || !relays.hasUsableHost();
     }
 
     /** Returns the reader's session, which ends with its host. */
@@ -111,10 +73,8 @@ public final class RelayedLogReader {
         return attachment;
     }
 
-    private void step() {
-        if (from.slot() > lastSlot) {
-            return;
-        }
+    @Override
+    void step() {
         Attachment current = attach(relays.hasFaults() && random.nextInt(CHANGES_HOST_ONE_IN) == 0);
         if (current == null) {
             stepAfter(RETRY_MICROS);
@@ -175,11 +135,6 @@ public final class RelayedLogReader {
 
     // ---- holds ----
 
-    /** From now on, the reader leaves its hold as it is. */
-    void freezeHold() {
-        holdOneIn = 0;
-    }
-
     /** Sets the hold at the position, if a host can relay that. */
     public void hold(Position position) {
         Attachment current = attach(false);
@@ -189,6 +144,7 @@ public final class RelayedLogReader {
     }
 
     /** Releases the hold. If no host can relay that, the operator releases it at each replica. */
+    @Override
     void releaseHold() {
         Attachment current = attach(false);
         if (current != null) {
@@ -212,11 +168,6 @@ public final class RelayedLogReader {
                         .filter(host -> cluster.node(host).isUp()
                                 && !checks.promisesOf(cluster.node(host)).hasAcknowledged(NAME))
                         .toList();
-    }
-
-    @Override
-    public String toString() {
-        return NAME + " at position " + from;
     }
 
     /** The reader's session on one process of a host. */

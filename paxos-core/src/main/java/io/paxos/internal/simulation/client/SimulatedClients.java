@@ -6,17 +6,21 @@ import io.paxos.internal.simulation.host.RelayedClients;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.RunConfig;
 import io.paxos.internal.simulation.world.SimulatedCluster;
+import io.paxos.internal.simulation.world.SnapshotCounters;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
+import io.paxos.simulation.SimulationMetrics;
 import io.paxos.simulation.Workload;
 import io.paxos.simulation.check.History;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Answer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +56,7 @@ public final class SimulatedClients<I, O> {
     private final Map<Long, Integer> historyIndexes = new TreeMap<>();
     private final RunConfig config;
     private final SimulatedLookups lookups;
-    private final AnswerCounts counts = new AnswerCounts();
+    private final List<Long> latenciesMicros = new ArrayList<>();
     private final Map<Integer, SimulatedSession> remoteSessions = new TreeMap<>();
     private final Map<Integer, @Nullable O> lastAnswers = new TreeMap<>();
 
@@ -64,6 +68,8 @@ public final class SimulatedClients<I, O> {
     private LongConsumer slotListener = slot -> {};
     private long pauseMicrosMax;
     private long lastOperation;
+    private long refusedCount;
+    private long unknownCount;
     private int openOperations;
     private int operationsLeft;
     private boolean faultsEnded;
@@ -165,7 +171,7 @@ public final class SimulatedClients<I, O> {
         submit(client, node, 0, false, outcome -> {
             if (outcome instanceof CommandOutcome.Refused) {
                 operationsLeft++; // a refused operation does not count towards the total
-                if (counts.refused > REFUSALS_AT_FULL_RATE_MAX) {
+                if (refusedCount > REFUSALS_AT_FULL_RATE_MAX) {
                     pauseMicrosMax = Math.max(pauseMicrosMax, PAUSE_AFTER_FAULTS_MICROS_MAX);
                 }
             }
@@ -198,7 +204,6 @@ public final class SimulatedClients<I, O> {
         long invokedMicros = scheduler.nowMicros();
         cluster.record(new TraceEvent.ClientInvoked(invokedMicros, operation, client, node.id(), input));
         openOperations++;
-        counts.submitted++;
         long timeoutMillis = afterFaults
                 ? ELECTION_TIMEOUTS_AFTER_FAULTS * config.electionTimeoutMaxMillis()
                 : random.nextLong(100, 8 * config.electionTimeoutMaxMillis());
@@ -208,7 +213,7 @@ public final class SimulatedClients<I, O> {
             openOperations--;
             recordOutcome(client, node, operation, input, historyIndex, outcome);
             if (outcome instanceof CommandOutcome.Applied) {
-                counts.recordLatency(scheduler.nowMicros() - invokedMicros);
+                latenciesMicros.add(scheduler.nowMicros() - invokedMicros);
                 succeededAfterFaults |= afterFaults;
             }
             listener.accept(outcome);
@@ -254,7 +259,7 @@ public final class SimulatedClients<I, O> {
             history.leaveOpen(historyIndex);
             answer = Answer.UNKNOWN;
             traceDetail = outcome.getClass().getSimpleName();
-            counts.unknown++;
+            unknownCount++;
             if (outcome instanceof CommandOutcome.Unknown unknown) {
                 lookups.onUnknown(operation, unknown, node);
             }
@@ -265,7 +270,7 @@ public final class SimulatedClients<I, O> {
             history.neverTookEffect(historyIndex);
             answer = Answer.REFUSED;
             traceDetail = ((CommandOutcome.Refused) outcome).reason().name();
-            counts.refused++;
+            refusedCount++;
         }
         cluster.record(new TraceEvent.ClientAnswered(
                 scheduler.nowMicros(), operation, client, node.id(), answer, traceDetail));
@@ -308,48 +313,33 @@ public final class SimulatedClients<I, O> {
         return lookups;
     }
 
-    public AnswerCounts counts() {
-        return counts;
+    /** Sums up a run from the clients of each of its logs. The latencies are those of the slowest log. */
+    public static SimulationMetrics metricsOf(
+            List<? extends SimulatedClients<?, ?>> logs, long nowMicros, long recoveryMillis) {
+        return new SimulationMetrics(
+                nowMicros / 1_000,
+                sum(logs, log -> log.lastOperation),
+                sum(logs, log -> log.latenciesMicros.size()),
+                sum(logs, log -> log.refusedCount),
+                sum(logs, log -> log.unknownCount),
+                logs.stream().mapToLong(log -> log.latencyMicros(50)).max().orElse(0),
+                logs.stream().mapToLong(log -> log.latencyMicros(99)).max().orElse(0),
+                sum(logs, log -> log.cluster.appliedSlot()),
+                sum(logs, log -> log.cluster.recorder().trace().count(TraceEvent.Kind.LEADER_CHANGED)),
+                recoveryMillis,
+                sum(logs, log -> log.cluster.snapshotCounters().count(SnapshotCounters.Kind.INSTALLED)),
+                sum(logs, log -> log.cluster.snapshotCounters().count(SnapshotCounters.Kind.RESUMED_AFTER_RESTART)),
+                sum(logs, log -> log.cluster.snapshotCounters().count(SnapshotCounters.Kind.OBSOLETE)));
     }
 
-    /** The counters and latencies of a run. */
-    public static final class AnswerCounts {
-        private long submitted;
-        private long refused;
-        private long unknown;
-        private long[] latencies = new long[256];
-        private int count;
+    private static long sum(
+            List<? extends SimulatedClients<?, ?>> logs, ToLongFunction<SimulatedClients<?, ?>> figure) {
+        return logs.stream().mapToLong(figure).sum();
+    }
 
-        private void recordLatency(long micros) {
-            if (count == latencies.length) {
-                latencies = java.util.Arrays.copyOf(latencies, 2 * count);
-            }
-            latencies[count++] = micros;
-        }
-
-        public long submitted() {
-            return submitted;
-        }
-
-        public long refused() {
-            return refused;
-        }
-
-        public long unknown() {
-            return unknown;
-        }
-
-        public int answers() {
-            return count;
-        }
-
-        public long latencyMicros(int percentile) {
-            if (count == 0) {
-                return 0;
-            }
-            long[] sorted = java.util.Arrays.copyOf(latencies, count);
-            java.util.Arrays.sort(sorted);
-            return sorted[Math.min(count - 1, count * percentile / 100)];
-        }
+    /** Returns a percentile below 100 of the successful operations, or 0 if there are none. */
+    long latencyMicros(int percentile) {
+        List<Long> sorted = latenciesMicros.stream().sorted().toList();
+        return sorted.isEmpty() ? 0 : sorted.get(sorted.size() * percentile / 100);
     }
 }

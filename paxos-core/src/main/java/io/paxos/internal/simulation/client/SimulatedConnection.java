@@ -116,7 +116,7 @@ final class SimulatedConnection {
         reportedLeader = leader;
     }
 
-    private void sendToNode(VirtualTimeScheduler.Action request) {
+    private void sendToNode(Runnable request) {
         frame = null;
         lastRequestArrivalMicros =
                 Math.max(lastRequestArrivalMicros, scheduler.nowMicros() + random.nextLong(1, DELAY_MICROS_MAX));

@@ -9,13 +9,14 @@ import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One reader of the log. It requests one page at a time, changes nodes, and sometimes returns to an old position. It
  * may hold its position on all nodes.
  */
-final class SimulatedLogReader {
+final class SimulatedLogReader extends PagedReader {
     private static final long WAIT_MILLIS_MAX = 200;
     private static final long TIMEOUT_MILLIS = 200;
     private static final long FAST_PAUSE_MICROS_MAX = 4_000;
@@ -23,77 +24,26 @@ final class SimulatedLogReader {
     private static final long RETRY_MICROS = 10_000;
     private static final int INDEX_MAX = 4;
 
-    private final SimulatedCluster cluster;
-    private final LogChecks checks;
-    private final SplittableRandom random;
-    private final HoldName name;
     private final long pauseMicrosMax;
     private final int rewindOneIn;
-    /** The number of pages per request for a hold, on average, or 0 for a reader without holds. */
-    private int holdOneIn;
 
     private SimulatedNode node;
-    private Position from = Position.FIRST;
-    /** Increases when the reader abandons its request, or its pause. */
-    private long attempt;
-    /** The last slot to read once the faults have ended. */
-    private long lastSlot = Long.MAX_VALUE;
 
     SimulatedLogReader(SimulatedCluster cluster, LogChecks checks, HoldName name, SplittableRandom random) {
-        this.cluster = cluster;
-        this.checks = checks;
-        this.name = name;
-        this.random = random;
+        super(cluster, checks, name, random);
         this.pauseMicrosMax = random.nextInt(3) == 0 ? SLOW_PAUSE_MICROS_MAX : FAST_PAUSE_MICROS_MAX;
         this.rewindOneIn = 4 << random.nextInt(6);
         this.holdOneIn = random.nextBoolean() ? 0 : 1 << random.nextInt(6);
         this.node = cluster.nodes().get(0);
     }
 
+    @Override
     void start() {
-        readAfter(random.nextLong(1, SLOW_PAUSE_MICROS_MAX));
+        stepAfter(random.nextLong(1, SLOW_PAUSE_MICROS_MAX));
     }
 
-    void stop() {
-        attempt++;
-    }
-
-    /** Reads from the current position to the slot, without long pauses and without rewinding. */
-    void readUpTo(long slot) {
-        lastSlot = slot;
-        readAfter(1);
-    }
-
-    void rewind() {
-        from = Position.FIRST;
-    }
-
-    boolean isDone() {
-        return from.slot() > lastSlot;
-    }
-
-    private boolean isFinishing() {
-        return lastSlot != Long.MAX_VALUE;
-    }
-
-    private void readAfter(long micros) {
-        attempt++;
-        runUnlessAbandoned(micros, this::read);
-    }
-
-    private void runUnlessAbandoned(long micros, Runnable action) {
-        long current = attempt;
-        cluster.scheduler().after(micros, () -> {
-            if (attempt == current) {
-                action.run();
-            }
-        });
-    }
-
-    private void read() {
-        if (isDone()) {
-            return;
-        }
+    @Override
+    void step() {
         if (random.nextInt(8) == 0) {
             node = cluster.drawNode(random);
         }
@@ -106,7 +56,7 @@ final class SimulatedLogReader {
             retryElsewhere();
             return;
         }
-        long current = attempt;
+        Consumer<Runnable> ifCurrent = unlessAbandoned(Runnable::run);
         Position requested = from;
         long waitMillis = random.nextLong(WAIT_MILLIS_MAX);
         process.enqueue(driver -> driver.readLog(new LogRead(requested.slot(), waitMillis, TIMEOUT_MILLIS, answer -> {
@@ -118,9 +68,7 @@ final class SimulatedLogReader {
                 Position next = answer instanceof LogAnswer.Slots slots && isReadable
                         ? checks.checkPage(asked, process, requested, slots.slice())
                         : null;
-                if (attempt == current) {
-                    onAnswer(answer, next);
-                }
+                ifCurrent.accept(() -> onAnswer(answer, next));
             });
         })));
         runUnlessAbandoned(1_000 * (waitMillis + 2 * TIMEOUT_MILLIS), this::retryElsewhere);
@@ -128,7 +76,7 @@ final class SimulatedLogReader {
 
     private void retryElsewhere() {
         node = cluster.drawNode(random);
-        readAfter(RETRY_MICROS);
+        stepAfter(RETRY_MICROS);
     }
 
     /** @param next the position after the page, or null without one */
@@ -151,14 +99,10 @@ final class SimulatedLogReader {
                 cluster.nodes().forEach(each -> requestHold(each, next.slot()));
             }
         }
-        readAfter(random.nextLong(1, isFinishing() ? FAST_PAUSE_MICROS_MAX : pauseMicrosMax));
+        stepAfter(random.nextLong(1, isFinishing() ? FAST_PAUSE_MICROS_MAX : pauseMicrosMax));
     }
 
-    /** From now on, the reader leaves its hold as it is. */
-    void freezeHold() {
-        holdOneIn = 0;
-    }
-
+    @Override
     void releaseHold() {
         cluster.nodes().forEach(each -> checks.release(each, name));
     }
@@ -176,10 +120,5 @@ final class SimulatedLogReader {
                 promises.onHoldAcknowledged(request, name, slot);
             }
         }));
-    }
-
-    @Override
-    public String toString() {
-        return name + " at position " + from;
     }
 }

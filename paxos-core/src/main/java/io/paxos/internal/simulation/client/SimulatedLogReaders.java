@@ -5,6 +5,7 @@ import io.paxos.internal.simulation.fault.ExtraPhase;
 import io.paxos.internal.simulation.host.RelayedClients;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.model.HoldName;
+import io.paxos.model.Position;
 import io.paxos.simulation.FaultClass;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,13 +17,9 @@ public final class SimulatedLogReaders {
     private static final int READERS_MAX = 3;
 
     private final SimulatedCluster cluster;
-    private final List<SimulatedLogReader> readers = new ArrayList<>();
+    private final List<PagedReader> readers = new ArrayList<>();
     private @Nullable LogChecks checks;
     private @Nullable RelayedLogReader relayed;
-
-    public SimulatedLogReaders(SimulatedCluster cluster) {
-        this(cluster, true);
-    }
 
     public SimulatedLogReaders(SimulatedCluster cluster, boolean mayRead) {
         this.cluster = cluster;
@@ -45,6 +42,7 @@ public final class SimulatedLogReaders {
 
     public void addRelayed(RelayedClients relays) {
         relayed = new RelayedLogReader(cluster, relays, checks());
+        readers.add(relayed);
     }
 
     public @Nullable RelayedLogReader relayed() {
@@ -52,36 +50,24 @@ public final class SimulatedLogReaders {
     }
 
     public void start() {
-        readers.forEach(SimulatedLogReader::start);
-        if (relayed != null) {
-            relayed.start();
-        }
+        readers.forEach(PagedReader::start);
     }
 
     public void stop() {
-        readers.forEach(SimulatedLogReader::stop);
-        if (relayed != null) {
-            relayed.stop();
-        }
+        readers.forEach(PagedReader::stop);
     }
 
     public void freezeHolds() {
-        readers.forEach(SimulatedLogReader::freezeHold);
-        if (relayed != null) {
-            relayed.freezeHold();
-        }
+        readers.forEach(reader -> reader.holdOneIn = 0);
     }
 
     public void releaseHolds() {
-        readers.forEach(SimulatedLogReader::releaseHold);
-        if (relayed != null) {
-            relayed.releaseHold();
-        }
+        readers.forEach(PagedReader::releaseHold);
     }
 
     /** Returns all readers to the first position. */
     public void rewind() {
-        readers.forEach(SimulatedLogReader::rewind);
+        readers.forEach(reader -> reader.from = Position.FIRST);
     }
 
     /** Runs the cluster until all readers have passed the slot. Reports a violation if they miss the deadline. */
@@ -90,20 +76,9 @@ public final class SimulatedLogReaders {
             return;
         }
         readers.forEach(reader -> reader.readUpTo(slot));
-        if (relayed != null) {
-            relayed.readUpTo(slot);
-        }
-        if (!phase.await(waitMillis, this::areDone)) {
-            cluster.reportViolation("ProgressAfterFaults", "the log ends at slot " + slot + ", but has " + this);
-        }
-    }
 
-    private boolean areDone() {
-        return readers.stream().allMatch(SimulatedLogReader::isDone) && (relayed == null || relayed.isDone());
-    }
-
-    @Override
-    public String toString() {
-        return readers + (relayed == null ? "" : " and " + relayed);
+        if (!phase.await(waitMillis, () -> readers.stream().allMatch(PagedReader::isDone))) {
+            cluster.reportViolation("ProgressAfterFaults", "the log ends at slot " + slot + ", but has " + readers);
+        }
     }
 }

@@ -236,7 +236,7 @@ public final class SimulatedReads<I, O> {
                     host, new CallLevel(kind, requestedSlot, ageMillisMax, 0, false), query, timeoutMillis, callback);
         } else {
             Caller caller = new Caller(query, callback);
-            node.read(new ReadTask(kind, requestedSlot, ageMillisMax, timeoutMillis, caller), caller);
+            process.read(new ReadTask(kind, requestedSlot, ageMillisMax, timeoutMillis, caller), caller);
         }
     }
 

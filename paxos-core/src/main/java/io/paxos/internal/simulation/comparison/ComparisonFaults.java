@@ -8,7 +8,6 @@ import io.paxos.internal.simulation.fault.LinkFaults;
 import io.paxos.internal.simulation.fault.PlannedFaults;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.FaultPlan;
 import io.paxos.simulation.ProtocolComparison;
@@ -37,8 +36,7 @@ final class ComparisonFaults {
     ComparisonFaults(SimulatedCluster cluster, List<? extends ComparedNode> nodes, FaultPlan plan) {
         this.cluster = cluster;
         this.nodes = nodes;
-        this.faultScheduler =
-                new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("compared faults"));
+        this.faultScheduler = new FaultScheduler(cluster, "compared faults");
         this.faults = List.of(
                 new EnvironmentFaults(cluster, faultScheduler),
                 new LinkFaults(cluster, faultScheduler),
@@ -56,11 +54,10 @@ final class ComparisonFaults {
         faults.forEach(FaultScheduler.Fault::begin);
         plannedFaults.begin();
         faultScheduler.repeat(RESTART_CHECK_MILLIS, this::restartDueNodes);
-        repeat(FaultClass.KILLS, () -> crash(randomIndex(), false));
-        repeat(FaultClass.POWER_LOSS, () -> crash(randomIndex(), true));
-        repeat(FaultClass.POWER_LOSS_OF_ALL, () -> IntStream.range(0, nodes.size())
-                .forEach(index -> crash(index, true)));
-        repeat(FaultClass.PAUSES, this::pause);
+        faultScheduler.repeat(FaultClass.KILLS, OUTAGE_EVERY_MILLIS, () -> crash(randomIndex(), false));
+        faultScheduler.repeat(FaultClass.POWER_LOSS, OUTAGE_EVERY_MILLIS, () -> crash(randomIndex(), true));
+        faultScheduler.repeat(FaultClass.POWER_LOSS_OF_ALL, OUTAGE_EVERY_MILLIS, this::cutAllPower);
+        faultScheduler.repeat(FaultClass.PAUSES, OUTAGE_EVERY_MILLIS, this::pause);
     }
 
     void end() {
@@ -69,12 +66,6 @@ final class ComparisonFaults {
         cluster.conditions().clear();
         faults.forEach(FaultScheduler.Fault::end);
         nodes.forEach(ComparedNode::start);
-    }
-
-    private void repeat(FaultClass fault, VirtualTimeScheduler.Action action) {
-        if (cluster.config().has(fault)) {
-            faultScheduler.repeat(OUTAGE_EVERY_MILLIS, action);
-        }
     }
 
     private int randomIndex() {
@@ -93,6 +84,10 @@ final class ComparisonFaults {
     private void crash(int index, boolean powerLost) {
         downUntilMicros[index] = cluster.nowMicros() + drawOutageMicros();
         nodes.get(index).crash(powerLost);
+    }
+
+    private void cutAllPower() {
+        IntStream.range(0, nodes.size()).forEach(index -> crash(index, true));
     }
 
     private void restartDueNodes() {

@@ -104,7 +104,7 @@ public final class ComparisonRun {
         meter.start();
         faults.begin();
         clients.start();
-        runFor(cluster.config().faultPhaseMicros());
+        cluster.runFor(cluster.config().faultPhaseMicros());
         clients.stop();
         meter.stop();
         faults.end();
@@ -113,10 +113,8 @@ public final class ComparisonRun {
         // every acknowledged command.
         requireAnswers("after the faults");
         if (variant.hasLeader()) {
-            runUntil(this::haveConverged);
-            recorder.record(new TraceEvent.RunEnded(
-                    scheduler.nowMicros(),
-                    cluster.nodes().stream().map(SimulatedNode::id).toList()));
+            runUntil(() -> cluster.hasConvergedFrom(0));
+            cluster.recordEnd();
         }
         runUntil(this::areUpToDate);
         if (!areUpToDate()) {
@@ -136,7 +134,7 @@ public final class ComparisonRun {
             runUntil(this::moveLeadership);
             requireAnswers("before the faults");
         }
-        runFor(1_000 * comparison.windowMillis());
+        cluster.runFor(1_000 * comparison.windowMillis());
     }
 
     /** Asks the leader for a transfer. Returns true if n1 already leads. */
@@ -165,31 +163,14 @@ public final class ComparisonRun {
         return nodes.stream().allMatch(node -> !(node instanceof ComparedEPaxosNode replica) || replica.isUpToDate());
     }
 
-    private boolean haveConverged() {
-        return cluster.nodes().stream()
-                        .map(SimulatedNode::process)
-                        .mapToLong(process -> process == null ? -1 : process.appliedSlot())
-                        .distinct()
-                        .count()
-                == 1;
-    }
-
     private void runUntil(BooleanSupplier done) {
         long deadlineMicros = scheduler.nowMicros() + 2_000 * clients.timeoutMillis();
         while (!recorder.hasViolation() && scheduler.nowMicros() < deadlineMicros && !done.getAsBoolean()) {
-            runFor(SLICE_MICROS);
-        }
-    }
-
-    private void runFor(long micros) {
-        long untilMicros = scheduler.nowMicros() + micros;
-        boolean hasMore = true;
-        while (hasMore && !recorder.hasViolation()) {
-            hasMore = scheduler.runNext(untilMicros);
+            cluster.runFor(SLICE_MICROS);
         }
     }
 
     private void report(String property, String explanation) {
-        recorder.judges().report(new Judges.Violation(property, explanation, scheduler.nowMicros()));
+        recorder.reportViolation(property, explanation);
     }
 }

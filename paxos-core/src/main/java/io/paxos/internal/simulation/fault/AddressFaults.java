@@ -35,15 +35,12 @@ final class AddressFaults implements FaultScheduler.Fault {
     AddressFaults(SimulatedCluster cluster) {
         this.cluster = cluster;
         this.addresses = cluster.network().addresses();
-        this.faultScheduler =
-                new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("addresses"));
+        this.faultScheduler = new FaultScheduler(cluster, "addresses");
     }
 
     @Override
     public void begin() {
-        if (cluster.config().has(FaultClass.MOVING_ADDRESSES)) {
-            faultScheduler.repeat(faultScheduler.logUniform(200, 2_000), this::moveSomeNodes);
-        }
+        faultScheduler.repeat(FaultClass.MOVING_ADDRESSES, faultScheduler.logUniform(200, 2_000), this::moveSomeNodes);
     }
 
     @Override

@@ -6,12 +6,12 @@ import io.paxos.internal.simulation.world.RunConfig;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.simulation.FaultClass;
-import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Harm;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,31 +39,22 @@ public final class DiskFaults implements FaultScheduler.Fault {
         if (ownsDisks && config.has(FaultClass.SLOW_DISK)) {
             faultScheduler.repeat(800, this::slowDownDisk);
         }
-        if (config.has(FaultClass.FORCE_FAILS)) {
-            faultScheduler.repeat(800, this::failForce);
-        }
-        if (config.has(FaultClass.WRITE_FAILS)) {
-            faultScheduler.repeat(800, this::failWrite);
-        }
-        if (config.has(FaultClass.READ_FAILS)) {
-            faultScheduler.repeat(800, this::failRead);
-        }
+        faultScheduler.repeat(
+                FaultClass.FORCE_FAILS, 800, () -> failCall(Harm.FORCE_FAILS, "force", SimulatedDisk::failForce));
+        faultScheduler.repeat(
+                FaultClass.WRITE_FAILS, 800, () -> failCall(Harm.WRITE_FAILS, "write", SimulatedDisk::failWrite));
+        faultScheduler.repeat(FaultClass.READ_FAILS, 800, this::failRead);
         if (ownsDisks && config.has(FaultClass.DISK_FULL)) {
             faultScheduler.repeat(1_000, this::fillDisk);
         }
-        if (config.has(FaultClass.BIT_FLIPS)) {
-            faultScheduler.repeat(1_500, this::flipBit);
-        }
+        faultScheduler.repeat(
+                FaultClass.BIT_FLIPS, 1_500, () -> damage(Harm.BIT_FLIPPED, SimulatedDisk::flipProvenBit));
         if (config.has(FaultClass.LOST_SECTORS)) {
             cluster.nodes().forEach(node -> node.disk().keepOlderSectors());
-            faultScheduler.repeat(1_500, this::loseSector);
+            faultScheduler.repeat(1_500, () -> damage(Harm.SECTOR_LOST, SimulatedDisk::loseProvenSector));
         }
-        if (config.has(FaultClass.WIPED_DIRECTORY)) {
-            faultScheduler.repeat(2_000, this::wipe);
-        }
-        if (config.has(FaultClass.ROLLED_BACK_DIRECTORY)) {
-            faultScheduler.repeat(700, this::backUpOrRollBack);
-        }
+        faultScheduler.repeat(FaultClass.WIPED_DIRECTORY, 2_000, this::wipe);
+        faultScheduler.repeat(FaultClass.ROLLED_BACK_DIRECTORY, 700, this::backUpOrRollBack);
     }
 
     @Override
@@ -80,38 +71,26 @@ public final class DiskFaults implements FaultScheduler.Fault {
         return faultScheduler.oneOf(cluster.nodes());
     }
 
-    private void record(SimulatedNode node, Harm harm, String detail) {
-        cluster.record(new TraceEvent.DiskFault(cluster.nowMicros(), node.id(), harm, detail));
-    }
-
     private void slowDownDisk() {
         SimulatedNode node = randomNode();
         long millis = faultScheduler.logUniform(20, 3_000);
         node.setDiskSlow(true);
-        record(node, Harm.SLOW, "for " + millis + " ms");
+        node.recordDiskFault(Harm.SLOW, "for " + millis + " ms");
         cluster.scheduler().after(1_000 * millis, () -> node.setDiskSlow(false));
     }
 
-    private void failForce() {
+    /** Lets one of the next calls fail on the disk of a random node, and returns that node. */
+    private SimulatedNode failCall(Harm harm, String call, ObjIntConsumer<SimulatedDisk> failure) {
         SimulatedNode node = randomNode();
         int calls = faultScheduler.random().nextInt(1, CALLS_AHEAD_MAX + 1);
-        node.disk().failForce(calls);
-        record(node, Harm.FORCE_FAILS, "force " + calls + " from now");
-    }
-
-    private void failWrite() {
-        SimulatedNode node = randomNode();
-        int calls = faultScheduler.random().nextInt(1, CALLS_AHEAD_MAX + 1);
-        node.disk().failWrite(calls);
-        record(node, Harm.WRITE_FAILS, "write " + calls + " from now");
+        failure.accept(node.disk(), calls);
+        node.recordDiskFault(harm, call + " " + calls + " from now");
+        return node;
     }
 
     /** Makes an upcoming read fail. Half of the time, also restarts the node, because a running node rarely reads. */
     private void failRead() {
-        SimulatedNode node = randomNode();
-        int calls = faultScheduler.random().nextInt(1, CALLS_AHEAD_MAX + 1);
-        node.disk().failRead(calls);
-        record(node, Harm.READ_FAILS, "read " + calls + " from now");
+        SimulatedNode node = failCall(Harm.READ_FAILS, "read", SimulatedDisk::failRead);
         if (faultScheduler.oneIn(2)) {
             node.crash(faultScheduler.oneIn(2));
             node.tryToStart();
@@ -122,20 +101,12 @@ public final class DiskFaults implements FaultScheduler.Fault {
         SimulatedNode node = randomNode();
         int freeBytes = faultScheduler.random().nextInt(FREE_BYTES_MAX);
         node.disk().limitCapacity(node.disk().volume().usedBytes() + freeBytes);
-        record(node, Harm.FULL, freeBytes + " bytes are left");
+        node.recordDiskFault(Harm.FULL, freeBytes + " bytes are left");
         cluster.scheduler().after(1_000 * faultScheduler.logUniform(50, 2_000), () -> node.disk()
                 .limitCapacity(Long.MAX_VALUE));
     }
 
     // ---- loss of data --------------------------------------------------------------------------------------
-
-    private void flipBit() {
-        damage(Harm.BIT_FLIPPED, SimulatedDisk::flipProvenBit);
-    }
-
-    private void loseSector() {
-        damage(Harm.SECTOR_LOST, SimulatedDisk::loseProvenSector);
-    }
 
     /** Stops a node, corrupts its disk and restarts it. */
     private void damage(Harm harm, Function<SimulatedDisk, @Nullable String> corruption) {
@@ -147,7 +118,7 @@ public final class DiskFaults implements FaultScheduler.Fault {
         String where = corruption.apply(node.disk());
         if (where != null) {
             node.markDamaged();
-            record(node, harm, where);
+            node.recordDiskFault(harm, where);
             node.tryToStart();
             if (!node.isUp()) {
                 node.losePermanently();
@@ -160,7 +131,7 @@ public final class DiskFaults implements FaultScheduler.Fault {
         if (cluster.canLose(node)) {
             node.crash(true);
             boolean byMistake = faultScheduler.oneIn(4) && !cluster.history().allowsChanges();
-            record(node, Harm.WIPED, byMistake ? "formatted as a new node by mistake" : "rejoins");
+            node.recordDiskFault(Harm.WIPED, byMistake ? "formatted as a new node by mistake" : "rejoins");
             node.wipe(byMistake);
             node.tryToStart();
             if (byMistake) {
@@ -178,7 +149,7 @@ public final class DiskFaults implements FaultScheduler.Fault {
             node.crash(true);
             node.losePermanently();
             node.markDamaged();
-            record(node, Harm.ROLLED_BACK, "to an older copy");
+            node.recordDiskFault(Harm.ROLLED_BACK, "to an older copy");
             node.disk().rollBack(copy);
             node.tryToStart();
         }

@@ -45,9 +45,7 @@ public final class FaultDraws {
                 continue; // drawing a number here would change the runs of the seeds that tests use
             }
             boolean drawnOn = random.nextInt(100) < (each == FaultClass.SNAPSHOTS ? 50 : percent);
-            if (isOn(each, drawnOn)) {
-                enabled.add(each);
-            }
+            addIfOn(each, drawnOn, enabled);
         }
         for (FaultClass each : SNAPSHOT_DAMAGE_CLASSES) {
             boolean drawnOn =
@@ -60,12 +58,11 @@ public final class FaultDraws {
         if (isOn(FaultClass.STORES_ON_DISK, false)) {
             enabled.add(FaultClass.SNAPSHOTS);
         }
-        if (isOn(FaultClass.MEMBERSHIP, separateRandom.nextInt(3) == 0)) {
-            enabled.add(FaultClass.MEMBERSHIP);
-        }
-        if (isOn(FaultClass.BOUNDED_READS, separateRandom.nextBoolean() && enabled.contains(FaultClass.MEMBERSHIP))) {
-            enabled.add(FaultClass.BOUNDED_READS);
-        }
+        addIfOn(FaultClass.MEMBERSHIP, separateRandom.nextInt(3) == 0, enabled);
+        addIfOn(
+                FaultClass.BOUNDED_READS,
+                separateRandom.nextBoolean() && enabled.contains(FaultClass.MEMBERSHIP),
+                enabled);
         return enabled;
     }
 

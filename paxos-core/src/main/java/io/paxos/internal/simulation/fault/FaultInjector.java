@@ -3,6 +3,7 @@ package io.paxos.internal.simulation.fault;
 
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Starts and ends all random faults of a run. Afterwards, everything works except the permanently lost nodes. */
@@ -10,26 +11,24 @@ public final class FaultInjector {
 
     private final SimulatedCluster cluster;
     private final FaultScheduler faultScheduler;
-    private final List<FaultScheduler.Fault> faults;
+    private final List<FaultScheduler.Fault> faults = new ArrayList<>();
 
     public FaultInjector(SimulatedCluster cluster) {
         this.cluster = cluster;
-        this.faultScheduler = new FaultScheduler(cluster.scheduler());
+        this.faultScheduler = new FaultScheduler(cluster);
         // Links, processes and addresses of replicas fail together with their hosts.
-        this.faults = cluster.nodes().get(0).isReplica()
-                ? List.of(
-                        new EnvironmentFaults(cluster, faultScheduler),
-                        new DiskFaults(cluster, faultScheduler),
-                        new SnapshotFaults(cluster),
-                        new StoreFaults(cluster))
-                : List.of(
-                        new EnvironmentFaults(cluster, faultScheduler),
-                        new LinkFaults(cluster, faultScheduler),
-                        new ProcessFaults(cluster, faultScheduler),
-                        new DiskFaults(cluster, faultScheduler),
-                        new SnapshotFaults(cluster),
-                        new StoreFaults(cluster),
-                        new AddressFaults(cluster));
+        boolean ownsMachines = !cluster.nodes().get(0).isReplica();
+        faults.add(new EnvironmentFaults(cluster, faultScheduler));
+        if (ownsMachines) {
+            faults.add(new LinkFaults(cluster, faultScheduler));
+            faults.add(new ProcessFaults(cluster, faultScheduler));
+        }
+        faults.add(new DiskFaults(cluster, faultScheduler));
+        faults.add(new SnapshotFaults(cluster, new FaultScheduler(cluster, "faults of snapshots")));
+        faults.add(new StoreFaults(cluster));
+        if (ownsMachines) {
+            faults.add(new AddressFaults(cluster));
+        }
     }
 
     public void begin() {

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.fault;
 
+import io.paxos.internal.simulation.world.RunConfig;
+import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
+import io.paxos.simulation.FaultClass;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -18,15 +22,22 @@ public final class FaultScheduler {
     }
 
     private final VirtualTimeScheduler scheduler;
+    private final RunConfig config;
     private final SplittableRandom random;
     private boolean ended;
 
-    public FaultScheduler(VirtualTimeScheduler scheduler) {
-        this(scheduler, scheduler.newRandom());
+    public FaultScheduler(SimulatedCluster cluster) {
+        this(cluster.scheduler(), cluster.config(), cluster.scheduler().newRandom());
     }
 
-    public FaultScheduler(VirtualTimeScheduler scheduler, SplittableRandom random) {
+    /** Draws from the named random stream, so that these faults do not affect the others. */
+    public FaultScheduler(SimulatedCluster cluster, String stream) {
+        this(cluster.scheduler(), cluster.config(), cluster.scheduler().independentRandom(stream));
+    }
+
+    public FaultScheduler(VirtualTimeScheduler scheduler, RunConfig config, SplittableRandom random) {
         this.scheduler = scheduler;
+        this.config = config;
         this.random = random;
     }
 
@@ -43,18 +54,28 @@ public final class FaultScheduler {
     }
 
     /** Repeats an action at random intervals with the given mean. */
-    public void repeat(long meanMillis, VirtualTimeScheduler.Action action) {
-        scheduler.after(microsUpTo(2 * meanMillis), () -> {
-            if (!ended) {
-                action.run();
-                repeat(meanMillis, action);
-            }
+    public void repeat(long meanMillis, Runnable action) {
+        runWithin(2 * meanMillis, () -> {
+            action.run();
+            repeat(meanMillis, action);
         });
     }
 
+    /** Repeats an action if the run has the fault class. */
+    public void repeat(FaultClass fault, long meanMillis, Runnable action) {
+        if (config.has(fault)) {
+            repeat(meanMillis, action);
+        }
+    }
+
     /** Runs an action once within the given time, unless the faults end first. */
-    public void runWithin(long millis, VirtualTimeScheduler.Action action) {
-        scheduler.after(microsUpTo(millis), () -> {
+    public void runWithin(long millis, Runnable action) {
+        runAfter(microsUpTo(millis), action);
+    }
+
+    /** Runs an action after exactly this time, unless the faults end first. */
+    void runAfter(long micros, Runnable action) {
+        scheduler.after(micros, () -> {
             if (!ended) {
                 action.run();
             }
@@ -82,10 +103,7 @@ public final class FaultScheduler {
     public <T> List<T> shuffled(List<T> all) {
         List<T> copy = new ArrayList<>(all);
         for (int i = copy.size() - 1; i > 0; i--) {
-            int other = random.nextInt(i + 1);
-            T moved = copy.get(i);
-            copy.set(i, copy.get(other));
-            copy.set(other, moved);
+            Collections.swap(copy, i, random.nextInt(i + 1));
         }
         return copy;
     }

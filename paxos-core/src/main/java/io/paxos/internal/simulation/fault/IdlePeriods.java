@@ -36,7 +36,7 @@ public final class IdlePeriods {
         this.clients = clients;
         this.phase = phase;
         this.isolation = new NodeIsolation(cluster, FIRST_PARTITION_ID);
-        this.draws = new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("idle periods"));
+        this.draws = new FaultScheduler(cluster, "idle periods");
     }
 
     public void run() {

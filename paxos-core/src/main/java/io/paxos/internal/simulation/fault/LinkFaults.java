@@ -2,9 +2,7 @@
 package io.paxos.internal.simulation.fault;
 
 import io.paxos.internal.simulation.node.SimulatedNode;
-import io.paxos.internal.simulation.world.RunConfig;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.model.NodeId;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.trace.TraceEvent.Link;
 import java.util.ArrayList;
@@ -32,22 +30,12 @@ public final class LinkFaults implements FaultScheduler.Fault {
         if (nodeCount == 1) {
             return;
         }
-        RunConfig config = cluster.config();
-        if (config.has(FaultClass.ONE_WAY_CUTS)) {
-            faultScheduler.repeat(300, this::cutOneWay);
-        }
-        if (config.has(FaultClass.PARTITIONS)) {
-            faultScheduler.repeat(800, this::partition);
-        }
-        if (config.has(FaultClass.TOPOLOGIES)) {
-            faultScheduler.repeat(1_500, this::cutToTopology);
-        }
-        if (config.has(FaultClass.FLAPPING)) {
-            faultScheduler.repeat(100, this::flap);
-        }
-        if (config.has(FaultClass.SWIZZLE)) {
-            faultScheduler.repeat(2_000, this::swizzle);
-        }
+
+        faultScheduler.repeat(FaultClass.ONE_WAY_CUTS, 300, this::cutOneWay);
+        faultScheduler.repeat(FaultClass.PARTITIONS, 800, this::partition);
+        faultScheduler.repeat(FaultClass.TOPOLOGIES, 1_500, this::cutToTopology);
+        faultScheduler.repeat(FaultClass.FLAPPING, 100, this::flap);
+        faultScheduler.repeat(FaultClass.SWIZZLE, 2_000, this::swizzle);
     }
 
     @Override
@@ -71,15 +59,7 @@ public final class LinkFaults implements FaultScheduler.Fault {
 
     /** Returns the directed links that match the predicate. It receives node indexes from 0. */
     private List<Link> linksWhere(BiPredicate<Integer, Integer> isCut) {
-        List<Link> links = new ArrayList<>();
-        for (int from = 0; from < nodeCount; from++) {
-            for (int to = 0; to < nodeCount; to++) {
-                if (from != to && isCut.test(from, to)) {
-                    links.add(new Link(new NodeId(from + 1), new NodeId(to + 1)));
-                }
-            }
-        }
-        return links;
+        return partitions.linksWhere((from, to) -> isCut.test(from.index(), to.index()));
     }
 
     // ---- shapes ---------------------------------------------------------------------------------------------
@@ -122,15 +102,9 @@ public final class LinkFaults implements FaultScheduler.Fault {
             case 0 -> cutFor(millis, "star around n" + (centre + 1), linksBypassing(centre));
             case 1 -> {
                 long isolationMillis = faultScheduler.logUniform(100, 1_000);
-                cutFor(
-                        isolationMillis,
-                        "n" + (centre + 1) + " alone",
-                        linksWhere((a, b) -> a == centre || b == centre));
-                cluster.scheduler().after(1_000 * isolationMillis, () -> {
-                    if (!faultScheduler.hasEnded()) {
-                        cutFor(millis, "constrained around n" + (centre + 1), linksBypassing(centre));
-                    }
-                });
+                cutFor(isolationMillis, "n" + (centre + 1) + " alone", linksOf(centre));
+                String shape = "constrained around n" + (centre + 1);
+                faultScheduler.runAfter(1_000 * isolationMillis, () -> cutFor(millis, shape, linksBypassing(centre)));
             }
             default -> cutFor(millis, "chain", linksWhere((a, b) -> Math.abs(a - b) > 1));
         }
@@ -138,6 +112,10 @@ public final class LinkFaults implements FaultScheduler.Fault {
 
     private List<Link> linksBypassing(int centre) {
         return linksWhere((a, b) -> a != centre && b != centre);
+    }
+
+    private List<Link> linksOf(int node) {
+        return linksWhere((a, b) -> a == node || b == node);
     }
 
     private void flap() {
@@ -158,18 +136,13 @@ public final class LinkFaults implements FaultScheduler.Fault {
         long atMicros = 0;
         for (SimulatedNode node : victims) {
             atMicros += faultScheduler.microsUpTo(300);
-            cluster.scheduler().after(atMicros, () -> {
-                if (!faultScheduler.hasEnded()) {
-                    int isolated = node.index();
-                    cutIds.add(cut("swizzle " + node.id(), linksWhere((a, b) -> a == isolated || b == isolated)));
-                }
-            });
+            faultScheduler.runAfter(atMicros, () -> cutIds.add(cut("swizzle " + node.id(), linksOf(node.index()))));
         }
         atMicros += faultScheduler.microsUpTo(1_000);
         for (int i = 0; i < victims.size(); i++) {
             atMicros += faultScheduler.microsUpTo(300);
-            cluster.scheduler().after(atMicros, () -> {
-                if (!faultScheduler.hasEnded() && !cutIds.isEmpty()) {
+            faultScheduler.runAfter(atMicros, () -> {
+                if (!cutIds.isEmpty()) {
                     partitions.restore(cutIds.remove(faultScheduler.random().nextInt(cutIds.size())));
                 }
             });

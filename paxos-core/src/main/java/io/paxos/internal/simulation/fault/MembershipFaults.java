@@ -42,8 +42,7 @@ public final class MembershipFaults implements FaultScheduler.Fault {
 
     public MembershipFaults(SimulatedCluster cluster) {
         this.cluster = cluster;
-        this.faultScheduler =
-                new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("operators"));
+        this.faultScheduler = new FaultScheduler(cluster, "operators");
         this.console = new OperatorConsole(cluster);
         this.changes = new RandomChanges(cluster, faultScheduler);
         this.missedReversals = new MissedReversals(cluster, faultScheduler, changes, this::pursueOnce);

@@ -5,7 +5,6 @@ import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.VoterSet;
@@ -57,7 +56,8 @@ final class MissedReversals {
         Membership previous = cluster.history().previous();
         if (!active && previous != null && changes.backTo(previous) != null) {
             active = true;
-            later(faultScheduler.logUniform(1, SEPARATION_DELAY_MICROS_MAX), () -> separate(previous));
+            faultScheduler.runAfter(
+                    faultScheduler.logUniform(1, SEPARATION_DELAY_MICROS_MAX), () -> separate(previous));
         }
     }
 
@@ -110,7 +110,7 @@ final class MissedReversals {
         } else if (group.isEmpty() || cluster.nowMicros() >= deadlineMicros) {
             finish();
         } else {
-            later(ELECTION_POLL_MICROS, () -> awaitLeader(group, previous, deadlineMicros));
+            faultScheduler.runAfter(ELECTION_POLL_MICROS, () -> awaitLeader(group, previous, deadlineMicros));
         }
     }
 
@@ -127,7 +127,7 @@ final class MissedReversals {
             reversedVersion = history.current().version();
             operator.accept(reversal);
         }
-        later(PAUSE_POLL_MICROS, () -> keepPaused(leader, previous, deadlineMicros));
+        faultScheduler.runAfter(PAUSE_POLL_MICROS, () -> keepPaused(leader, previous, deadlineMicros));
     }
 
     /** A voter would report the new leader at once. So the contacts are often the nodes without a vote. */
@@ -138,19 +138,11 @@ final class MissedReversals {
                 .filter(node -> avoidsVoters ? !current.isVoter(node.member()) : faultScheduler.oneIn(3))
                 .toList();
         isolation.isolate(List.of(leader), contacts);
-        later(1_000 * faultScheduler.logUniform(100, 1_000), this::finish);
+        faultScheduler.runAfter(1_000 * faultScheduler.logUniform(100, 1_000), this::finish);
     }
 
     private void finish() {
         isolation.heal();
         active = false;
-    }
-
-    private void later(long micros, VirtualTimeScheduler.Action action) {
-        cluster.scheduler().after(micros, () -> {
-            if (!faultScheduler.hasEnded()) {
-                action.run();
-            }
-        });
     }
 }

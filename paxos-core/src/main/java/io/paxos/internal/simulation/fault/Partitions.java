@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.fault;
 
+import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Link;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 
 /** The active partitions of one source of faults. Their ids must differ from those of all other sources. */
 final class Partitions {
@@ -15,6 +18,19 @@ final class Partitions {
 
     Partitions(SimulatedCluster cluster) {
         this.cluster = cluster;
+    }
+
+    /** Selects links by their sender and their receiver. */
+    List<Link> linksWhere(BiPredicate<SimulatedNode, SimulatedNode> isSelected) {
+        List<Link> links = new ArrayList<>();
+        for (SimulatedNode from : cluster.nodes()) {
+            for (SimulatedNode to : cluster.nodes()) {
+                if (from != to && isSelected.test(from, to)) {
+                    links.add(new Link(from.id(), to.id()));
+                }
+            }
+        }
+        return links;
     }
 
     void cut(long id, String shape, List<Link> links) {

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.fault;
 
-import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.FaultPlan;
 import io.paxos.simulation.Split;
 import io.paxos.simulation.trace.TraceEvent.Link;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Injects the fixed loss rate and the scheduled partitions of a {@link FaultPlan}. */
@@ -43,14 +41,7 @@ public final class PlannedFaults {
     }
 
     private void cut(long id, Split split) {
-        List<Link> links = new ArrayList<>();
-        for (SimulatedNode from : cluster.nodes()) {
-            for (SimulatedNode to : cluster.nodes()) {
-                if (separates(split, from.id(), to.id())) {
-                    links.add(new Link(from.id(), to.id()));
-                }
-            }
-        }
+        List<Link> links = partitions.linksWhere((from, to) -> separates(split, from.id(), to.id()));
         if (!ended && !links.isEmpty()) {
             partitions.cut(id, "split", links);
         }

@@ -25,15 +25,10 @@ record ProcessFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) im
             long meanMillis = faultScheduler.logUniform(150, 2_000);
             faultScheduler.repeat(meanMillis, () -> randomNode().crash(true));
         }
-        if (config.has(FaultClass.POWER_LOSS_OF_ALL)) {
-            faultScheduler.repeat(1_500, () -> cluster.nodes().forEach(node -> node.crash(true)));
-        }
-        if (config.has(FaultClass.PAUSES)) {
-            faultScheduler.repeat(400, () -> pause(randomNode()));
-        }
-        if (config.has(FaultClass.CLOCK_JUMPS)) {
-            faultScheduler.repeat(500, this::jumpClock);
-        }
+        faultScheduler.repeat(
+                FaultClass.POWER_LOSS_OF_ALL, 1_500, () -> cluster.nodes().forEach(node -> node.crash(true)));
+        faultScheduler.repeat(FaultClass.PAUSES, 400, () -> pause(randomNode()));
+        faultScheduler.repeat(FaultClass.CLOCK_JUMPS, 500, this::jumpClock);
     }
 
     @Override

@@ -79,7 +79,7 @@ final class RestoredRun<I, O> {
     }
 
     private StateMachine newMachine() {
-        return Objects.requireNonNull(oracle).watch(workload.newStateMachine());
+        return Objects.requireNonNull(oracle).watch(oldCluster.newStateMachine());
     }
 
     void execute(SimulatedRestore restore) {
@@ -111,7 +111,7 @@ final class RestoredRun<I, O> {
         Judges.Violation violation = recorder.judges().violation();
         if (violation != null) {
             String subject = restore + (slots == null ? "" : " with " + slots);
-            oldCluster.recorder().reportViolation(PROPERTY, subject + ": " + violation.explanation());
+            oldCluster.reportViolation(PROPERTY, subject + ": " + violation.explanation());
         }
     }
 
@@ -123,8 +123,7 @@ final class RestoredRun<I, O> {
 
     /** A restore cannot read the slot of a store. So the first start must notice a store that a fault has replaced. */
     private void expectRefusedStart() {
-        recorder.record(new TraceEvent.DiskFault(
-                scheduler.nowMicros(), node.id(), TraceEvent.Harm.SNAPSHOTS_DAMAGED, "the survivor's store is lost"));
+        node.recordDiskFault(TraceEvent.Harm.SNAPSHOTS_DAMAGED, "the survivor's store is lost");
         node.tryToStart();
         if (node.isUp()) {
             report("the node has started, although its log does not continue its store");
@@ -151,7 +150,7 @@ final class RestoredRun<I, O> {
         while (kept < slots.current() && !survivor.isDamaged() && old.isChosenBy(kept + 1, survivor.promised())) {
             kept++;
         }
-        RestoreOracle created = new RestoreOracle(workload.newStateMachine(), slots, this::report);
+        RestoreOracle created = new RestoreOracle(oldCluster.newStateMachine(), slots, this::report);
         created.applyOldLog(
                 oldCluster.recorder().historyAsOf(0).current(), old.logUpTo(kept), old.logUpTo(slots.last()));
         recorder.setEventListener(event -> {
@@ -186,7 +185,7 @@ final class RestoredRun<I, O> {
                 deadlineMicros = scheduler.nowMicros() + 1_000 * timeoutMillis;
                 successes++;
             } else if (outcome instanceof CommandOutcome.Refused && scheduler.nowMicros() < deadlineMicros) {
-                runFor(1_000 * cluster.config().electionTimeoutMaxMillis() / ELECTION_TIMEOUTS_MAX);
+                cluster.runFor(1_000 * cluster.config().electionTimeoutMaxMillis() / ELECTION_TIMEOUTS_MAX);
             } else {
                 report("a new operation " + (outcome == null ? "gets no answer in time" : "ends with " + outcome));
             }
@@ -207,14 +206,9 @@ final class RestoredRun<I, O> {
             SimulatedProcess process = node.process();
             if (process != null) {
                 process.submitForClients(List.of(command));
-                runFor(RESEND_PAUSE_MICROS);
+                cluster.runFor(RESEND_PAUSE_MICROS);
             }
         }
-    }
-
-    private void runFor(long micros) {
-        long untilMicros = scheduler.nowMicros() + micros;
-        while (!recorder.hasViolation() && scheduler.runNext(untilMicros)) {}
     }
 
     private void report(String explanation) {

@@ -4,7 +4,6 @@ package io.paxos.internal.simulation.fault;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.simulation.client.SimulatedClients;
 import io.paxos.internal.simulation.node.SimulatedNode;
-import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
@@ -49,7 +48,7 @@ public final class SlowLinks {
         this.cluster = cluster;
         this.clients = clients;
         this.phase = phase;
-        this.draws = new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("slow links"));
+        this.draws = new FaultScheduler(cluster, "slow links");
         this.timeoutMillis = cluster.config().electionTimeoutMaxMillis();
     }
 
@@ -119,8 +118,7 @@ public final class SlowLinks {
 
     private long appliedByLeader() {
         SimulatedNode leader = cluster.leaderExcept(null);
-        SimulatedProcess process = leader == null ? null : leader.process();
-        return process == null ? 0 : process.appliedSlot();
+        return leader == null ? 0 : leader.appliedSlot();
     }
 
     /**
@@ -129,10 +127,10 @@ public final class SlowLinks {
      * @param leader the node that must keep leading, if any
      */
     private void requireProgress(BooleanSupplier goal, @Nullable SimulatedNode leader, long limitMillis, String fault) {
-        if (!phase.await(limitMillis, () -> goal.getAsBoolean() || (leader != null && !leads(leader)))) {
-            report("no progress for " + limitMillis + " ms with " + fault);
-        } else if (leader != null && !leads(leader)) {
-            report(leader.id() + " lost its leadership to " + fault);
+        if (!phase.await(limitMillis, () -> goal.getAsBoolean() || (leader != null && !leader.isLeading()))) {
+            cluster.reportViolation("ProgressAfterFaults", "no progress for " + limitMillis + " ms with " + fault);
+        } else if (leader != null && !leader.isLeading()) {
+            cluster.reportViolation("ProgressAfterFaults", leader.id() + " lost its leadership to " + fault);
         }
         cluster.conditions().clear();
         cluster.network().bypassBacklogs();
@@ -166,16 +164,5 @@ public final class SlowLinks {
         List<SimulatedNode> serving =
                 cluster.nodes().stream().filter(SimulatedNode::mustServeClients).toList();
         return draws.oneOf(serving.isEmpty() ? cluster.nodes() : serving);
-    }
-
-    private static boolean leads(SimulatedNode node) {
-        SimulatedProcess process = node.process();
-        return process != null && process.isLeading();
-    }
-
-    private void report(String explanation) {
-        if (!cluster.recorder().hasViolation()) {
-            cluster.reportViolation("ProgressAfterFaults", explanation);
-        }
     }
 }

@@ -4,26 +4,14 @@ package io.paxos.internal.simulation.fault;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.simulation.FaultClass;
-import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Harm;
 
 /** Corrupts stored and transferred snapshots. It has its own random stream, so it does not affect other faults. */
-final class SnapshotFaults implements FaultScheduler.Fault {
-
-    private final SimulatedCluster cluster;
-    private final FaultScheduler faultScheduler;
-
-    SnapshotFaults(SimulatedCluster cluster) {
-        this.cluster = cluster;
-        this.faultScheduler =
-                new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("faults of snapshots"));
-    }
+record SnapshotFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) implements FaultScheduler.Fault {
 
     @Override
     public void begin() {
-        if (cluster.config().has(FaultClass.DAMAGED_SNAPSHOTS)) {
-            faultScheduler.repeat(700, this::damage);
-        }
+        faultScheduler.repeat(FaultClass.DAMAGED_SNAPSHOTS, 700, this::damage);
         if (cluster.config().has(FaultClass.DAMAGED_PIECES)) {
             changeCorruptionRate();
             faultScheduler.repeat(1_000, this::changeCorruptionRate);
@@ -56,8 +44,7 @@ final class SnapshotFaults implements FaultScheduler.Fault {
         String description = node.disk().damageSnapshots(faultScheduler.random());
         if (description != null) {
             node.markDamaged();
-            cluster.record(
-                    new TraceEvent.DiskFault(cluster.nowMicros(), node.id(), Harm.SNAPSHOTS_DAMAGED, description));
+            node.recordDiskFault(Harm.SNAPSHOTS_DAMAGED, description);
         }
         node.tryToStart();
     }

@@ -22,8 +22,7 @@ final class StoreFaults implements FaultScheduler.Fault {
 
     StoreFaults(SimulatedCluster cluster) {
         this.cluster = cluster;
-        this.faultScheduler =
-                new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("faults of stores"));
+        this.faultScheduler = new FaultScheduler(cluster, "faults of stores");
     }
 
     @Override
@@ -38,9 +37,7 @@ final class StoreFaults implements FaultScheduler.Fault {
             cluster.nodes().forEach(SimulatedNode::migrateToStore);
         }
         cluster.conditions().setCrashesInInstalls(cluster.config().has(FaultClass.POWER_LOSS));
-        if (cluster.config().has(FaultClass.DAMAGED_SNAPSHOTS)) {
-            faultScheduler.repeat(700, this::damage);
-        }
+        faultScheduler.repeat(FaultClass.DAMAGED_SNAPSHOTS, 700, this::damage);
     }
 
     /** A node in memory cannot fetch the state from nodes with stores, so the operator completes the migration. */
@@ -66,8 +63,7 @@ final class StoreFaults implements FaultScheduler.Fault {
         stores.rollBack(older == null || isLost ? Map.of() : older);
         node.markDamaged();
         String description = isLost ? "the store is deleted" : "the store is an older copy";
-        cluster.record(new TraceEvent.DiskFault(
-                cluster.nowMicros(), node.id(), TraceEvent.Harm.SNAPSHOTS_DAMAGED, description));
+        node.recordDiskFault(TraceEvent.Harm.SNAPSHOTS_DAMAGED, description);
         node.tryToStart();
     }
 }

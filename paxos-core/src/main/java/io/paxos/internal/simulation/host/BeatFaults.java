@@ -33,8 +33,7 @@ final class BeatFaults {
             process.transport().runOldRelease();
         }
         if (cluster.config().has(FaultClass.PARTITIONS) && random.nextInt(4) == 0) {
-            Set<NodeId> peer =
-                    Set.of(new NodeId(1 + random.nextInt(cluster.hosts().size())));
+            Set<NodeId> peer = Set.of(cluster.drawHost(random).id());
             schedule(isOn -> process.transport().loseBeatsTo(isOn ? peer : Set.of()));
         }
         if (cluster.config().has(FaultClass.PAUSES) && random.nextInt(8) == 0) {

@@ -80,7 +80,7 @@ final class GroupRestores {
                     .allowRestored(
                             Objects.requireNonNull(SurvivingLog.ownerOf(staged).founding()), data);
         } catch (IOException failed) {
-            cluster.checks().report("RestoreKeepsState", "the restore of group " + group + " fails: " + failed);
+            cluster.reportViolation("RestoreKeepsState", "the restore of group " + group + " fails: " + failed);
             return;
         }
         var restored = new RestoredDirectory(group, assignment, ReplicaDirectories.restoreName(group, assignment));

@@ -15,7 +15,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +27,6 @@ final class HeldMove {
     private static final int REPORT_ELECTION_TIMEOUTS = 10;
     private static final int MOVE_ELECTION_TIMEOUTS = 15;
 
-    /** Runs the simulation. */
-    interface Clock {
-        /** Returns false if the condition is still false after this many election timeouts. */
-        boolean await(int electionTimeouts, BooleanSupplier condition);
-    }
-
     private final HostCluster cluster;
     private final SimulatedGroup<?, ?, ?> group;
     private final Map<NodeId, SimulatedProcess> holders = new TreeMap<>();
@@ -44,9 +37,9 @@ final class HeldMove {
     }
 
     /** Releases the hold at the end, so the move can finish afterwards. */
-    void run(Clock clock) {
+    void run() {
         List<NodeId> voters = voters();
-        long slot = group.appliedSlot() + 1;
+        long slot = group.cluster().appliedSlot() + 1;
         List<MemberId> fullVoters = group.cluster().history().current().fullVoters();
         for (MemberId member : fullVoters.subList(0, voters.size() / 2 + 1)) {
             NodeId voter = member.node();
@@ -61,16 +54,15 @@ final class HeldMove {
         if (reader != null) {
             reader.hold(new Position(slot, 0));
         }
-        if (clock.await(REPORT_ELECTION_TIMEOUTS, this::doAllHostsKnowTheHold) && moveAway(voters.size())) {
-            boolean isBroken = clock.await(MOVE_ELECTION_TIMEOUTS, () -> !hasMajority());
+        if (cluster.await(REPORT_ELECTION_TIMEOUTS, this::doAllHostsKnowTheHold) && moveAway(voters.size())) {
+            boolean isBroken = cluster.await(MOVE_ELECTION_TIMEOUTS, () -> !hasMajority());
             if (isBroken && holders.values().stream().allMatch(HeldMove::hasEntries)) {
-                cluster.checks()
-                        .report(
-                                "HeldEntriesSurviveMoves",
-                                "group " + group.group() + " has moved to " + voters() + ", but only "
-                                        + holders.keySet() + " hold the entries from slot " + slot);
+                cluster.reportViolation(
+                        "HeldEntriesSurviveMoves",
+                        "group " + group.group() + " has moved to " + voters() + ", but only " + holders.keySet()
+                                + " hold the entries from slot " + slot);
             }
-            group.requireHoldOnAllReplicas(clock);
+            group.requireHoldOnAllReplicas();
         }
         holders.values().forEach(holder -> holder.enqueue(driver -> driver.log().release(NAME, answer -> {})));
     }

@@ -63,6 +63,13 @@ public final class HostChecks {
         return placements.get(placements.size() - 1);
     }
 
+    /** Counts the groups that come from splits, including the unborn ones. */
+    public long children() {
+        return latest().groups().values().stream()
+                .filter(group -> group.lineage().origin() != null)
+                .count();
+    }
+
     public Placement drawEarlierPlacement(SplittableRandom random) {
         return placements.get(random.nextInt(placements.size()));
     }
@@ -225,7 +232,7 @@ public final class HostChecks {
     }
 
     public void report(String property, String explanation) {
-        cluster.placementGroup().recorder().reportViolation(property, explanation);
+        cluster.placementGroup().reportViolation(property, explanation);
     }
 
     /** Returns the first violation in any group, or null. */

@@ -45,11 +45,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The simulated hosts of one run, and their group 0. At most one host, the <em>victim</em>, ever loses data. */
 public final class HostCluster {
+    private static final long SLICE_MICROS = 10_000;
     private static final int HOSTS_MAX = 8;
     private static final int GROUPS_MAX = 16;
     private static final long BACKLOG_BYTES_MIN = 500;
@@ -286,6 +288,19 @@ public final class HostCluster {
         return hosts.get(id.number() - 1);
     }
 
+    public SimulatedHost drawHost(SplittableRandom random) {
+        return hosts.get(random.nextInt(hosts.size()));
+    }
+
+    public SimulatedHost firstServingHost() {
+        return host(checks.latest().servingHosts().get(0).node());
+    }
+
+    /** A host with an older version neither relays nor answers a relay. It may keep running after the faults. */
+    public boolean hasOldHost() {
+        return processes().stream().anyMatch(process -> process.transport().isOld());
+    }
+
     String zoneOf(NodeId host) {
         return zones.isEmpty() ? "" : zones.get(host.number() - 1);
     }
@@ -383,7 +398,7 @@ public final class HostCluster {
         }
         new GroupZero().validate(encoded);
         long operation = ++lastOperation;
-        placementGroup.recorder().record(new TraceEvent.ClientInvoked(nowMicros(), operation, 1, host.id(), command));
+        placementGroup.record(new TraceEvent.ClientInvoked(nowMicros(), operation, 1, host.id(), command));
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         boolean isUp = host.placementNode()
                 .submit(
@@ -406,8 +421,35 @@ public final class HostCluster {
 
     /** Reports a violation of the property if the condition is false, unless the run has a violation already. */
     public void require(boolean condition, String property, String explanation) {
-        if (!condition && checks().violation() == null) {
-            checks().report(property, explanation);
+        if (!condition && !hasViolation()) {
+            reportViolation(property, explanation);
+        }
+    }
+
+    public void reportViolation(String property, String explanation) {
+        checks.report(property, explanation);
+    }
+
+    public boolean hasViolation() {
+        return checks.violation() != null;
+    }
+
+    /** Runs the simulation until the condition holds. Returns false at a violation, or after the given time. */
+    public boolean await(int electionTimeouts, BooleanSupplier condition) {
+        long deadlineMicros = nowMicros() + 1_000 * config.electionTimeoutMaxMillis() * electionTimeouts;
+        while (!condition.getAsBoolean()) {
+            if (nowMicros() >= deadlineMicros || hasViolation()) {
+                return false;
+            }
+            runUntil(nowMicros() + SLICE_MICROS);
+        }
+        return true;
+    }
+
+    void runUntil(long untilMicros) {
+        while (!hasViolation() && nowMicros() < untilMicros) {
+            long sliceEndMicros = Math.min(untilMicros, nowMicros() + SLICE_MICROS);
+            while (scheduler.runNext(sliceEndMicros)) {}
         }
     }
 }

@@ -50,10 +50,7 @@ final class HostLogFaults {
     }
 
     private SimulatedDisk randomLog() {
-        return cluster.hosts()
-                .get(random.nextInt(cluster.hosts().size()))
-                .storage()
-                .logDirectory();
+        return cluster.drawHost(random).storage().logDirectory();
     }
 
     /** Returns the groups that the log of the running victim lists. */
@@ -109,7 +106,7 @@ final class HostLogFaults {
         String where = "the host log" + fault.apply(host.storage().logDirectory());
         for (SimulatedCluster group : affected) {
             group.node(host.id()).markDamaged();
-            group.recorder().record(new TraceEvent.DiskFault(cluster.nowMicros(), host.id(), harm, where));
+            group.node(host.id()).recordDiskFault(harm, where);
             group.node(host.id()).losePermanently();
         }
         host.placementNode().tryToStart();

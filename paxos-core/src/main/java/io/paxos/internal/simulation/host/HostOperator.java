@@ -13,7 +13,6 @@ import io.paxos.internal.host.placement.ReplicaRecord;
 import io.paxos.internal.simulation.fault.FaultScheduler;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
-import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.journal.JournalException;
 import io.paxos.model.HoldName;
 import io.paxos.model.MembershipHistory;
@@ -53,7 +52,7 @@ public final class HostOperator {
 
     HostOperator(HostCluster cluster) {
         this.cluster = cluster;
-        this.faultScheduler = new FaultScheduler(cluster.scheduler());
+        this.faultScheduler = new FaultScheduler(cluster.placementGroup());
         this.random = faultScheduler.random();
         // A restored group has one voter at first, so it survives no loss.
         this.restores = cluster.victim().isNone() && cluster.config().has(FaultClass.RESTORES);
@@ -85,9 +84,7 @@ public final class HostOperator {
         if (cluster.hasSlowStateMachines()) {
             faultScheduler.repeat(4 * timeoutMillis, this::stallSomeStateMachine);
         }
-        if (cluster.config().has(FaultClass.WIPED_DIRECTORY)) {
-            faultScheduler.repeat(8 * timeoutMillis, this::wipeVictim);
-        }
+        faultScheduler.repeat(FaultClass.WIPED_DIRECTORY, 8 * timeoutMillis, this::wipeVictim);
     }
 
     void endFaults() {
@@ -99,15 +96,14 @@ public final class HostOperator {
     }
 
     private void freezeSomePlacement() {
-        SimulatedHostProcess process = faultScheduler.oneOf(cluster.hosts()).process();
+        SimulatedHostProcess process = cluster.drawHost(random).process();
         if (process != null) {
             process.freezePlacement();
         }
     }
 
     private void stallSomeStateMachine() {
-        for (SimulatedNode replica :
-                cluster.replicasOn(faultScheduler.oneOf(cluster.hosts()).id())) {
+        for (SimulatedNode replica : cluster.replicasOn(cluster.drawHost(random).id())) {
             SimulatedProcess process = replica.process();
             if (process != null && random.nextBoolean()) {
                 process.stallStateMachine(cluster.drawStallMicros(random));
@@ -151,11 +147,9 @@ public final class HostOperator {
     }
 
     private void giveCommand() {
-        NodeId host = faultScheduler.oneOf(cluster.hosts()).id();
-        NodeId other = faultScheduler.oneOf(cluster.hosts()).id();
-        long children = latest().groups().values().stream()
-                .filter(each -> each.lineage().origin() != null)
-                .count();
+        NodeId host = cluster.drawHost(random).id();
+        NodeId other = cluster.drawHost(random).id();
+        long children = cluster.checks().children();
         int group = random.nextInt(1, cluster.settings().groups() + (int) children + 1);
         int tenant = FIRST_TENANT + latest().deletedGroups().size();
         switch (random.nextInt(12)) {
@@ -184,6 +178,14 @@ public final class HostOperator {
                 : planner.addHost(host, cluster.zoneOf(host), addressOf(host)));
     }
 
+    private void addFirst(Predicate<NodeId> isSuitable) {
+        cluster.hosts().stream()
+                .map(SimulatedHost::id)
+                .filter(isSuitable)
+                .findFirst()
+                .ifPresent(this::add);
+    }
+
     /** A full host never succeeds a witness, because the run would then lack full hosts. */
     private void replace(NodeId host, NodeId successor) {
         if (!cluster.isWitness(host) || cluster.isWitness(successor)) {
@@ -198,11 +200,7 @@ public final class HostOperator {
         boolean areTooFew =
                 servingHosts().stream().filter(isFull).count() < replicas - PlacementSettings.witnessesMax(replicas);
         if (areTooFew) {
-            cluster.hosts().stream()
-                    .map(SimulatedHost::id)
-                    .filter(isFull.and(host -> !latest().isServing(host)))
-                    .findFirst()
-                    .ifPresent(this::add);
+            addFirst(isFull.and(host -> !latest().isServing(host)));
         }
         return areTooFew;
     }
@@ -227,7 +225,7 @@ public final class HostOperator {
         }
     }
 
-    private void maybeTakeBack(VirtualTimeScheduler.Action reversal) {
+    private void maybeTakeBack(Runnable reversal) {
         if (random.nextBoolean()) {
             faultScheduler.runWithin(cluster.config().electionTimeoutMaxMillis(), reversal);
         }
@@ -239,7 +237,7 @@ public final class HostOperator {
 
     /** Plans on a random host, whose placement may be old. */
     public void plan(Function<PlacementPlanner, Plan> command) {
-        SimulatedHost host = faultScheduler.oneOf(cluster.hosts());
+        SimulatedHost host = cluster.drawHost(random);
         SimulatedHostProcess process = host.process();
         if (process == null) {
             return;
@@ -253,7 +251,7 @@ public final class HostOperator {
         }
         Placement result = known.after(plan);
         if (!plan.isEmpty() && result.revision() == known.revision()) {
-            cluster.checks().report("PlansAreValid", "the placement refuses " + plan + " of its own planner");
+            cluster.reportViolation("PlansAreValid", "the placement refuses " + plan + " of its own planner");
         }
         long serving =
                 result.hosts().keySet().stream().filter(result::isServing).count();
@@ -314,11 +312,7 @@ public final class HostOperator {
         List<NodeId> others = new ArrayList<>(servingHosts());
         others.remove(victim.id());
         if (others.size() < Math.max(SERVING_HOSTS_MIN, cluster.settings().replicas())) {
-            cluster.hosts().stream()
-                    .map(SimulatedHost::id)
-                    .filter(host -> !host.equals(victim.id()) && !others.contains(host))
-                    .findFirst()
-                    .ifPresent(this::add);
+            addFirst(host -> !host.equals(victim.id()) && !others.contains(host));
         } else if (latest().isServing(victim.id())) {
             plan(planner -> planner.drainHost(victim.id(), forces));
         } else if (!latest().isAbandoned(victim.id()) && blocksRestore(victim.id())) {

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.host;
 
+import io.paxos.StateMachine;
 import io.paxos.internal.simulation.bank.KeyHistories;
 import io.paxos.internal.simulation.bank.SplitScenes;
+import io.paxos.internal.simulation.client.SimulatedClients;
 import io.paxos.internal.simulation.fault.FaultInjector;
 import io.paxos.internal.simulation.fault.PlannedFaults;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.RunConfig;
 import io.paxos.internal.simulation.world.RunOverrides;
 import io.paxos.internal.simulation.world.SearchBudget;
-import io.paxos.internal.simulation.world.SnapshotCounters;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.internal.simulation.world.WallClocks;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.FaultPlan;
-import io.paxos.simulation.SimulationMetrics;
 import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.SimulationResult;
 import io.paxos.simulation.Workload;
@@ -26,13 +26,12 @@ import io.paxos.simulation.property.ProgressAfterFaults;
 import io.paxos.simulation.property.Property;
 import io.paxos.simulation.property.SessionsInOrder;
 import io.paxos.simulation.trace.Trace;
-import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
-import java.util.function.ToLongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +51,6 @@ public final class HostRun<S, I, O> {
     private static final int SCENES = 3;
     private static final int TARGET_ELECTION_TIMEOUTS = 300;
     private static final int SETTLE_ELECTION_TIMEOUTS = 40;
-    private static final long SLICE_MICROS = 10_000;
 
     /** Faults that need one log, or that have their own phase after the others. */
     private static final List<FaultClass> OF_ONE_LOG = List.of(
@@ -75,6 +73,7 @@ public final class HostRun<S, I, O> {
     public HostRun(
             long seed,
             Workload<S, I, O> workload,
+            Supplier<StateMachine> machines,
             SimulationOptions requested,
             RunOverrides overrides,
             IntFunction<List<Property>> properties,
@@ -103,7 +102,7 @@ public final class HostRun<S, I, O> {
             checked.removeIf(property -> overrides.splits() && property instanceof SessionsInOrder);
             // A tiny outbox refuses clients until its backlog is delivered. ExchangeScenes demands that progress.
             checked.removeIf(property -> config.hasTinyLimits() && property instanceof ProgressAfterFaults);
-            return new SimulatedGroup<>(hosts, name, founding, restored, workload, new Judges(checked));
+            return new SimulatedGroup<>(hosts, name, founding, restored, workload, machines, new Judges(checked));
         });
         this.operator = new HostOperator(cluster);
         KeyHistories histories = cluster.keyHistories();
@@ -113,9 +112,9 @@ public final class HostRun<S, I, O> {
     public SimulationResult execute() {
         runFaults();
         reachTargets();
-        if (splits != null && !hasViolation()) {
+        if (splits != null && !cluster.hasViolation()) {
             outlastStalls();
-            splits.finish(this::await, this::reachTargets);
+            splits.finish(this::reachTargets);
         }
         if (!hasExchange) {
             addScene();
@@ -123,7 +122,7 @@ public final class HostRun<S, I, O> {
         answerWithoutPlacement();
         checkHistories();
         if (isSceneDue(2) && config.permits(FaultClass.WIPED_DIRECTORY)) {
-            new ReplicaFailures(cluster, activeGroups(), this::await).startOnCopy();
+            new ReplicaFailures(cluster, activeGroups()).startOnCopy();
         }
         List<SimulatedGroup<?, ?, ?>> groups = cluster.checks().groups();
         Trace trace = (groups.isEmpty()
@@ -131,8 +130,10 @@ public final class HostRun<S, I, O> {
                         : groups.get(0).cluster())
                 .recorder()
                 .trace();
+        var clients = groups.stream().map(SimulatedGroup::clients).toList();
+        var metrics = SimulatedClients.metricsOf(clients, scheduler.nowMicros(), -1);
         return new SimulationResult(
-                seed, cluster.toString(), cluster.checks().violation(), undecidedReason, metrics(), trace);
+                seed, cluster.toString(), cluster.checks().violation(), undecidedReason, metrics, trace);
     }
 
     private void runFaults() {
@@ -142,7 +143,7 @@ public final class HostRun<S, I, O> {
                 new PlannedFaults(cluster.placementGroup(), cluster.options().faults());
         // Most runs found their groups first. Otherwise many would spend all their time on the founding of group 0.
         if (seed % 4 != 0) {
-            var unused = await(
+            var unused = cluster.await(
                     SETTLE_ELECTION_TIMEOUTS, () -> cluster.checks().latest().settings() != null);
         }
         faults.begin();
@@ -151,7 +152,7 @@ public final class HostRun<S, I, O> {
         if (splits != null) {
             splits.begin();
         }
-        runUntil(scheduler.nowMicros() + config.faultPhaseMicros());
+        cluster.runUntil(scheduler.nowMicros() + config.faultPhaseMicros());
         cluster.endFaults();
         operator.endFaults();
         if (splits != null) {
@@ -164,29 +165,29 @@ public final class HostRun<S, I, O> {
     }
 
     private void reachTargets() {
-        for (int i = 0; i < TARGET_ELECTION_TIMEOUTS && !hasViolation(); i++) {
+        for (int i = 0; i < TARGET_ELECTION_TIMEOUTS && !cluster.hasViolation(); i++) {
             operator.repair();
             restartHosts();
-            runUntil(scheduler.nowMicros() + 1_000 * config.electionTimeoutMaxMillis());
+            cluster.runUntil(scheduler.nowMicros() + 1_000 * config.electionTimeoutMaxMillis());
             if (operator.unfinishedWork() == null && isQuiet()) {
                 checkZonesOfPlacement();
-                activeGroups().forEach(group -> group.requireHoldOnAllReplicas(this::await));
+                activeGroups().forEach(SimulatedGroup::requireHoldOnAllReplicas);
                 return;
             }
         }
-        if (!hasViolation()) {
+        if (!cluster.hasViolation()) {
             String work = Objects.requireNonNullElse(operator.unfinishedWork(), "a voter does not run");
-            cluster.checks().report("GroupsReachTheirTargets", work);
+            cluster.reportViolation("GroupsReachTheirTargets", work);
         }
     }
 
     private void addScene() {
         if (isSceneDue(0)) {
-            new HeldMove(cluster, activeGroups().get(0)).run(this::await);
+            new HeldMove(cluster, activeGroups().get(0)).run();
             reachTargets();
         } else if (isSceneDue(1) && config.permits(FaultClass.POWER_LOSS)) {
             outlastStalls();
-            new ReplicaFailures(cluster, activeGroups(), this::await).loseIdleLeader();
+            new ReplicaFailures(cluster, activeGroups()).loseIdleLeader();
             reachTargets();
         } else if (isSceneDue(2) && config.permits(FaultClass.RESTORES) && operator.maybeBeginRestore()) {
             reachTargets();
@@ -196,7 +197,7 @@ public final class HostRun<S, I, O> {
     /** A hanging state machine costs its replica the lead, which later returns in an orderly transfer. */
     private void outlastStalls() {
         if (scheduler.nowMicros() < cluster.stallsEndMicros()) {
-            runUntil(cluster.stallsEndMicros());
+            cluster.runUntil(cluster.stallsEndMicros());
             reachTargets();
         }
     }
@@ -204,7 +205,7 @@ public final class HostRun<S, I, O> {
     /** Consecutive seeds take turns, so that a few of them cover all scenes. */
     private boolean isSceneDue(int scene) {
         return Math.floorMod(seed, SCENES) == scene
-                && !hasViolation()
+                && !cluster.hasViolation()
                 && !activeGroups().isEmpty();
     }
 
@@ -212,7 +213,7 @@ public final class HostRun<S, I, O> {
         List<NodeId> voters = cluster.placementGroup().history().voterNodes();
         if (HostZones.haveAvoidableMajority(
                 voters, HostZones.ZONES, cluster.checks().latest())) {
-            cluster.checks().report("NoZoneHasAMajority", "one zone has the majority of group 0: " + voters);
+            cluster.reportViolation("NoZoneHasAMajority", "one zone has the majority of group 0: " + voters);
         }
     }
 
@@ -226,7 +227,7 @@ public final class HostRun<S, I, O> {
     /** Returns whether all voters run, and no plan is still in flight. */
     private boolean isQuiet() {
         long revision = cluster.checks().latest().revision();
-        runUntil(scheduler.nowMicros() + 2_000 * config.electionTimeoutMaxMillis());
+        cluster.runUntil(scheduler.nowMicros() + 2_000 * config.electionTimeoutMaxMillis());
         return cluster.checks().latest().revision() == revision && allVotersRun();
     }
 
@@ -243,8 +244,8 @@ public final class HostRun<S, I, O> {
     }
 
     private void answerWithoutPlacement() {
-        runUntil(cluster.stallsEndMicros());
-        if (hasViolation()) {
+        cluster.runUntil(cluster.stallsEndMicros());
+        if (cluster.hasViolation()) {
             return;
         }
         WallClocks clocks = cluster.wallClocks();
@@ -254,91 +255,36 @@ public final class HostRun<S, I, O> {
         if (config.restartsAllNodes()) {
             cluster.hosts().forEach(host -> host.placementNode().crash(true));
             restartHosts();
-            if (!await(SETTLE_ELECTION_TIMEOUTS, this::allVotersRun) && !hasViolation()) {
-                cluster.checks().report("GroupsNeedNoPlacement", "a voter did not start while group 0 had no quorum");
-            }
+            boolean haveStarted = cluster.await(SETTLE_ELECTION_TIMEOUTS, this::allVotersRun);
+            cluster.require(haveStarted, "GroupsNeedNoPlacement", "a voter did not start while group 0 had no quorum");
         }
         List<SimulatedGroup<?, ?, ?>> groups = activeGroups();
         groups.forEach(SimulatedGroup::requireProgress);
         BooleanSupplier areDone = () -> groups.stream().allMatch(SimulatedGroup::isDone);
-        if (!await(SETTLE_ELECTION_TIMEOUTS, areDone)) {
+        if (!cluster.await(SETTLE_ELECTION_TIMEOUTS, areDone)) {
             groups.forEach(group -> group.clients().stop());
-            var unused = await(SETTLE_ELECTION_TIMEOUTS, areDone);
+            var unused = cluster.await(SETTLE_ELECTION_TIMEOUTS, areDone);
         }
         for (SimulatedGroup<?, ?, ?> group : groups) {
-            if (!hasViolation() && await(SETTLE_ELECTION_TIMEOUTS, group::hasConverged)) {
-                group.endRun(this::runUntil, SETTLE_ELECTION_TIMEOUTS * config.electionTimeoutMaxMillis());
-            } else if (!hasViolation()) {
-                cluster.checks()
-                        .report("EqualState", "the members of group " + group.group() + " end at different slots");
+            if (!cluster.hasViolation() && cluster.await(SETTLE_ELECTION_TIMEOUTS, group.cluster()::hasConverged)) {
+                group.endRun(SETTLE_ELECTION_TIMEOUTS * config.electionTimeoutMaxMillis());
+            } else if (!cluster.hasViolation()) {
+                cluster.reportViolation(
+                        "EqualState", "the members of group " + group.group() + " end at different slots");
             }
         }
     }
 
     private void checkHistories() {
         for (SimulatedGroup<?, ?, ?> group : cluster.checks().groups()) {
-            Verdict<?, ?> verdict = hasViolation() ? null : group.checkHistory(budget);
+            Verdict<?, ?> verdict = cluster.hasViolation() ? null : group.checkHistory(budget);
             if (verdict instanceof Verdict.NotLinearizable<?, ?> violation) {
-                group.cluster().recorder().reportViolation("Linearizability", violation.explanation());
+                group.cluster().reportViolation("Linearizability", violation.explanation());
             } else if (verdict instanceof Verdict.Undecided<?, ?> open) {
                 undecidedReason = "group " + group.group() + ", key " + open.key() + ": the check of the history "
                         + open.reason();
             }
         }
-    }
-
-    private boolean hasViolation() {
-        return cluster.checks().violation() != null;
-    }
-
-    private boolean await(int electionTimeouts, BooleanSupplier condition) {
-        long deadlineMicros = scheduler.nowMicros() + 1_000 * config.electionTimeoutMaxMillis() * electionTimeouts;
-        while (!condition.getAsBoolean()) {
-            if (scheduler.nowMicros() >= deadlineMicros || hasViolation()) {
-                return false;
-            }
-            runUntil(scheduler.nowMicros() + SLICE_MICROS);
-        }
-        return true;
-    }
-
-    private void runUntil(long untilMicros) {
-        while (!hasViolation() && scheduler.nowMicros() < untilMicros) {
-            long sliceEndMicros = Math.min(untilMicros, scheduler.nowMicros() + SLICE_MICROS);
-            boolean hasMore = true;
-            while (hasMore) {
-                hasMore = scheduler.runNext(sliceEndMicros);
-            }
-        }
-    }
-
-    /** Sums up the groups. The latencies are those of the slowest one. */
-    private SimulationMetrics metrics() {
-        List<SimulatedGroup<?, ?, ?>> groups = cluster.checks().groups();
-        return new SimulationMetrics(
-                scheduler.nowMicros() / 1_000,
-                sum(group -> group.clients().counts().submitted()),
-                sum(group -> group.clients().counts().answers()),
-                sum(group -> group.clients().counts().refused()),
-                sum(group -> group.clients().counts().unknown()),
-                groups.stream()
-                        .mapToLong(group -> group.clients().counts().latencyMicros(50))
-                        .max()
-                        .orElse(0),
-                groups.stream()
-                        .mapToLong(group -> group.clients().counts().latencyMicros(99))
-                        .max()
-                        .orElse(0),
-                sum(SimulatedGroup::appliedSlot),
-                sum(group -> group.cluster().recorder().trace().count(TraceEvent.Kind.LEADER_CHANGED)),
-                -1,
-                sum(group -> group.cluster().snapshotCounters().count(SnapshotCounters.Kind.INSTALLED)),
-                sum(group -> group.cluster().snapshotCounters().count(SnapshotCounters.Kind.RESUMED_AFTER_RESTART)),
-                sum(group -> group.cluster().snapshotCounters().count(SnapshotCounters.Kind.OBSOLETE)));
-    }
-
-    private long sum(ToLongFunction<SimulatedGroup<?, ?, ?>> figure) {
-        return cluster.checks().groups().stream().mapToLong(figure).sum();
     }
 
     public HostCluster cluster() {

@@ -88,13 +88,12 @@ public final class RelayedClients {
 
     /** Returns any host, or null if that one is not {@linkplain #isUsable usable}. */
     public @Nullable SimulatedHostProcess drawHost(SplittableRandom draws) {
-        SimulatedHostProcess process =
-                hosts.hosts().get(draws.nextInt(hosts.hosts().size())).process();
+        SimulatedHostProcess process = hosts.drawHost(draws).process();
         return process != null && isUsable(process) ? process : null;
     }
 
     public boolean isUsable(SimulatedHostProcess process) {
-        return !process.hasEnded() && (hosts.hasFaults() || (knowsVoters(process) && !hasOldHost()));
+        return !process.hasEnded() && (hosts.hasFaults() || (knowsVoters(process) && !hosts.hasOldHost()));
     }
 
     public boolean hasUsableHost() {
@@ -117,12 +116,6 @@ public final class RelayedClients {
     private boolean knowsVoters(SimulatedHostProcess process) {
         GroupRecord known = recordIn(process.appliedPlacement());
         return known != null && known.voters().equals(cluster.history().voterNodes());
-    }
-
-    /** A host with an older version neither relays nor answers a relay. It may keep running after the faults. */
-    private boolean hasOldHost() {
-        return hosts.processes().stream()
-                .anyMatch(process -> process.transport().isOld());
     }
 
     /** Returns the host that relays the next query, or null if the query should go to a replica directly. */
@@ -237,7 +230,7 @@ public final class RelayedClients {
     void maybeRepeatLate(Command command) {
         if (command.kind() == Command.Kind.EXCHANGE && hosts.hasFaults() && random.nextInt(LATE_COURIERS_ONE_IN) == 0) {
             long timeoutMillis = hosts.config().electionTimeoutMaxMillis();
-            SimulatedHost host = hosts.hosts().get(random.nextInt(hosts.hosts().size()));
+            SimulatedHost host = hosts.drawHost(random);
             hosts.scheduler().after(random.nextLong(1, (1_000 * timeoutMillis) << random.nextInt(5)), () -> {
                 SimulatedHostProcess process = host.process();
                 if (process != null && process.appliedPlacement().groups().containsKey(group)) {

@@ -49,15 +49,13 @@ final class ReplicaFailures {
 
     private final HostCluster cluster;
     private final List<SimulatedGroup<?, ?, ?>> groups;
-    private final HeldMove.Clock clock;
     private final FaultScheduler draws;
     private final SimulatedCluster group;
 
-    ReplicaFailures(HostCluster cluster, List<SimulatedGroup<?, ?, ?>> groups, HeldMove.Clock clock) {
+    ReplicaFailures(HostCluster cluster, List<SimulatedGroup<?, ?, ?>> groups) {
         this.cluster = cluster;
         this.groups = groups;
-        this.clock = clock;
-        this.draws = new FaultScheduler(cluster.scheduler());
+        this.draws = new FaultScheduler(cluster.placementGroup());
         this.group = draws.oneOf(groups).cluster();
     }
 
@@ -65,8 +63,7 @@ final class ReplicaFailures {
     void loseIdleLeader() {
         groups.forEach(each -> each.setIdle(true));
         groups.forEach(each -> each.clients().silenceIdleSessions());
-        boolean sleeps = cluster.processes().stream()
-                .noneMatch(process -> process.transport().isOld());
+        boolean sleeps = !cluster.hasOldHost();
         if (sleeps) {
             requireSleep();
         }
@@ -74,8 +71,8 @@ final class ReplicaFailures {
         if (leader == null || cluster.settings().replicas() == 1) {
             return;
         }
-        if (sleeps && clock.await(IDLE_ELECTION_TIMEOUTS, () -> !leader.equals(group.leaderExcept(null)))) {
-            cluster.checks().report("IdleGroupsKeepALeader", leader.id() + " has lost the lead of " + group.name());
+        if (sleeps && cluster.await(IDLE_ELECTION_TIMEOUTS, () -> !leader.equals(group.leaderExcept(null)))) {
+            cluster.reportViolation("IdleGroupsKeepALeader", leader.id() + " has lost the lead of " + group.name());
         }
         SimulatedHost host = cluster.host(leader.id());
         lose(leader, host, draws.oneOf(List.of(Loss.values())));
@@ -187,13 +184,13 @@ final class ReplicaFailures {
         host.crash(true);
         SortedMap<String, byte[]> copy = replica.disk().copy();
         host.tryToStart();
-        if (!clock.await(
+        if (!cluster.await(
                 ELECTION_TIMEOUTS_MAX,
                 () -> replica.process() != null && replica.process().status().ready())) {
             return;
         }
         replica.close();
-        var unusedToo = clock.await(1, () -> !isInHostLog(replica));
+        var unusedToo = cluster.await(1, () -> !isInHostLog(replica));
         host.crash(false); // This can complete a write to the host log.
         if (isInHostLog(replica)) {
             return; // A newer entry would also refuse the copy.
@@ -201,11 +198,11 @@ final class ReplicaFailures {
         replica.markDamaged();
         replica.disk().rollBack(copy);
         var fault = new TraceEvent.DiskFault(cluster.nowMicros(), host.id(), TraceEvent.Harm.ROLLED_BACK, "a replica");
-        group.recorder().record(fault);
-        cluster.placementGroup().recorder().record(fault);
+        group.record(fault);
+        cluster.placementGroup().record(fault);
         host.tryToStart();
         // A crowded host starts its replicas one after another.
-        var unused = clock.await(groups.size() * ELECTION_TIMEOUTS_MAX, () -> !host.isUp() || replica.isUp());
+        var unused = cluster.await(groups.size() * ELECTION_TIMEOUTS_MAX, () -> !host.isUp() || replica.isUp());
         require(
                 "CopiesStopTheirHost",
                 ELECTION_TIMEOUTS_MAX,
@@ -226,8 +223,6 @@ final class ReplicaFailures {
     }
 
     private void require(String property, int electionTimeouts, BooleanSupplier condition, String violation) {
-        if (!clock.await(electionTimeouts, condition) && cluster.checks().violation() == null) {
-            cluster.checks().report(property, violation);
-        }
+        cluster.require(cluster.await(electionTimeouts, condition), property, violation);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.host;
 
+import io.paxos.StateMachine;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.node.backup.RestoredSlots;
@@ -30,7 +31,7 @@ import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
 import java.util.List;
-import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One founding of a group, with its own clients, disk faults and properties. */
@@ -49,6 +50,7 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
     private final OldCluster chosenLog = new OldCluster();
     private final int number;
     private final Workload<S, I, O> workload;
+    private final Supplier<StateMachine> machines;
     private final SimulatedCluster cluster;
     private final SimulatedClients<I, O> clients;
     private final RelayedClients relayedClients;
@@ -64,18 +66,20 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
             Founding founding,
             @Nullable RestoredData restored,
             Workload<S, I, O> workload,
+            Supplier<StateMachine> machines,
             Judges judges) {
         this.beginsEmpty = restored == null;
         this.hosts = hosts;
         this.number = name.group();
         this.workload = workload;
+        this.machines = machines;
         FoundingPlan plan = FoundingPlan.of(founding.membership());
         RestoreOracle oracle = restored == null ? null : restored.oracle();
         this.cluster = new SimulatedCluster(
                 hosts.scheduler(),
                 new EventRecorder(hosts.scheduler(), new Trace(hosts.options().traceEventsMax()), judges),
                 hosts.config(),
-                () -> oracle == null ? workload.newStateMachine() : oracle.watch(workload.newStateMachine()),
+                () -> oracle == null ? machines.get() : oracle.watch(machines.get()),
                 name.toClusterId(),
                 plan,
                 hosts.hosts().size() - plan.voters().size());
@@ -188,25 +192,8 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
         reads.stop();
     }
 
-    /** Returns whether all members run, and have applied the same slots. */
-    boolean hasConverged() {
-        long applied = appliedSlot();
-        return applied >= cluster.history().lastChangeSlot()
-                && cluster.liveMembers().stream()
-                        .map(SimulatedNode::process)
-                        .allMatch(process -> process != null && process.appliedSlot() == applied);
-    }
-
-    public long appliedSlot() {
-        return cluster.nodes().stream()
-                .map(SimulatedNode::process)
-                .mapToLong(process -> process == null ? 0 : process.appliedSlot())
-                .max()
-                .orElse(0);
-    }
-
     boolean isDone() {
-        return clients.isDone() && reads.isDone() && clients.hasProgressed() && hasConverged();
+        return clients.isDone() && reads.isDone() && clients.hasProgressed() && cluster.hasConverged();
     }
 
     SimulatedLogReaders logReaders() {
@@ -214,24 +201,21 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
     }
 
     /** Checks the final state of the members, and lets the readers finish. */
-    void endRun(LongConsumer runUntil, long waitMillis) {
-        List<NodeId> members =
-                cluster.liveMembers().stream().map(SimulatedNode::id).toList();
-        cluster.record(new TraceEvent.RunEnded(cluster.nowMicros(), members));
-        logReaders.readUpTo(appliedSlot(), new ExtraPhase(cluster, runUntil), waitMillis);
+    void endRun(long waitMillis) {
+        cluster.recordEnd();
+        logReaders.readUpTo(cluster.appliedSlot(), new ExtraPhase(cluster, hosts::runUntil), waitMillis);
     }
 
     /** Checks {@code HoldsReachAllReplicas} after the faults. */
-    void requireHoldOnAllReplicas(HeldMove.Clock clock) {
+    void requireHoldOnAllReplicas() {
         RelayedLogReader reader = logReaders.relayed();
         if (reader != null
-                && !clock.await(HOLD_ELECTION_TIMEOUTS, () -> reader.replicasWithoutHold()
+                && !hosts.await(HOLD_ELECTION_TIMEOUTS, () -> reader.replicasWithoutHold()
                         .isEmpty())) {
-            hosts.checks()
-                    .report(
-                            "HoldsReachAllReplicas",
-                            "group " + number + " has acknowledged the hold of " + reader + ", but "
-                                    + reader.replicasWithoutHold() + " never get it");
+            hosts.reportViolation(
+                    "HoldsReachAllReplicas",
+                    "group " + number + " has acknowledged the hold of " + reader + ", but "
+                            + reader.replicasWithoutHold() + " never get it");
         }
     }
 
@@ -252,8 +236,8 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
         if (hosts.keyHistories() != null) {
             return new RestoredData(null, slots.firstNew()); // The oracle knows no keys, so their histories check it.
         }
-        var oracle = new RestoreOracle(
-                workload.newStateMachine(), slots, text -> cluster.reportViolation("RestoreKeepsState", text));
+        var oracle =
+                new RestoreOracle(machines.get(), slots, text -> cluster.reportViolation("RestoreKeepsState", text));
         oracle.applyOldLog(
                 cluster.recorder().historyAsOf(0).current(),
                 chosenLog.logUpTo(slots.certain()),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
+import io.paxos.StateMachine;
 import io.paxos.internal.simulation.client.AgreedTimeFollowsRealTime;
 import io.paxos.internal.simulation.client.SimulatedClients;
 import io.paxos.internal.simulation.client.SimulatedLogReaders;
@@ -19,13 +20,10 @@ import io.paxos.internal.simulation.world.RunConfig;
 import io.paxos.internal.simulation.world.RunOverrides;
 import io.paxos.internal.simulation.world.SearchBudget;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.internal.simulation.world.SnapshotCounters;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.internal.simulation.world.WallClocks;
-import io.paxos.model.NodeId;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.Simulation;
-import io.paxos.simulation.SimulationMetrics;
 import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.SimulationResult;
 import io.paxos.simulation.Workload;
@@ -38,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One simulated run of one log. {@link Simulation} describes its phases, and {@link HostRun} is its peer for hosts. */
@@ -66,11 +65,11 @@ public final class LogRun<S, I, O> {
     private long recoveryMillis = -1;
     private @Nullable String undecidedReason;
 
-    /** @param adapted the same workload, with state machines that the simulator can run */
+    /** @param machines creates the workload's state machines, in a form that the simulator can run */
     public LogRun(
             long seed,
             Workload<S, I, O> workload,
-            Workload<S, I, O> adapted,
+            Supplier<StateMachine> machines,
             SimulationOptions options,
             RunOverrides overrides,
             List<Property> properties,
@@ -85,9 +84,9 @@ public final class LogRun<S, I, O> {
         checked.add(new AgreedTimeFollowsRealTime(config.driftPartsPerMillionMax()));
         this.recorder = new EventRecorder(scheduler, new Trace(options.traceEventsMax()), new Judges(checked));
         if (workload instanceof CheckedWorkload<?, ?, ?> user && user.needsReferenceMachine()) {
-            recorder.compareResultsWith(adapted.newStateMachine());
+            recorder.compareResultsWith(machines.get());
         }
-        this.cluster = new SimulatedCluster(scheduler, recorder, config, adapted::newStateMachine);
+        this.cluster = new SimulatedCluster(scheduler, recorder, config, machines);
         if (overrides.commitTime()) {
             boolean hasMajority = config.voters() > 1 && !config.has(FaultClass.MEMBERSHIP);
             cluster.setWallClocks(new WallClocks(scheduler, config, hasMajority, true));
@@ -95,9 +94,9 @@ public final class LogRun<S, I, O> {
         this.clients = new SimulatedClients<>(cluster, workload);
         this.reads = new SimulatedReads<>(
                 cluster, workload, clients.historyBuilder(), new SplittableRandom(seed ^ READS_SALT));
-        this.logReaders = new SimulatedLogReaders(cluster);
+        this.logReaders = new SimulatedLogReaders(cluster, true);
         this.membershipFaults = new MembershipFaults(cluster);
-        this.restoreFaults = new RestoreFaults(cluster, adapted, seed);
+        this.restoreFaults = new RestoreFaults(cluster, workload, seed);
         clients.setSlotListener(reads::onAcknowledged);
     }
 
@@ -122,8 +121,9 @@ public final class LogRun<S, I, O> {
         for (SimulatedNode node : cluster.nodes()) {
             recorder.addToFingerprint(node.disk().checksum());
         }
+        var metrics = SimulatedClients.metricsOf(List.of(clients), scheduler.nowMicros(), recoveryMillis);
         return new SimulationResult(
-                seed, config.toString(), recorder.judges().violation(), undecidedReason, metrics(), recorder.trace());
+                seed, config.toString(), recorder.judges().violation(), undecidedReason, metrics, recorder.trace());
     }
 
     private void begin() {
@@ -190,13 +190,13 @@ public final class LogRun<S, I, O> {
         if (unfinishedChange != null) {
             recorder.reportViolation("ProgressAfterFaults", unfinishedChange);
         }
-        recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), liveMemberIds()));
+        cluster.recordEnd();
         finishLogReaders();
     }
 
     private void finishLogReaders() {
         long waitMillis = (deadline() - scheduler.nowMicros()) / 1_000;
-        logReaders.readUpTo(highestApplied(), new ExtraPhase(cluster, this::runUntil), waitMillis);
+        logReaders.readUpTo(cluster.appliedSlot(), new ExtraPhase(cluster, this::runUntil), waitMillis);
     }
 
     private void runUntilSettled() {
@@ -229,34 +229,23 @@ public final class LogRun<S, I, O> {
      */
     private void restartAllNodes() {
         clients.stop();
-        long applied = highestApplied();
+        long applied = cluster.appliedSlot();
         cluster.nodes().forEach(node -> node.crash(true));
         cluster.nodes().forEach(SimulatedNode::start);
         long deadline = deadline();
-        while (scheduler.nowMicros() < deadline && !recorder.hasViolation() && !haveConverged(applied)) {
+        while (scheduler.nowMicros() < deadline && !recorder.hasViolation() && !cluster.hasConvergedFrom(applied)) {
             runUntil(scheduler.nowMicros() + SLICE_MICROS);
         }
-        recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), liveMemberIds()));
+        cluster.recordEnd();
         logReaders.rewind();
         finishLogReaders();
     }
 
-    private long highestApplied() {
-        long slots = 0;
-        for (SimulatedNode node : cluster.nodes()) {
-            SimulatedProcess process = node.process();
-            slots = Math.max(slots, process == null ? 0 : process.appliedSlot());
-        }
-        return slots;
-    }
-
     private void runUntil(long untilMicros) {
         while (!recorder.hasViolation() && scheduler.nowMicros() < untilMicros) {
-            long sliceEndMicros = Math.min(untilMicros, scheduler.nowMicros() + SLICE_MICROS);
-            while (scheduler.runNext(sliceEndMicros)) {
-                if (recorder.hasViolation()) {
-                    return;
-                }
+            cluster.runFor(Math.min(untilMicros - scheduler.nowMicros(), SLICE_MICROS));
+            if (recorder.hasViolation()) {
+                return;
             }
             for (SimulatedNode node : cluster.nodes()) {
                 SimulatedProcess process = node.process();
@@ -265,10 +254,6 @@ public final class LogRun<S, I, O> {
                 }
             }
         }
-    }
-
-    private List<NodeId> liveMemberIds() {
-        return cluster.liveMembers().stream().map(SimulatedNode::id).toList();
     }
 
     /**
@@ -281,50 +266,15 @@ public final class LogRun<S, I, O> {
     /** Returns whether all membership changes have finished, and the replicas have converged. */
     private boolean hasRecovered() {
         // A removed node can apply and acknowledge a slot before any member applies it.
-        return haveConverged(Math.max(highestApplied(), cluster.history().lastChangeSlot()))
-                && membershipFaults.unfinishedChange() == null;
-    }
-
-    /** Returns whether all live nodes have applied the same number of slots, and at least the given number. */
-    private boolean haveConverged(long appliedMin) {
-        long applied = -1;
-        for (NodeId id : liveMemberIds()) {
-            SimulatedProcess process = cluster.node(id).process();
-            if (process == null
-                    || process.appliedSlot() < appliedMin
-                    || (applied >= 0 && process.appliedSlot() != applied)) {
-                return false;
-            }
-            applied = process.appliedSlot();
-        }
-        return true;
+        return cluster.hasConverged() && membershipFaults.unfinishedChange() == null;
     }
 
     private void checkHistory() {
         Verdict<I, O> verdict = budget.newChecker(workload.model(), options).check(clients.history());
         if (verdict instanceof Verdict.NotLinearizable<I, O> violation) {
-            recorder.judges()
-                    .report(new Judges.Violation("Linearizability", violation.explanation(), scheduler.nowMicros()));
+            recorder.reportViolation("Linearizability", violation.explanation());
         } else if (verdict instanceof Verdict.Undecided<I, O> inconclusive) {
             undecidedReason = "key " + inconclusive.key() + ": the check of the history " + inconclusive.reason();
         }
-    }
-
-    private SimulationMetrics metrics() {
-        SimulatedClients.AnswerCounts counts = clients.counts();
-        return new SimulationMetrics(
-                scheduler.nowMicros() / 1_000,
-                counts.submitted(),
-                counts.answers(),
-                counts.refused(),
-                counts.unknown(),
-                counts.latencyMicros(50),
-                counts.latencyMicros(99),
-                highestApplied(),
-                recorder.trace().count(TraceEvent.Kind.LEADER_CHANGED),
-                recoveryMillis,
-                cluster.snapshotCounters().count(SnapshotCounters.Kind.INSTALLED),
-                cluster.snapshotCounters().count(SnapshotCounters.Kind.RESUMED_AFTER_RESTART),
-                cluster.snapshotCounters().count(SnapshotCounters.Kind.OBSOLETE));
     }
 }

@@ -2,13 +2,11 @@
 package io.paxos.internal.simulation.node;
 
 import io.paxos.internal.base.admission.AgreedReleaseException;
-import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
 import io.paxos.internal.node.time.NodeTime;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeStart;
-import io.paxos.internal.simulation.client.SimulatedReads;
 import io.paxos.internal.simulation.fault.LossBudget;
 import io.paxos.internal.simulation.host.SimulatedHost;
 import io.paxos.internal.simulation.world.SharedHardware;
@@ -244,6 +242,15 @@ public final class SimulatedNode {
         return process != null;
     }
 
+    public boolean isLeading() {
+        return process != null && process.isLeading();
+    }
+
+    /** Returns the last applied slot, or 0 if the node is down. */
+    public long appliedSlot() {
+        return process == null ? 0 : process.appliedSlot();
+    }
+
     public boolean isLostPermanently() {
         return lostPermanently;
     }
@@ -263,6 +270,10 @@ public final class SimulatedNode {
     /** Marks the node's directory as corrupted. */
     public void markDamaged() {
         damaged = true;
+    }
+
+    public void recordDiskFault(TraceEvent.Harm harm, String detail) {
+        cluster.record(new TraceEvent.DiskFault(cluster.nowMicros(), id, harm, detail));
     }
 
     public boolean isDamaged() {
@@ -409,7 +420,7 @@ public final class SimulatedNode {
     /** Replaces the machine by one with an empty directory, and starts it. */
     public void reinstall() {
         crash(true);
-        cluster.record(new TraceEvent.DiskFault(cluster.nowMicros(), id, TraceEvent.Harm.WIPED, "reinstalled"));
+        recordDiskFault(TraceEvent.Harm.WIPED, "reinstalled");
         lostPermanently = false;
         wipe(false);
         tryToStart();
@@ -500,8 +511,7 @@ public final class SimulatedNode {
             refusal = refused;
             disk.kill();
             if (isReplica() && disk.hasFailed()) { // The trace of group 0 has the faults of the whole disk.
-                cluster.record(
-                        new TraceEvent.DiskFault(cluster.nowMicros(), id, TraceEvent.Harm.WRITE_FAILS, "at a start"));
+                recordDiskFault(TraceEvent.Harm.WRITE_FAILS, "at a start");
             }
             cluster.record(new TraceEvent.StartRefused(cluster.nowMicros(), id, String.valueOf(refused.getMessage())));
         }
@@ -604,14 +614,6 @@ public final class SimulatedNode {
             return running == null ? Loss.RECEIVER_DOWN : null;
         }
         return running == null ? Loss.RECEIVER_DOWN : running.receive(frame, bytes);
-    }
-
-    /** Starts a read. The node must be up. */
-    public void read(ReadTask read, SimulatedReads.Caller caller) {
-        SimulatedProcess running = process;
-        if (running != null) {
-            running.read(read, caller);
-        }
     }
 
     /** Submits a command. Returns false if the node is down. */

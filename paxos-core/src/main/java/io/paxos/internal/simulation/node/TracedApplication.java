@@ -93,7 +93,7 @@ final class TracedApplication implements Application {
         if (cluster.config().hasStores() || cluster.config().has(FaultClass.WITNESS)) {
             cluster.storeChecks().onSlot(proposal.slot(), appliedHash);
         }
-        cluster.recorder().record(new TraceEvent.Applied(cluster.nowMicros(), node.id(), boot, proposal, appliedHash));
+        cluster.record(new TraceEvent.Applied(cluster.nowMicros(), node.id(), boot, proposal, appliedHash));
         if (lastReloaded != null && proposal.slot() <= lastReloaded.slot()) {
             cluster.storeChecks().executionsIn(proposal.slot()).forEach(this::recordIncluded);
         }
@@ -101,14 +101,8 @@ final class TracedApplication implements Application {
 
     /** Records a command that the store includes as executed, so that a call of the machine would be a second one. */
     private void recordIncluded(TraceEvent.Executed first) {
-        cluster.recorder()
-                .record(new TraceEvent.Executed(
-                        cluster.nowMicros(),
-                        node.id(),
-                        boot,
-                        first.operation(),
-                        first.position(),
-                        first.resultChecksum()));
+        cluster.record(new TraceEvent.Executed(
+                cluster.nowMicros(), node.id(), boot, first.operation(), first.position(), first.resultChecksum()));
     }
 
     void recordRestore(RestorePoint point) {
@@ -117,8 +111,7 @@ final class TracedApplication implements Application {
         } else if (cluster.config().has(FaultClass.WITNESS) && point.slot() < cluster.firstSlot()) {
             cluster.storeChecks().onSlot(point.slot(), appliedHash); // No node applies the slot of a restore.
         }
-        cluster.recorder()
-                .record(new TraceEvent.Restored(cluster.nowMicros(), node.id(), boot, point.slot(), appliedHash));
+        cluster.record(new TraceEvent.Restored(cluster.nowMicros(), node.id(), boot, point.slot(), appliedHash));
         checkMembers(point.slot(), point.members());
     }
 
@@ -131,11 +124,10 @@ final class TracedApplication implements Application {
         MembershipHistory actual = members == null ? cluster.recorder().historyAsOf(0) : members.history();
         boolean isAhead = node.isWitness() && actual.lastChangeSlot() > appliedSlot; // See WitnessSnapshot.
         if (!actual.equals(isAhead ? cluster.recorder().historyAsOf(actual.lastChangeSlot()) : expected)) {
-            cluster.recorder()
-                    .reportViolation(
-                            "OneMembershipPerSlot",
-                            node.id() + " has applied slot " + appliedSlot + " with " + actual
-                                    + ", but the log results in " + expected);
+            cluster.reportViolation(
+                    "OneMembershipPerSlot",
+                    node.id() + " has applied slot " + appliedSlot + " with " + actual + ", but the log results in "
+                            + expected);
         }
     }
 

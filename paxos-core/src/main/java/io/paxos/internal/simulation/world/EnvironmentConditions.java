@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.world;
 
+import io.paxos.internal.simulation.fault.FaultScheduler;
+import io.paxos.simulation.FaultClass;
 import java.util.SplittableRandom;
 
 /** The current behavior of the network and of all disks. Faults change it, and {@link #clear} resets it. */
 public final class EnvironmentConditions {
+    private static final long FORCE_MICROS_MIN = 50;
 
     int lossPerMille;
     int duplicatePerMille;
@@ -36,7 +39,6 @@ public final class EnvironmentConditions {
 
     private long stragglerMicros;
 
-    private long forceMicrosMin = 50;
     private long forceMicrosMax = 1_000;
     private long applyMicrosMax = 200;
 
@@ -44,20 +46,8 @@ public final class EnvironmentConditions {
         lossPerMille = perMille;
     }
 
-    public void setDuplication(int perMille) {
-        duplicatePerMille = perMille;
-    }
-
-    public void setReplay(int perMille) {
-        replayPerMille = perMille;
-    }
-
     public void setDamagedPieces(int perMille) {
         damagedPiecesPerMille = perMille;
-    }
-
-    public void setReordering(boolean isOn) {
-        reorders = isOn;
     }
 
     public void setBandwidth(long bytesPerMilli, long queueBytesMax) {
@@ -76,15 +66,6 @@ public final class EnvironmentConditions {
     public void setDelay(long microsMin, long microsMax) {
         delayMicrosMin = microsMin;
         delayMicrosMax = microsMax;
-    }
-
-    public void setStragglers(int perMille, long microsMax) {
-        stragglersPerMille = perMille;
-        stragglerMicros = microsMax;
-    }
-
-    public void setForceMax(long micros) {
-        forceMicrosMax = micros;
     }
 
     public void setApplyMax(long micros) {
@@ -113,7 +94,7 @@ public final class EnvironmentConditions {
 
     /** Draws the duration of a force. */
     public long forceMicros(SplittableRandom random) {
-        return random.nextLong(forceMicrosMin, forceMicrosMax + 1);
+        return random.nextLong(FORCE_MICROS_MIN, forceMicrosMax + 1);
     }
 
     /** Draws the time that a state machine takes for a batch. */
@@ -130,6 +111,33 @@ public final class EnvironmentConditions {
         return delay + sharedQueueMicros;
     }
 
+    /** Draws new values for the fault classes of the run. */
+    public void draw(RunConfig config, FaultScheduler draws) {
+        if (config.has(FaultClass.LOSS)) {
+            lossPerMille = (int) draws.logUniform(1, 400);
+        }
+        if (config.has(FaultClass.DUPLICATION)) {
+            duplicatePerMille = (int) draws.logUniform(1, 500);
+        }
+        if (config.has(FaultClass.LATE_REPLAY)) {
+            replayPerMille = (int) draws.logUniform(1, 200);
+        }
+        reorders = config.has(FaultClass.REORDERING);
+        if (config.has(FaultClass.DELAY)) {
+            long microsMax = 1_000 * draws.logUniform(2, 120);
+            setDelay(microsMax / 4, microsMax);
+            stragglersPerMille = (int) draws.logUniform(1, 100);
+            stragglerMicros = 1_000 * draws.logUniform(50, 2_000);
+        }
+        if (config.has(FaultClass.BANDWIDTH)) {
+            setBandwidth(draws.logUniform(10, 2_000), draws.logUniform(2_000, 200_000));
+        }
+        if (config.has(FaultClass.SLOW_DISK) && draws.oneIn(2)) {
+            forceMicrosMax = 1_000 * draws.logUniform(2, 100);
+            applyMicrosMax = 1_000 * draws.logUniform(1, 50);
+        }
+    }
+
     /** Makes the network and the disks healthy. */
     public void clear() {
         lossPerMille = 0;
@@ -144,7 +152,6 @@ public final class EnvironmentConditions {
         stragglersPerMille = 0;
         delayMicrosMin = Math.min(delayMicrosMin, 1_000);
         delayMicrosMax = Math.min(delayMicrosMax, 5_000);
-        forceMicrosMin = Math.min(forceMicrosMin, 1_000);
         forceMicrosMax = Math.min(forceMicrosMax, 5_000);
         applyMicrosMax = Math.min(applyMicrosMax, 1_000);
     }

@@ -4,9 +4,7 @@ package io.paxos.internal.simulation.world;
 import io.paxos.StateMachine;
 import io.paxos.internal.simulation.client.FencingTokens;
 import io.paxos.internal.simulation.machine.ReferenceMachine;
-import io.paxos.message.Message;
 import io.paxos.model.MembershipHistory;
-import io.paxos.model.NodeId;
 import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.property.QuorumObserver;
 import io.paxos.simulation.trace.Trace;
@@ -86,22 +84,11 @@ public final class EventRecorder {
         return observer.historyAsOf(slot);
     }
 
-    private void dispatch(TraceEvent event) {
+    /** Records an event that has no bearing on the count of votes, such as that of a message. */
+    void dispatch(TraceEvent event) {
         trace.record(event);
         judges.observe(event);
         eventListener.accept(event);
-    }
-
-    void recordSent(long id, NodeId from, NodeId to, Message message, int bytes) {
-        dispatch(new TraceEvent.MessageSent(scheduler.nowMicros(), id, from, to, message, bytes));
-    }
-
-    void recordDelivered(long id, NodeId from, NodeId to, Message message) {
-        dispatch(new TraceEvent.MessageDelivered(scheduler.nowMicros(), id, from, to, message));
-    }
-
-    void recordDropped(long id, NodeId from, NodeId to, Message message, TraceEvent.Loss loss) {
-        dispatch(new TraceEvent.MessageDropped(scheduler.nowMicros(), id, from, to, message, loss));
     }
 
     /**
@@ -109,10 +96,6 @@ public final class EventRecorder {
      */
     public void addToFingerprint(long number) {
         trace.seal(number);
-    }
-
-    long nowMicros() {
-        return scheduler.nowMicros();
     }
 
     public Trace trace() {
@@ -142,6 +125,6 @@ public final class EventRecorder {
 
     /** Records a violated invariant that the caller found itself, because the events do not show the violation. */
     public void reportViolation(String property, String explanation) {
-        judges.report(new Judges.Violation(property, explanation, nowMicros()));
+        judges.report(new Judges.Violation(property, explanation, scheduler.nowMicros()));
     }
 }

@@ -10,7 +10,6 @@ import io.paxos.internal.simulation.client.StoreChecks;
 import io.paxos.internal.simulation.fault.LossBudget;
 import io.paxos.internal.simulation.host.HostNetwork;
 import io.paxos.internal.simulation.node.SimulatedNode;
-import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.journal.JournalOptions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingPlan;
@@ -116,6 +115,12 @@ public final class SimulatedCluster {
 
     public long nowMicros() {
         return scheduler.nowMicros();
+    }
+
+    /** Runs the simulation for this long, or up to the first violation in this log. */
+    public void runFor(long micros) {
+        long untilMicros = nowMicros() + micros;
+        while (!recorder.hasViolation() && scheduler.runNext(untilMicros)) {}
     }
 
     public EventRecorder recorder() {
@@ -250,6 +255,31 @@ public final class SimulatedCluster {
         return nodes.stream().filter(SimulatedNode::isLiveMember).toList();
     }
 
+    /** Returns the highest slot that a running node has applied. */
+    public long appliedSlot() {
+        return nodes.stream().mapToLong(SimulatedNode::appliedSlot).max().orElse(0);
+    }
+
+    /** Returns whether all live members have applied the highest applied slot, and the last membership change. */
+    public boolean hasConverged() {
+        return hasConvergedFrom(Math.max(appliedSlot(), history().lastChangeSlot()));
+    }
+
+    /** Returns whether all live members run and have applied the same slots, at least up to the given one. */
+    public boolean hasConvergedFrom(long slotMin) {
+        List<SimulatedNode> live = liveMembers();
+        return live.stream()
+                .allMatch(node -> node.isUp()
+                        && node.appliedSlot() >= slotMin
+                        && node.appliedSlot() == live.get(0).appliedSlot());
+    }
+
+    /** Lets the properties check the final state of the live members. */
+    public void recordEnd() {
+        List<NodeId> live = liveMembers().stream().map(SimulatedNode::id).toList();
+        record(new TraceEvent.RunEnded(nowMicros(), live));
+    }
+
     /**
      * Picks a random node for a request. Some requests go to a node that is not a member, as they would from a client
      * with an outdated configuration.
@@ -285,8 +315,7 @@ public final class SimulatedCluster {
     /** Returns a node other than {@code except} that takes commands as the leader, or null. */
     public @Nullable SimulatedNode leaderExcept(@Nullable SimulatedNode except) {
         for (SimulatedNode node : nodes) {
-            SimulatedProcess process = node.process();
-            if (process != null && process.isLeading() && !node.equals(except)) {
+            if (node.isLeading() && !node.equals(except)) {
                 return node;
             }
         }

@@ -320,13 +320,11 @@ public final class SimulatedDisk implements Storage {
     }
 
     private Map.@Nullable Entry<String, SimulatedFile> newestSegment() {
-        Map.Entry<String, SimulatedFile> last = null;
-        for (Map.Entry<String, SimulatedFile> each : files.entrySet()) {
-            if (each.getKey().startsWith("segment-") && each.getKey().endsWith(".log")) {
-                last = each;
-            }
-        }
-        return last;
+        return files.descendingMap().entrySet().stream()
+                .filter(file ->
+                        file.getKey().startsWith("segment-") && file.getKey().endsWith(".log"))
+                .findFirst()
+                .orElse(null);
     }
 
     public long bytesUsed() {

@@ -68,7 +68,8 @@ public final class SimulatedNetwork {
         public void onArrival() {
             Loss loss = deliver();
             if (loss == null) {
-                recorder.recordDelivered(id, from.self(), to.id(), frame.message());
+                recorder.dispatch(new TraceEvent.MessageDelivered(
+                        scheduler.nowMicros(), id, from.self(), to.id(), frame.message()));
             } else {
                 onLoss(loss);
             }
@@ -78,13 +79,15 @@ public final class SimulatedNetwork {
             if (hosts != null) {
                 return hosts.deliver(to.id(), frame, bytes);
             }
+
             boolean refused = to.isUp() && !connections.isAccepted(from, to.id(), address);
             return refused ? Loss.CUT : to.receive(frame, bytes);
         }
 
         @Override
         public void onLoss(Loss loss) {
-            recorder.recordDropped(id, from.self(), to.id(), frame.message(), loss);
+            recorder.dispatch(new TraceEvent.MessageDropped(
+                    scheduler.nowMicros(), id, from.self(), to.id(), frame.message(), loss));
         }
     }
 
@@ -260,7 +263,8 @@ public final class SimulatedNetwork {
             bytes = FrameCodec.encodedLength(carried);
         }
         long id = ++lastFrameId;
-        recorder.recordSent(id, from.self(), receiver, carried.message(), bytes);
+        recorder.dispatch(
+                new TraceEvent.MessageSent(scheduler.nowMicros(), id, from.self(), receiver, carried.message(), bytes));
         TracedFrame traced = new TracedFrame(id, from, to, carried, bytes);
         if (hosts == null ? from.connectsTo(receiver, traced.address) : hosts.connects(from.self(), receiver)) {
             return () -> carry(nodes.get(from.self().number() - 1), to, bytes, traced);
@@ -316,7 +320,7 @@ public final class SimulatedNetwork {
         if (random.nextInt(1000) < conditions.replayPerMille) {
             Packet old = replayCandidates[index];
             if (old != null) {
-                deliverAt(scheduler.nowMicros() + 1, old);
+                scheduler.after(1, old.payload::onArrival);
             }
         }
         // Replace stored frames rarely, so that old ones remain. Messages of earlier leaders are the most likely to
@@ -350,10 +354,6 @@ public final class SimulatedNetwork {
             arrivalMicros = Math.max(arrivalMicros, lastArrivalMicros[from][to]);
             lastArrivalMicros[from][to] = arrivalMicros;
         }
-        deliverAt(arrivalMicros, packet);
-    }
-
-    private void deliverAt(long atMicros, Packet packet) {
-        scheduler.at(atMicros, packet.payload::onArrival);
+        scheduler.at(arrivalMicros, packet.payload::onArrival);
     }
 }

@@ -16,11 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VirtualTimeScheduler {
 
-    @FunctionalInterface
-    public interface Action {
-        void run();
-    }
-
     private static final int INITIAL_CAPACITY = 256;
 
     /** The low bits of a ticket hold the action's cell, and the high bits its sequence number. */
@@ -33,7 +28,7 @@ public final class VirtualTimeScheduler {
     /** Beyond the heap's size, this array lists the free cells. */
     private long[] tickets = LongStream.range(0, INITIAL_CAPACITY).toArray();
 
-    private @Nullable Action[] cells = new @Nullable Action[INITIAL_CAPACITY];
+    private @Nullable Runnable[] cells = new @Nullable Runnable[INITIAL_CAPACITY];
     private int size;
 
     private final long seed;
@@ -67,7 +62,7 @@ public final class VirtualTimeScheduler {
     }
 
     /** Schedules an action. A time in the past means the current time. */
-    public void at(long atMicros, Action action) {
+    public void at(long atMicros, Runnable action) {
         if (size == cells.length) {
             grow();
         }
@@ -86,7 +81,7 @@ public final class VirtualTimeScheduler {
         cells = Arrays.copyOf(cells, 2 * size);
     }
 
-    public void after(long delayMicros, Action action) {
+    public void after(long delayMicros, Runnable action) {
         at(nowMicros + delayMicros, action);
     }
 
@@ -98,7 +93,7 @@ public final class VirtualTimeScheduler {
         }
         nowMicros = dueMicros[0];
         int cell = (int) tickets[0] & CELL_MASK;
-        Action next = Objects.requireNonNull(cells[cell]);
+        Runnable next = Objects.requireNonNull(cells[cell]);
         cells[cell] = null;
         size--;
         siftDown(dueMicros[size], tickets[size]);

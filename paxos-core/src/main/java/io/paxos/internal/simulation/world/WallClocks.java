@@ -54,7 +54,7 @@ public final class WallClocks {
     public WallClocks(VirtualTimeScheduler scheduler, RunConfig config, boolean hasMajority, boolean needsSetting) {
         this.scheduler = scheduler;
         this.random = scheduler.independentRandom("wall clocks");
-        this.faults = new FaultScheduler(scheduler, random);
+        this.faults = new FaultScheduler(scheduler, config, random);
         long timeoutMillis = config.driverOptions().timing().electionTimeoutMinMillis();
         long errorMicros = random.nextInt(4) == 0 ? random.nextLong(1, 50 * timeoutMillis) : 0;
         this.settings = new TimeSettings(needsSetting || errorMicros > 0 || random.nextBoolean(), errorMicros);
@@ -116,12 +116,11 @@ public final class WallClocks {
         Long known = times.putIfAbsent(slot, micros);
         Map.Entry<Long, Long> earlier = times.lowerEntry(slot);
         if ((known != null && known != micros) || (earlier != null && earlier.getValue() >= Math.max(1, micros))) {
-            log.recorder()
-                    .reportViolation("OneTimePerSlot", entry + " differs from " + known + ", or follows " + earlier);
+            log.reportViolation("OneTimePerSlot", entry + " differs from " + known + ", or follows " + earlier);
         } else if (micros > trueMicros() + LEAD_MICROS_MAX) {
-            log.recorder().reportViolation("TimeStaysNearTheClocks", entry + " is applied at " + trueMicros());
+            log.reportViolation("TimeStaysNearTheClocks", entry + " is applied at " + trueMicros());
         } else if (followsRealTime() && micros >= trueMicros()) {
-            log.recorder().reportViolation("CommitsWaitForTheirTime", entry + " is applied at " + trueMicros());
+            log.reportViolation("CommitsWaitForTheirTime", entry + " is applied at " + trueMicros());
         }
     }
 }
