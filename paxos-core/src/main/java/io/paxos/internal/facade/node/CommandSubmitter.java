@@ -18,23 +18,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Checks and copies the commands of local callers, and creates their futures. */
-public final class CommandSubmitter {
-
-    private final CheckedConfiguration configuration;
-    private final NodeRuntime runtime;
-    private final OutcomeMapper outcomeMapper;
-    private final CommandValidator validator;
-
-    CommandSubmitter(
-            CheckedConfiguration configuration,
-            NodeRuntime runtime,
-            OutcomeMapper outcomeMapper,
-            CommandValidator validator) {
-        this.configuration = configuration;
-        this.runtime = runtime;
-        this.outcomeMapper = outcomeMapper;
-        this.validator = validator;
-    }
+public record CommandSubmitter(
+        CheckedConfiguration configuration,
+        NodeRuntime runtime,
+        OutcomeMapper outcomeMapper,
+        CommandValidator validator) {
 
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
         return submit(command, Timeouts.millisOf(timeout), true);

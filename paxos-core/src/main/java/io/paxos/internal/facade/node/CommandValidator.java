@@ -15,23 +15,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Calls {@link StateMachine#validate} for the commands of local callers and remote clients. Thread-safe. */
-public final class CommandValidator {
+public record CommandValidator(StateMachine machine, MachineKeys keys, NodeRuntime runtime) {
 
     /**
      * Maximum length of the reason for a refusal. The reason is the text of an exception, which may quote the whole
      * command and would then be too long to send to a client.
      */
     private static final int REASON_CHARS_MAX = 200;
-
-    private final StateMachine machine;
-    private final MachineKeys keys;
-    private final NodeRuntime runtime;
-
-    CommandValidator(StateMachine machine, MachineKeys keys, NodeRuntime runtime) {
-        this.keys = keys;
-        this.machine = machine;
-        this.runtime = runtime;
-    }
 
     /**
      * The result of a check. Without an objection, the command may enter the log.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
+import static io.paxos.internal.base.Checks.checkPresent;
+
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.ReadResult;
@@ -47,10 +49,7 @@ public final class LocalRead<R extends @Nullable Object> implements ReadTask.Rea
 
     @Override
     public void answered(long slot, long ageMillis) {
-        ReaderResult<R> last = latestResult;
-        if (last == null) {
-            throw new IllegalStateException("a read was answered before its reader ran");
-        }
+        ReaderResult<R> last = checkPresent(latestResult, "a read was answered before its reader ran");
         if (last.thrown != null) {
             future.completeExceptionally(last.thrown);
         } else {

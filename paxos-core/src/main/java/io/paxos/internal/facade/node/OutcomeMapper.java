@@ -23,15 +23,9 @@ import java.util.function.Supplier;
  * Converts internal outcomes to public outcomes and exceptions. The message of a timeout also lists the problems that
  * {@link NodeHealth} reports, because they are the likely cause.
  */
-public final class OutcomeMapper {
+public record OutcomeMapper(Supplier<NodeHealth> health) {
     /** See {@link UnknownOutcomeException#sequence}. */
     public static final long SEQUENCE_UNKNOWN = 0;
-
-    private final Supplier<NodeHealth> health;
-
-    public OutcomeMapper(Supplier<NodeHealth> health) {
-        this.health = health;
-    }
 
     /** Completes the future of a command that the node accepted. */
     void complete(CompletableFuture<byte[]> future, CommandOutcome outcome) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
+import static io.paxos.internal.base.Checks.checkPresent;
+
 import io.paxos.DiskStateMachine;
 import io.paxos.HistoricStateMachine;
 import io.paxos.KeyedStateMachine;
@@ -209,10 +211,8 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
     @Override
     public CapturedState capture(int agreedRelease) {
         Snapshot snapshot = machine.snapshot(agreedRelease);
-        if (snapshot == null) {
-            throw new IllegalStateException("the state machine's snapshot() returned null");
-        }
-        return new Capture(snapshot, tasks);
+
+        return new Capture(checkPresent(snapshot, "the state machine's snapshot() returned null"), tasks);
     }
 
     @Override

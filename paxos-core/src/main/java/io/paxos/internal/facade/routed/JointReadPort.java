@@ -24,21 +24,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Connects a {@link JointReadRun} to the futures and exceptions of a host or a client. */
-public final class JointReadPort implements JointReadRun.Port, JointReadRun.GroupList {
+public record JointReadPort(Supplier<Instant> presentTime, Supplier<CompletableFuture<List<Integer>>> groupNumbers)
+        implements JointReadRun.Port, JointReadRun.GroupList {
 
     /** Sends one query. */
     public interface Query extends BiFunction<ReadLevel, Duration, CompletableFuture<ReadResult<byte[]>>> {}
 
-    private final Supplier<Instant> presentTime;
-    private final Supplier<CompletableFuture<List<Integer>>> groupNumbers;
-
     public JointReadPort(ReplicatedGroups groups) {
         this(groups::presentTime, groups::groupNumbers);
-    }
-
-    public JointReadPort(Supplier<Instant> presentTime, Supplier<CompletableFuture<List<Integer>>> groupNumbers) {
-        this.presentTime = presentTime;
-        this.groupNumbers = groupNumbers;
     }
 
     /**
