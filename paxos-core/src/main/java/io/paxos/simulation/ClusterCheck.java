@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** Runs the state machine under test in a simulated cluster, and explains a failure. */
 final class ClusterCheck {
@@ -26,22 +25,13 @@ final class ClusterCheck {
 
     private final CheckSubject<?> subject;
     private final Workload<?, ?, ?> workload;
-    private final SimulationOptions options;
-    private final @Nullable Path reportDirectory;
-    private final long searchMillisMax;
+    private final CheckSettings<?> settings;
     private boolean searchTimedOut;
 
-    ClusterCheck(
-            CheckSubject<?> subject,
-            Workload<?, ?, ?> workload,
-            SimulationOptions options,
-            @Nullable Path reportDirectory,
-            long searchMillisMax) {
-        this.searchMillisMax = searchMillisMax;
+    ClusterCheck(CheckSubject<?> subject, Workload<?, ?, ?> workload, CheckSettings<?> settings) {
+        this.settings = settings;
         this.subject = subject;
         this.workload = workload;
-        this.options = options;
-        this.reportDirectory = reportDirectory;
     }
 
     void run(long firstSeed, int count) {
@@ -53,8 +43,9 @@ final class ClusterCheck {
 
     private void run(long seed) {
         CheckedWorkload<?, ?, ?> checkedWorkload = new CheckedWorkload<>(subject, workload);
-        Simulation<?, ?, ?> simulation =
-                Simulation.of(checkedWorkload).with(options).withBudget(budget(() -> searchMillisMax));
+        Simulation<?, ?, ?> simulation = Simulation.of(checkedWorkload)
+                .with(settings.options)
+                .withBudget(budget(() -> settings.searchMillisMax));
         String replay = " | replay: withSeeds(" + seed + "L, 1)";
         SimulationResult result;
         try {
@@ -73,7 +64,7 @@ final class ClusterCheck {
         }
         if (!result.isGood()) {
             String limit = result.isUndecided() && searchTimedOut
-                    ? " | the search was cancelled after " + searchMillisMax + " ms (withSearchTimeMax)"
+                    ? " | the search was cancelled after " + settings.searchMillisMax + " ms (withSearchTimeMax)"
                     : "";
             throw new AssertionError("seed " + seed + " " + result.finding() + limit + replay + details);
         }
@@ -106,15 +97,15 @@ final class ClusterCheck {
         SearchBudget shortSearches =
                 budget(() -> subject.progress().elapsedMillis() < endMillis ? REDUCTION_SEARCH_MILLIS_MAX : 0);
         try {
-            Reduction.Reduced reduced =
-                    Reduction.of(simulation.withBudget(shortSearches), options, failure, Reduction.RUNS_MAX_DEFAULT);
+            Reduction.Reduced reduced = Reduction.of(
+                    simulation.withBudget(shortSearches), settings.options, failure, Reduction.RUNS_MAX_DEFAULT);
             long seed = reduced.result().seed();
             reductionText =
                     " | smaller: seed " + seed + " with " + reduced.options().toJava();
-            if (reportDirectory == null) {
+            if (settings.reportDirectory == null) {
                 return reductionText + " | no report: name a directory with reportingTo";
             }
-            Path file = reportDirectory.resolve("seed-" + failure.seed() + ".html");
+            Path file = settings.reportDirectory.resolve("seed-" + failure.seed() + ".html");
             Recording recording = new Recording(Recording.EVENTS_MAX_DEFAULT);
             SimulationResult replayResult = simulation
                     .with(reduced.options())
@@ -122,7 +113,7 @@ final class ClusterCheck {
                     .run(seed);
             RunReport.of(replayResult, recording, reduced.options())
                     .withReplay(replayCall(seed, reduced.options()))
-                    .reducedFrom(failure.seed(), replayCall(failure.seed(), options))
+                    .reducedFrom(failure.seed(), replayCall(failure.seed(), settings.options))
                     .writeTo(file);
             return reductionText + " | report: " + file.toAbsolutePath();
         } catch (RuntimeException thrown) {

@@ -452,8 +452,7 @@ public final class StateMachineCheck<M extends StateMachine> {
     }
 
     private void checkClusters(CheckSubject<M> subject) {
-        new ClusterCheck(subject, workload, settings.options, settings.reportDirectory, settings.searchMillisMax)
-                .run(settings.firstSeed, settings.seedCount);
+        new ClusterCheck(subject, workload, settings).run(settings.firstSeed, settings.seedCount);
     }
 
     private void run(CheckSubject<?> subject, String activity, Consumer<CommandScript<?>> check) {

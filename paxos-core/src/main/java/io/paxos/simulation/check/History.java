@@ -6,6 +6,7 @@ import static io.paxos.internal.base.Checks.checkArgument;
 import io.paxos.model.Position;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,7 @@ public final class History<I, O> {
                 events.add(new Event(operation.respondedAt(), true, i));
             }
         }
-        events.sort(null);
+        events.sort(Comparator.comparingLong(Event::at).thenComparing(Event::isResponse));
         int[] invocations = new int[count];
         int[] responses = new int[count];
         Arrays.fill(responses, NEVER);
@@ -86,16 +87,11 @@ public final class History<I, O> {
                 byInvocation.add(event.operation());
             }
         }
-        List<Operation<I, O>> sorted = new ArrayList<>(count);
-        int[] sortedInvocations = new int[count];
-        int[] sortedResponses = new int[count];
-        for (int i = 0; i < count; i++) {
-            int originalIndex = byInvocation.get(i);
-            sorted.add(operations.get(originalIndex));
-            sortedInvocations[i] = invocations[originalIndex];
-            sortedResponses[i] = responses[originalIndex];
-        }
-        return new History<>(sorted, sortedInvocations, sortedResponses, Map.of());
+        return new History<>(
+                byInvocation.stream().map(operations::get).toList(),
+                byInvocation.stream().mapToInt(index -> invocations[index]).toArray(),
+                byInvocation.stream().mapToInt(index -> responses[index]).toArray(),
+                Map.of());
     }
 
     /** Returns an unmodifiable list of all operations, ordered by invocation. */
@@ -130,17 +126,7 @@ public final class History<I, O> {
     }
 
     /** At equal times, invocations sort before responses, so that the operations overlap. */
-    private record Event(long at, boolean isResponse, int operation) implements Comparable<Event> {
-        @Override
-        public int compareTo(Event other) {
-            int byTime = Long.compare(at, other.at);
-            if (byTime != 0) {
-                return byTime;
-            }
-            int byKind = Boolean.compare(isResponse, other.isResponse);
-            return byKind != 0 ? byKind : Integer.compare(operation, other.operation);
-        }
-    }
+    private record Event(long at, boolean isResponse, int operation) {}
 
     /**
      * Records operations as they happen. Thread-safe.

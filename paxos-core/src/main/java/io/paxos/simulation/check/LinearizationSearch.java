@@ -77,7 +77,7 @@ final class LinearizationSearch<S, I, O> {
             Operation<I, O> operation = timeline.answered(j);
             readOnly[j] = model.changesNothing(operation.input(), operation.output());
         }
-        this.pruner = prunes ? SearchPruner.of(model, timeline) : SearchPruner.none(model, timeline);
+        this.pruner = new SearchPruner<>(model, timeline, prunes);
         this.earlierEquivalents = pruner.earlierEquivalents();
         this.openOrder = pruner.openOrder();
     }

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Indexes the operations of one key for the {@link LinearizationSearch}. Answered operations are numbered in the order
@@ -45,7 +47,7 @@ final class OperationTimeline<I, O> {
         }
         byInvocation.sort(Comparator.comparingInt(j -> history.invocation(byResponse.get(j))));
         // The operations in flight, sorted so that the search first tries the one with the earliest response.
-        List<Integer> active = new ArrayList<>();
+        SortedSet<Integer> active = new TreeSet<>();
         PriorityQueue<Integer> freeBits = new PriorityQueue<>();
         int invokedCount = 0;
         int openInvokedCount = 0;
@@ -57,7 +59,7 @@ final class OperationTimeline<I, O> {
                 Integer freeBit = freeBits.poll();
                 bitIndexes[operation] = freeBit != null ? freeBit : bitCount++;
                 firstResponseAfterInvocation[operation] = j;
-                insert(active, operation);
+                active.add(operation);
             }
             while (openInvokedCount < openNumbers.size()
                     && history.invocation(openNumbers.get(openInvokedCount)) < response) {
@@ -65,17 +67,9 @@ final class OperationTimeline<I, O> {
             }
             inFlight[j] = active.stream().mapToInt(Integer::intValue).toArray();
             openCountBefore[j] = openInvokedCount;
-            active.remove(Integer.valueOf(j));
+            active.remove(j);
             freeBits.add(bitIndexes[j]);
         }
-    }
-
-    private static void insert(List<Integer> ascending, int number) {
-        int at = ascending.size();
-        while (at > 0 && ascending.get(at - 1) > number) {
-            at--;
-        }
-        ascending.add(at, number);
     }
 
     int answeredCount() {

@@ -41,17 +41,11 @@ final class SearchPruner<S, I, O> {
     private final @Nullable S representative;
 
     /** A state, and the indexes of the answered operations that need it. */
-    private static final class Need<S> {
-        private final S state;
-        private final int[] answers;
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Need<S>(S state, int[] answers) {}
 
-        private Need(S state, int[] answers) {
-            this.state = state;
-            this.answers = answers;
-        }
-    }
-
-    private SearchPruner(Model<S, I, O> model, OperationTimeline<I, O> timeline, boolean prunes) {
+    /** @param prunes if false, ignores the model's hints, and only recognizes open operations with equal inputs */
+    SearchPruner(Model<S, I, O> model, OperationTimeline<I, O> timeline, boolean prunes) {
         this.model = model;
         this.timeline = timeline;
         this.knowsProducers = prunes && countProducers();
@@ -60,16 +54,6 @@ final class SearchPruner<S, I, O> {
         }
         this.representative = knowsProducers ? anyUnobservedState() : null;
         this.sortedNeeds = prunes ? sortedNeeds(model.rises(inputs())) : null;
-    }
-
-    /** Uses all hints of the model. */
-    static <S, I, O> SearchPruner<S, I, O> of(Model<S, I, O> model, OperationTimeline<I, O> timeline) {
-        return new SearchPruner<>(model, timeline, true);
-    }
-
-    /** Uses no hints, and only recognizes open operations with equal inputs. */
-    static <S, I, O> SearchPruner<S, I, O> none(Model<S, I, O> model, OperationTimeline<I, O> timeline) {
-        return new SearchPruner<>(model, timeline, false);
     }
 
     private List<I> inputs() {
@@ -121,12 +105,10 @@ final class SearchPruner<S, I, O> {
     }
 
     private @Nullable S anyUnobservedState() {
-        for (S newState : producerCounts.keySet()) {
-            if (isUnobserved(newState)) {
-                return newState;
-            }
-        }
-        return null;
+        return producerCounts.keySet().stream()
+                .filter(this::isUnobserved)
+                .findFirst()
+                .orElse(null);
     }
 
     private boolean isUnobserved(S state) {

@@ -70,11 +70,7 @@ public sealed interface Verdict<I, O> {
             text.append("\n  every response before it is explained by this order");
             List<Operation<I, O>> shown = order.operations();
             if (shown.size() > SHOWN_MAX) {
-                text.append(" (the last ")
-                        .append(SHOWN_MAX)
-                        .append(" of ")
-                        .append(shown.size())
-                        .append(')');
+                text.append(" (the last " + SHOWN_MAX + " of " + shown.size() + ")");
                 shown = shown.subList(shown.size() - SHOWN_MAX, shown.size());
             }
             shown.forEach(operation -> text.append("\n    ").append(operation));
@@ -85,15 +81,10 @@ public sealed interface Verdict<I, O> {
                 overlapping.stream().limit(SHOWN_MAX).forEach(operation -> text.append("\n    ")
                         .append(operation));
                 if (overlapping.size() > SHOWN_MAX) {
-                    text.append("\n    and ")
-                            .append(overlapping.size() - SHOWN_MAX)
-                            .append(" more");
+                    text.append("\n    and " + (overlapping.size() - SHOWN_MAX) + " more");
                 }
             }
-            return text.append("\n  after ")
-                    .append(configurations)
-                    .append(" configurations")
-                    .toString();
+            return text + "\n  after " + configurations + " configurations";
         }
     }
 

@@ -1,26 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.property;
 
+import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.BitSet;
 import java.util.TreeMap;
 
-/**
- * Records the operations that took effect in each slot. Properties use this record to work out which operations a
- * restored snapshot contains.
- */
+/** Tracks the operations in the state of each node, across restarts and snapshots. */
 final class AppliedOperations {
-
     private final TreeMap<Long, BitSet> bySlot = new TreeMap<>();
+    private final TreeMap<NodeId, BitSet> byNode = new TreeMap<>();
 
-    void onExecuted(TraceEvent.Executed event) {
-        bySlot.computeIfAbsent(event.position().slot(), slot -> new BitSet()).set(Math.toIntExact(event.operation()));
+    void observe(TraceEvent event) {
+        if (event instanceof TraceEvent.Executed executed) {
+            int operation = Math.toIntExact(executed.operation());
+            bySlot.computeIfAbsent(executed.position().slot(), slot -> new BitSet())
+                    .set(operation);
+            of(executed.node()).set(operation);
+        } else if (event instanceof TraceEvent.Restored restored) {
+            byNode.remove(restored.node());
+            bySlot.headMap(restored.slot(), true).values().forEach(of(restored.node())::or);
+        } else if (event instanceof TraceEvent.Started started) {
+            byNode.remove(started.member().node());
+        }
     }
 
-    /** Returns the operations up to and including the slot. */
-    BitSet upTo(long slot) {
-        BitSet all = new BitSet();
-        bySlot.headMap(slot, true).values().forEach(all::or);
-        return all;
+    BitSet of(NodeId node) {
+        return byNode.computeIfAbsent(node, each -> new BitSet());
     }
 }

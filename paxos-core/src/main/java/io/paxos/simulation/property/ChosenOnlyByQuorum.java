@@ -42,12 +42,7 @@ public final class ChosenOnlyByQuorum implements Property {
         } else if (event instanceof TraceEvent.Applied applied) {
             return check(applied.node(), "applies", applied.proposal());
         } else if (event instanceof TraceEvent.Forced forced) {
-            for (DurableRecord record : forced.records()) {
-                String violation = check(forced.member().node(), record);
-                if (violation != null) {
-                    return violation;
-                }
-            }
+            return ObservedMemberships.firstViolation(forced, (member, record) -> check(member.node(), record));
         }
         return null;
     }

@@ -93,15 +93,11 @@ public final class ClientsSeeOneOrder implements Property {
             return null;
         }
         invocations.put(operation, new Invocation(invoked.client(), true));
-        return check(new Observation.WriteInvoked(identity(invoked.client(), operation), key));
-    }
-
-    private static Observation.Identity identity(int client, long operation) {
-        return new Observation.Identity(client, operation);
+        return check(new Observation.WriteInvoked(new Observation.Identity(invoked.client(), operation), key));
     }
 
     private @Nullable String writeAnswered(Invocation operation, TraceEvent.ClientAnswered answered) {
-        Observation.Identity write = identity(operation.client, answered.operation());
+        Observation.Identity write = new Observation.Identity(operation.client, answered.operation());
         boolean swapFailed = answered.output() instanceof CasRegister.Swapped<?> swapped && !swapped.done();
         if (answered.answer() == Answer.REFUSED || (answered.answer() == Answer.DONE && swapFailed)) {
             return check(new Observation.WriteRefused(write));
@@ -134,7 +130,7 @@ public final class ClientsSeeOneOrder implements Property {
             return "client " + client + " read " + value + ", which "
                     + (writer == null ? "no client wrote" : "took effect nowhere");
         }
-        Observation.Identity write = identity(writer.client, value);
+        Observation.Identity write = new Observation.Identity(writer.client, value);
         return check(new Observation.ReadAnswered(client, number, version, Optional.of(write)));
     }
 

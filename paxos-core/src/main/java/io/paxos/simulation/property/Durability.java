@@ -7,7 +7,6 @@ import io.paxos.simulation.trace.TraceEvent.Kind;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that the final state of every live node contains every acknowledged operation. */
@@ -17,9 +16,6 @@ public final class Durability implements Property {
     private final BitSet witnesses = new BitSet();
 
     private final AppliedOperations appliedOperations = new AppliedOperations();
-
-    /** For each node, the operations in the state of its current process. */
-    private final TreeMap<NodeId, BitSet> executedByNode = new TreeMap<>();
 
     /** Creates the property for one run. */
     public Durability() {}
@@ -31,24 +27,17 @@ public final class Durability implements Property {
 
     @Override
     public @Nullable String observe(TraceEvent event) {
-        if (event instanceof TraceEvent.Executed execution) {
-            executedByNode
-                    .computeIfAbsent(execution.node(), node -> new BitSet())
-                    .set(Math.toIntExact(execution.operation()));
-            appliedOperations.onExecuted(execution);
-        } else if (event instanceof TraceEvent.Restored restored) {
-            executedByNode.put(restored.node(), appliedOperations.upTo(restored.slot()));
-        } else if (event instanceof TraceEvent.ClientAnswered answered) {
+        appliedOperations.observe(event);
+        if (event instanceof TraceEvent.ClientAnswered answered) {
             if (answered.answer() == TraceEvent.Answer.DONE) {
                 acknowledged.set(Math.toIntExact(answered.operation()));
             }
         } else if (event instanceof TraceEvent.Started started) {
-            executedByNode.put(started.member().node(), new BitSet());
             witnesses.set(started.member().node().number(), started.member().isWitness());
         } else if (event instanceof TraceEvent.RunEnded ended) {
             for (NodeId node : ended.live()) {
                 BitSet missing = (BitSet) acknowledged.clone();
-                missing.andNot(executedByNode.getOrDefault(node, new BitSet()));
+                missing.andNot(appliedOperations.of(node));
                 if (!missing.isEmpty() && !witnesses.get(node.number())) {
                     return "operation " + missing.nextSetBit(0) + " was acknowledged and is not in the state of "
                             + node;

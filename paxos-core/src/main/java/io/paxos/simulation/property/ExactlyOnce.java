@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.property;
 
-import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.simulation.trace.TraceEvent;
-import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +15,6 @@ public final class ExactlyOnce implements Property {
 
     private final DenseLongMap<Position> positions = new DenseLongMap<>();
     private final AppliedOperations appliedOperations = new AppliedOperations();
-    private final TreeMap<NodeId, BitSet> executedByNode = new TreeMap<>();
 
     /** Creates the property for one run. */
     public ExactlyOnce() {}
@@ -30,24 +26,20 @@ public final class ExactlyOnce implements Property {
 
     @Override
     public @Nullable String observe(TraceEvent event) {
-        if (event instanceof TraceEvent.Started started) {
-            executedByNode.put(started.member().node(), new BitSet());
-        } else if (event instanceof TraceEvent.Restored restored) {
-            executedByNode.put(restored.node(), appliedOperations.upTo(restored.slot()));
-        } else if (event instanceof TraceEvent.Executed execution) {
-            appliedOperations.onExecuted(execution);
-            Position before = positions.putIfAbsent(execution.operation(), execution.position());
-            if (before != null && !before.equals(execution.position())) {
-                return execution.node() + " executes operation " + execution.operation() + " at " + execution.position()
-                        + ", which took effect at " + before;
-            }
-            BitSet executedOnNode = executedByNode.computeIfAbsent(execution.node(), node -> new BitSet());
-            int operation = Math.toIntExact(execution.operation());
-            if (executedOnNode.get(operation)) {
-                return execution.node() + " executes operation " + execution.operation() + " twice, at "
-                        + execution.position();
-            }
-            executedOnNode.set(operation);
+        String violation = event instanceof TraceEvent.Executed execution ? check(execution) : null;
+        appliedOperations.observe(event);
+        return violation;
+    }
+
+    private @Nullable String check(TraceEvent.Executed execution) {
+        Position before = positions.putIfAbsent(execution.operation(), execution.position());
+        if (before != null && !before.equals(execution.position())) {
+            return execution.node() + " executes operation " + execution.operation() + " at " + execution.position()
+                    + ", which took effect at " + before;
+        }
+        if (appliedOperations.of(execution.node()).get(Math.toIntExact(execution.operation()))) {
+            return execution.node() + " executes operation " + execution.operation() + " twice, at "
+                    + execution.position();
         }
         return null;
     }

@@ -49,12 +49,9 @@ public final class NothingGoesBack implements Property {
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.Forced forced) {
             ExpectedState expected = expectedStates.computeIfAbsent(forced.member(), member -> new ExpectedState());
-            for (DurableRecord record : forced.records()) {
-                String violation = checkRecord(expected, record);
-                if (violation != null) {
-                    return forced.member() + " " + violation;
-                }
-            }
+            String violation =
+                    ObservedMemberships.firstViolation(forced, (member, each) -> checkRecord(expected, each));
+            return violation == null ? null : forced.member() + " " + violation;
         } else if (event instanceof TraceEvent.DiskFault fault) {
             if (fault.harm() == TraceEvent.Harm.BIT_FLIPPED || fault.harm() == TraceEvent.Harm.SECTOR_LOST) {
                 damagedNodes.add(fault.node());

@@ -83,10 +83,10 @@ record EventMarks(PageLayout page, TimeScale scale, LabelLayout labels, Markup o
                 + " is chosen: durable votes of a quorum at ballot "
                 + chosen.proposal().ballot() + "\n  " + chosen.proposal().value();
         openGroup(chosen, "chosen", "slots chosen", tooltip);
-        out.leaf("path", "d", "M" + point(page.chosenX() - 10, y) + " h20");
+        out.leaf("path", "d", "M" + point(PageLayout.CHOSEN_X - 10, y) + " h20");
         double width = LabelLayout.widthOf(Long.toString(chosen.proposal().slot()), FONT_SIZE);
-        if (labels.tryPlace(page.chosenX() - 13 - width, width, y + 3)) {
-            out.label(Long.toString(chosen.proposal().slot()), page.chosenX() - 13, y + 3, "end");
+        if (labels.tryPlace(PageLayout.CHOSEN_X - 13 - width, width, y + 3)) {
+            out.label(Long.toString(chosen.proposal().slot()), PageLayout.CHOSEN_X - 13, y + 3, "end");
         }
         out.close();
     }

@@ -101,7 +101,7 @@ final class MetricCharts {
         for (FigureCounters.Point point : points) {
             double value = line.value.applyAsDouble(point.figures());
             if (Double.isNaN(value)) {
-                addUnlessEmpty(paths, path);
+                paths.add(path.toString());
                 path = new StringBuilder();
                 continue;
             }
@@ -110,14 +110,9 @@ final class MetricCharts {
             path.append(path.isEmpty() ? "M" : " L").append(point(x(point.fromMicros()), y));
             path.append(" H").append(number(x(until)));
         }
-        addUnlessEmpty(paths, path);
+        paths.add(path.toString());
+        paths.removeIf(String::isEmpty);
         return paths;
-    }
-
-    private static void addUnlessEmpty(List<String> paths, StringBuilder path) {
-        if (!path.isEmpty()) {
-            paths.add(path.toString());
-        }
     }
 
     private double x(long micros) {

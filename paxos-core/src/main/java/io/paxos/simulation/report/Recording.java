@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Records a run for a {@link RunReport}. It keeps the first and the last events of the run. Of the other events, it
@@ -158,14 +159,9 @@ public final class Recording implements Property {
         }
 
         List<TraceEvent> events() {
-            List<TraceEvent> events = new ArrayList<>(phaseEvents.values());
-            events.addAll(processes.values());
-            events.addAll(leaders.values());
-            events.addAll(pauses.values());
-            events.addAll(partitions.values());
-            events.addAll(operations.values());
-            events.addAll(inFlight.values());
-            return events;
+            return Stream.of(phaseEvents, processes, leaders, pauses, partitions, operations, inFlight)
+                    .flatMap(events -> events.values().stream())
+                    .toList();
         }
     }
 }

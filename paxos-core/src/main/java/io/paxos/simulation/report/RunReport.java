@@ -153,11 +153,7 @@ public final class RunReport {
     }
 
     private Judges.Violation requireViolation() {
-        Judges.Violation violation = result.violation();
-        if (violation == null) {
-            throw new IllegalStateException("seed " + result.seed() + " is good");
-        }
-        return violation;
+        return Objects.requireNonNull(result.violation());
     }
 
     private void writeSummary(Markup out, Recording.Window window) {

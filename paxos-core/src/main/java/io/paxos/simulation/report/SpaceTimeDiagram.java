@@ -61,7 +61,7 @@ final class SpaceTimeDiagram {
         Markup head = new Markup();
         head.openSvg("width", page.width(), "height", "26");
         head.label("virtual ms", "col", PageLayout.AXIS_X - 8, 17, "end");
-        head.label("chosen", "col", page.chosenX(), 17, "middle");
+        head.label("chosen", "col", PageLayout.CHOSEN_X, 17, "middle");
         for (NodeId node : timeline.nodes()) {
             head.label(node.toString(), "node", page.laneX(node), 18, "middle");
         }

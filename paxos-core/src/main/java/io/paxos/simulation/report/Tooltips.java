@@ -44,9 +44,7 @@ final class Tooltips {
         forced.records().stream().limit(RECORDS_SHOWN_MAX).forEach(record -> text.append("\n  ")
                 .append(describeRecord(record)));
         if (forced.records().size() > RECORDS_SHOWN_MAX) {
-            text.append("\n  and ")
-                    .append(forced.records().size() - RECORDS_SHOWN_MAX)
-                    .append(" more");
+            text.append("\n  and " + (forced.records().size() - RECORDS_SHOWN_MAX) + " more");
         }
         return text.toString();
     }

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
+import io.paxos.model.Entry;
+import io.paxos.model.Value;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * Encodes a simulated client's command. The state machine sees only the workload's bytes.
@@ -39,9 +40,22 @@ public final class OperationPayload {
                 payload, Long.BYTES, payload.length - ByteBuffer.wrap(payload).getInt());
     }
 
+    /** Returns the entry as the workload's state machine gets it. */
+    public static Entry unwrap(Entry entry) {
+        return withCommand(entry, commandOf(entry.command()));
+    }
+
+    /** Returns an entry with its own command and no events, so that a state machine cannot change the original. */
+    public static Entry copyOf(Entry entry) {
+        return withCommand(entry, entry.command().clone());
+    }
+
+    private static Entry withCommand(Entry entry, byte[] command) {
+        return new Entry(entry.position(), entry.agreedTimeMillis(), entry.session(), command)
+                .withCommitTime(entry.commitTime());
+    }
+
     public static int checksumOf(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, bytes.length);
-        return (int) crc.getValue();
+        return Value.of(bytes).checksum();
     }
 }

@@ -139,7 +139,7 @@ final class SimulatedSession implements ClientSession.Port {
         if (!forwardedCommands.isEmpty() && random.nextInt(LATE_COPIES_ONE_IN) == 0) {
             int from = random.nextInt(forwardedCommands.size());
             int to = Math.min(forwardedCommands.size(), from + random.nextInt(1, 5));
-            SimulatedProcess process = randomNode().process();
+            SimulatedProcess process = cluster.drawNode(random).process();
             if (process != null) {
                 process.submitForClients(List.copyOf(forwardedCommands.subList(from, to)));
             }
@@ -156,7 +156,7 @@ final class SimulatedSession implements ClientSession.Port {
         if (connection != null) {
             connection.reportLeaderChange();
         } else if (nowMillis() >= offlineUntilMillis) {
-            SimulatedNode node = randomNode();
+            SimulatedNode node = cluster.drawNode(random);
             SimulatedProcess process = node.process();
             if (process != null && !mustAvoid(node)) {
                 connection = new SimulatedConnection(this, session, cluster, node, process, random);
@@ -171,10 +171,6 @@ final class SimulatedSession implements ClientSession.Port {
      */
     private boolean mustAvoid(SimulatedNode node) {
         return faultsEnded && !node.mustServeClients();
-    }
-
-    private SimulatedNode randomNode() {
-        return cluster.drawNode(random);
     }
 
     private void disconnect() {

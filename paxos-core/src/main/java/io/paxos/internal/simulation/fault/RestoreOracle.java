@@ -86,21 +86,11 @@ public final class RestoreOracle {
 
     private byte[] applyOldCommand(Entry entry) {
         positionsByOperation.put(OperationPayload.operationOf(entry.command()), entry.position());
-        return applyToReference(withCommand(entry, OperationPayload.commandOf(entry.command())));
-    }
-
-    private static Entry withCommand(Entry entry, byte[] command) {
-        return new Entry(entry.position(), entry.agreedTimeMillis(), entry.session(), command)
-                .withCommitTime(entry.commitTime());
-    }
-
-    /** Copies the command, because a state machine may change its array. */
-    private static Entry copyOf(Entry entry) {
-        return withCommand(entry, entry.command().clone());
+        return applyToReference(OperationPayload.unwrap(entry));
     }
 
     private byte[] applyToReference(Entry entry) {
-        byte[] result = reference.apply(copyOf(entry));
+        byte[] result = reference.apply(OperationPayload.copyOf(entry));
         executions.put(entry.position(), Execution.of(entry, result));
         return result;
     }
@@ -160,7 +150,7 @@ public final class RestoreOracle {
             }
             followsSnapshot = false;
             previous = position;
-            byte[] result = machine.apply(copyOf(entry));
+            byte[] result = machine.apply(OperationPayload.copyOf(entry));
             Execution execution = Execution.of(entry, result);
             if (!execution.equals(executions.get(position))) {
                 violations.accept("the command at " + position + " gives " + execution

@@ -7,6 +7,7 @@ import io.paxos.internal.base.jvm.UsedMachines;
 import io.paxos.internal.simulation.client.AdaptedDiskMachine;
 import io.paxos.internal.simulation.client.TemporaryStores;
 import io.paxos.simulation.StateMachineCheck;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,6 +37,12 @@ public record CheckSubject<M extends StateMachine>(
     public GuardedMachine newMachine() {
         M machine = create();
         return guard(machine, stores.adapt(machine));
+    }
+
+    GuardedMachine machineAfter(List<ScriptedCommand> applied) {
+        GuardedMachine machine = newMachine();
+        applied.forEach(machine::apply);
+        return machine;
     }
 
     /** Creates a machine on disk that commits after each batch of this size. */

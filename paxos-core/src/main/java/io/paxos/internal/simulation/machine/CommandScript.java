@@ -68,4 +68,8 @@ public record CommandScript<I>(List<I> inputs, List<ScriptedCommand> commands, M
     List<ScriptedCommand> validCommands() {
         return commands.stream().filter(ScriptedCommand::isValid).toList();
     }
+
+    List<ScriptedCommand> firstReads(int countMax) {
+        return commands.stream().filter(ScriptedCommand::isRead).limit(countMax).toList();
+    }
 }

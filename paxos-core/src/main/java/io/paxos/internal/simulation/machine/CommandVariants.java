@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.machine;
 
-import java.nio.ByteBuffer;
+import io.paxos.internal.base.FieldBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -36,17 +36,10 @@ public final class CommandVariants {
     /** The letter e with an acute accent, in UTF-8. */
     private static final String ACCENTED_LETTER = JsonText.of(HexFormat.of().parseHex("c3a9"));
 
-    private record Edit(int start, int end, String text) {}
+    record Edit(int start, int end, String text) {}
 
     /** One kind of change, which can fit several places of a command. */
-    static final class Substitution {
-        private final String description;
-        private final Function<String, Stream<Edit>> edits;
-
-        private Substitution(String description, Function<String, Stream<Edit>> edits) {
-            this.description = description;
-            this.edits = edits;
-        }
+    record Substitution(String description, Function<String, Stream<Edit>> edits) {
 
         /** Returns one variant per place. A long command has variants only for its first and last places. */
         List<ScriptedCommand> variantsOf(ScriptedCommand sample) {
@@ -205,12 +198,11 @@ public final class CommandVariants {
 
     private static String lengthened(String word) {
         String letters = "x".repeat(70_000);
-        return isBinary(word)
-                ? JsonText.of(ByteBuffer.allocate(4)
-                                .putInt(word.charAt(3) + letters.length())
-                                .array())
-                        + letters
-                : word + letters;
+        if (!isBinary(word)) {
+            return word + letters;
+        }
+        int length = word.charAt(3) + letters.length();
+        return JsonText.of(FieldBuffer.empty().putInt(length).toArray()) + letters;
     }
 
     static boolean isBinary(String text) {

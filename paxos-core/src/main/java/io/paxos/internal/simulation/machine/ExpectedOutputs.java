@@ -27,10 +27,7 @@ public final class ExpectedOutputs {
 
     public ExpectedOutputs(CheckSubject<?> subject, CommandScript<?> script) {
         this.commands = script.validCommands();
-        this.reads = script.commands().stream()
-                .filter(ScriptedCommand::isRead)
-                .limit(READS_MAX)
-                .toList();
+        this.reads = script.firstReads(READS_MAX);
         DiskInstance reference = subject.newDiskInstance();
         reference.store().openEmpty();
         recordState(reference.machine());

@@ -8,6 +8,7 @@ import io.paxos.StateMachine;
 import io.paxos.TransactionalStateMachine;
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.EventOverflow;
+import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.simulation.client.AdaptedDiskMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.GroupMessage;
@@ -21,7 +22,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -161,33 +161,25 @@ public final class GuardedMachine {
 
     /** The machine must have keys. */
     void retain(HashSlotRange range) {
-        guard("retain", () -> {
-            if (machine instanceof AdaptedDiskMachine adapter) {
-                adapter.retain(range);
-            } else {
-                ((KeyedStateMachine) machine).retain(range);
-            }
-            return range;
-        });
+        if (machine instanceof AdaptedDiskMachine adapter) {
+            run("retain", () -> adapter.retain(range));
+        } else {
+            run("retain", () -> ((KeyedStateMachine) machine).retain(range));
+        }
     }
 
     /** Returns the events of the last command, each after its length, and then its messages. */
     byte[] lastEvents() {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        lastEvents.forEach(event -> write(event, all));
+        FieldBuffer all = FieldBuffer.empty();
+        lastEvents.forEach(all::putBytes);
         for (GroupMessage message : lastMessages) {
-            write(message.command(), all);
-            all.writeBytes((" to group " + message.group().orElse(0) + " or key ").getBytes(StandardCharsets.US_ASCII));
-            message.key().ifPresent(key -> write(key, all));
-            all.writeBytes(" if refused ".getBytes(StandardCharsets.US_ASCII));
-            message.commandIfRefused().ifPresent(refund -> write(refund, all));
+            all.putBytes(message.command());
+            all.putRaw((" to group " + message.group().orElse(0) + " or key ").getBytes(StandardCharsets.US_ASCII));
+            message.key().ifPresent(all::putBytes);
+            all.putRaw(" if refused ".getBytes(StandardCharsets.US_ASCII));
+            message.commandIfRefused().ifPresent(all::putBytes);
         }
-        return all.toByteArray();
-    }
-
-    private static void write(byte[] bytes, ByteArrayOutputStream out) {
-        out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
-        out.writeBytes(bytes);
+        return all.toArray();
     }
 
     byte[] query(ScriptedCommand read) {
@@ -216,10 +208,7 @@ public final class GuardedMachine {
     byte[] digest() {
         byte[] own = ownDigest().orElse(new byte[0]); // first, because it opens an adapter's store
         byte[] state = guard("the function of withDigest", stateBytes::get);
-        return ByteBuffer.allocate(state.length + own.length)
-                .put(state)
-                .put(own)
-                .array();
+        return FieldBuffer.empty().putRaw(state).putRaw(own).toArray();
     }
 
     Optional<byte[]> ownDigest() {
@@ -258,15 +247,17 @@ public final class GuardedMachine {
     }
 
     private void release(Snapshot snapshot) {
-        guard("releaseCapture", () -> {
-            snapshot.releaseCapture();
-            return snapshot;
-        });
+        run("releaseCapture", snapshot::releaseCapture);
     }
 
     /** Captures a snapshot and writes it at once. */
     byte[] snapshotBytes() {
         return write(capture());
+    }
+
+    /** Returns values that change when the state changes. */
+    byte[][] observeState(boolean withSnapshot) {
+        return new byte[][] {digest(), withSnapshot ? snapshotBytes() : new byte[0]};
     }
 
     boolean canSave() {
@@ -301,11 +292,7 @@ public final class GuardedMachine {
     Runnable prepareRestore(ByteArrayInputStream bytes, String circumstances) {
         Optional<Runnable> replace = MachineCallException.guard(
                 "prepareRestore", () -> circumstances, () -> machine.prepareRestore(new DataInputStream(bytes)));
-        return replace.<Runnable>map(action -> () -> guard("the action of prepareRestore", () -> {
-                    action.run();
-                    return action;
-                }))
-                .orElse(null);
+        return replace.isEmpty() ? null : () -> run("the action of prepareRestore", replace.get()::run);
     }
 
     static byte[] bytesOf(Snapshot snapshot) throws IOException {
@@ -316,5 +303,9 @@ public final class GuardedMachine {
 
     private <T> T guard(String method, Callable<T> call) {
         return MachineCallException.guard(method, () -> "after " + lastCommandNumber + " commands", call);
+    }
+
+    private void run(String method, MachineCallException.VoidCall call) {
+        MachineCallException.run(method, () -> "after " + lastCommandNumber + " commands", call);
     }
 }

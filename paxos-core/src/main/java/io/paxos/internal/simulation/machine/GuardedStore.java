@@ -13,11 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** Calls the methods that {@link DiskStateMachine} adds. Reports exceptions as {@link MachineCallException}. */
 public final class GuardedStore {
 
-    @FunctionalInterface
-    private interface StoreCall {
-        void run() throws Exception;
-    }
-
     private final DiskStateMachine machine;
     private final TemporaryStores stores;
     private @Nullable Path directory;
@@ -87,10 +82,7 @@ public final class GuardedStore {
         }
     }
 
-    private void call(String method, StoreCall call) {
-        MachineCallException.guard(method, () -> "for " + origin, () -> {
-            call.run();
-            return method;
-        });
+    private void call(String method, MachineCallException.VoidCall call) {
+        MachineCallException.run(method, () -> "for " + origin, call);
     }
 }

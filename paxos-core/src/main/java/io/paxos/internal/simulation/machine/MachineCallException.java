@@ -10,6 +10,10 @@ public final class MachineCallException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
+    interface VoidCall {
+        void run() throws Exception;
+    }
+
     public MachineCallException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
@@ -32,6 +36,14 @@ public final class MachineCallException extends RuntimeException {
             throw new MachineCallException(method + " returned null " + circumstances.get(), null);
         }
         return result;
+    }
+
+    /** Like {@link #guard}, for a method without a result. */
+    static void run(String method, Supplier<String> circumstances, VoidCall call) {
+        guard(method, circumstances, () -> {
+            call.run();
+            return method;
+        });
     }
 
     /** Returns whether the machine declared that it does not implement the method. */

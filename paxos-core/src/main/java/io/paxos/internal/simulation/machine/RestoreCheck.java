@@ -58,10 +58,7 @@ public final class RestoreCheck {
         this.subject = subject;
         CommandScript<?> script = CommandScript.draw(subject, workload, subject.seed(), 1, COMMANDS);
         this.commands = script.validCommands();
-        this.reads = script.commands().stream()
-                .filter(ScriptedCommand::isRead)
-                .limit(READS_MAX)
-                .toList();
+        this.reads = script.firstReads(READS_MAX);
         this.otherCommands = CommandScript.draw(subject, workload, subject.seed() + 1, COMMANDS + 1, COMMANDS)
                 .validCommands();
     }
@@ -88,7 +85,7 @@ public final class RestoreCheck {
 
     private void restoreAt(int snapshotPoint, PriorState prior) {
         List<ScriptedCommand> remaining = commands.subList(snapshotPoint, commands.size());
-        GuardedMachine original = machineAfter(commands.subList(0, snapshotPoint));
+        GuardedMachine original = subject.machineAfter(commands.subList(0, snapshotPoint));
         Snapshot captured = original.capture();
         byte[] writtenAtOnce = original.snapshotBytes();
         byte[] digestAtSnapshot = original.digest();
@@ -128,14 +125,8 @@ public final class RestoreCheck {
         }
     }
 
-    private GuardedMachine machineAfter(List<ScriptedCommand> applied) {
-        GuardedMachine machine = subject.newMachine();
-        applied.forEach(machine::apply);
-        return machine;
-    }
-
     private GuardedMachine restore(byte[] snapshot, int snapshotPoint, PriorState prior) {
-        GuardedMachine machine = machineAfter(
+        GuardedMachine machine = subject.machineAfter(
                 switch (prior) {
                     case FRESH -> List.of();
                     case OLDER -> commands.subList(0, snapshotPoint / 2);

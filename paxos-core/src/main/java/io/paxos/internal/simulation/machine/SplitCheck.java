@@ -5,6 +5,7 @@ import io.paxos.KeyedDiskStateMachine;
 import io.paxos.KeyedStateMachine;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
+import io.paxos.internal.base.FieldBuffer;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import java.util.ArrayList;
@@ -144,11 +145,11 @@ public final class SplitCheck {
     /** After a split, the commands that a group accepts must leave nothing that another {@code retain} would drop. */
     private void checkWrites(HashSlotRange range) {
         IntPredicate leavesOtherState = last -> {
-            GuardedMachine part = machineAfter(select(command -> command.number() <= last
+            GuardedMachine part = subject.machineAfter(select(command -> command.number() <= last
                     && (hashSlotOf(command) == NO_KEYS || range.contains(hashSlotOf(command)))));
-            List<byte[]> before = stateOf(part);
+            byte[][] before = part.observeState(subject.equalSnapshots());
             part.retain(range);
-            return !Arrays.deepEquals(before.toArray(), stateOf(part).toArray());
+            return !Arrays.deepEquals(before, part.observeState(subject.equalSnapshots()));
         };
         if (leavesOtherState.test(CommandScript.COMMANDS)) {
             throw subject.failure(
@@ -157,10 +158,6 @@ public final class SplitCheck {
                             + ", has written, although no key of that command is outside them",
                     "keys must return each key that a command writes, and retain must keep the state of those keys");
         }
-    }
-
-    private List<byte[]> stateOf(GuardedMachine machine) {
-        return List.of(machine.digest(), subject.equalSnapshots() ? machine.snapshotBytes() : new byte[0]);
     }
 
     /** Returns a number for which the condition holds, but not for the one before. It must hold for the last. */
@@ -183,9 +180,9 @@ public final class SplitCheck {
     private void checkRetain(HashSlotRange range) {
         List<ScriptedCommand> inside = inside(range);
         int last = inside.get(inside.size() - 1).number(); // Both instances then have the same agreed time.
-        GuardedMachine part = machineAfter(inside);
+        GuardedMachine part = subject.machineAfter(inside);
         GuardedMachine split =
-                machineAfter(select(command -> command.number() <= last && hashSlotOf(command) != NO_KEYS));
+                subject.machineAfter(select(command -> command.number() <= last && hashSlotOf(command) != NO_KEYS));
         retainDuringCapture(split, range);
         byte[] expectedDigest = part.digest();
         byte[] actualDigest = split.digest();
@@ -287,12 +284,6 @@ public final class SplitCheck {
                 .orElse("the initial state");
     }
 
-    private GuardedMachine machineAfter(List<ScriptedCommand> applied) {
-        GuardedMachine machine = subject.newMachine();
-        applied.forEach(machine::apply);
-        return machine;
-    }
-
     private Map<Integer, byte[]> resultsOf(List<ScriptedCommand> applied) {
         GuardedMachine machine = subject.newMachine();
         Map<Integer, byte[]> results = new HashMap<>();
@@ -303,9 +294,6 @@ public final class SplitCheck {
     /** Applies a command, and returns its result, followed by its events. */
     private static byte[] outputOf(GuardedMachine machine, ScriptedCommand command) {
         byte[] result = machine.apply(command);
-        byte[] events = machine.lastEvents();
-        byte[] both = Arrays.copyOf(result, result.length + events.length);
-        System.arraycopy(events, 0, both, result.length, events.length);
-        return both;
+        return FieldBuffer.empty().putRaw(result).putRaw(machine.lastEvents()).toArray();
     }
 }

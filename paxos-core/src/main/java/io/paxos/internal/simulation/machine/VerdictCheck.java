@@ -15,20 +15,12 @@ import java.util.TreeMap;
  *
  * <p>A command is checked only after it was applied once, because a store's check runs a migration that is due.
  */
-public final class VerdictCheck {
+public record VerdictCheck(CheckSubject<?> subject, CommandScript<?> script) {
 
     /** Each part needs an instance of its own. */
     private static final int PARTS_MAX = 8;
 
     private static final int COMMANDS_PER_SNAPSHOT = 10;
-
-    private final CheckSubject<?> subject;
-    private final CommandScript<?> script;
-
-    public VerdictCheck(CheckSubject<?> subject, CommandScript<?> script) {
-        this.subject = subject;
-        this.script = script;
-    }
 
     /** Returns the transactions to check after a command: itself, an older one, and both. */
     private static List<List<ScriptedCommand>> probesAfter(List<ScriptedCommand> commands, int index) {
@@ -46,9 +38,9 @@ public final class VerdictCheck {
         for (int i = 0; i < commands.size(); i++) {
             outputs.apply(machine, commands.get(i));
             boolean withSnapshot = comparesSnapshots && i % COMMANDS_PER_SNAPSHOT == 0;
-            byte[][] before = stateOf(machine, withSnapshot);
+            byte[][] before = machine.observeState(withSnapshot);
             probesAfter(commands, i).forEach(machine::check);
-            if (!Arrays.deepEquals(before, stateOf(machine, withSnapshot))) {
+            if (!Arrays.deepEquals(before, machine.observeState(withSnapshot))) {
                 throw changesState(
                         "the digest or the snapshot differs after the checks that follow " + commands.get(i));
             }
@@ -57,10 +49,6 @@ public final class VerdictCheck {
         if (difference != null) {
             throw changesState("two instances, of which only one ran checks, " + difference);
         }
-    }
-
-    private static byte[][] stateOf(GuardedMachine machine, boolean withSnapshot) {
-        return new byte[][] {machine.digest(), withSnapshot ? machine.snapshotBytes() : new byte[0]};
     }
 
     private AssertionError changesState(String evidence) {

@@ -6,6 +6,7 @@ import static io.paxos.internal.base.Checks.checkState;
 import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.node.apply.store.DiskApplication;
 import io.paxos.internal.simulation.bank.KeyedCommand;
+import io.paxos.internal.simulation.client.OperationPayload;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.internal.simulation.world.SimulatedTree;
@@ -140,11 +141,7 @@ public final class SimulatedStore implements DiskApplication {
         }
         entries.addAll(commit.entries());
         metadata.putAll(commit.metadata());
-        commit.metadata().forEach((key, value) -> {
-            if (value.length == 0) {
-                metadata.remove(key);
-            }
-        });
+        metadata.values().removeIf(value -> value.length == 0);
         lastPosition = commit.lastPosition();
     }
 
@@ -158,12 +155,7 @@ public final class SimulatedStore implements DiskApplication {
         if (KeyedCommand.in(entry.command()) == null) {
             checkOrder(entry);
         }
-        openEntries.add(new Entry(
-                        entry.position(),
-                        entry.agreedTimeMillis(),
-                        entry.session(),
-                        entry.command().clone())
-                .withCommitTime(entry.commitTime()));
+        openEntries.add(OperationPayload.copyOf(entry));
         return application.apply(entry);
     }
 

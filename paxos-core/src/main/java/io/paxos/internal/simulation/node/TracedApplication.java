@@ -155,7 +155,7 @@ final class TracedApplication implements Application {
             cluster.logObserver().onEntry(forReaders);
             return release.mark(counts().apply(keyed, entry, cluster.firstSlot()));
         }
-        Entry unwrapped = unwrap(entry);
+        Entry unwrapped = OperationPayload.unwrap(entry);
         byte[] result = machine.apply(unwrapped);
         if (!unwrapped.messages().isEmpty()) {
             throw new UnsupportedOperationException(
@@ -169,7 +169,7 @@ final class TracedApplication implements Application {
         }
         ReferenceMachine reference = cluster.recorder().reference();
         if (reference != null) {
-            reference.compare(node.id(), unwrap(entry), result);
+            reference.compare(node.id(), OperationPayload.unwrap(entry), result);
         }
         var executed = new TraceEvent.Executed(
                 cluster.nowMicros(), node.id(), boot, operation, entry.position(), OperationPayload.checksumOf(result));
@@ -192,8 +192,9 @@ final class TracedApplication implements Application {
         }
         for (Entry entry : laterEntries) {
             KeyedCommand keyed = KeyedCommand.in(entry.command());
-            var unused =
-                    keyed == null ? machine.apply(unwrap(entry)) : counts().apply(keyed, entry, cluster.firstSlot());
+            var unused = keyed == null
+                    ? machine.apply(OperationPayload.unwrap(entry))
+                    : counts().apply(keyed, entry, cluster.firstSlot());
         }
     }
 
@@ -252,13 +253,6 @@ final class TracedApplication implements Application {
             state.release();
         }
         return bytes.toByteArray();
-    }
-
-    /** Returns the entry with a new copy of the workload's command. */
-    private static Entry unwrap(Entry entry) {
-        byte[] command = OperationPayload.commandOf(entry.command());
-        return new Entry(entry.position(), entry.agreedTimeMillis(), entry.session(), command)
-                .withCommitTime(entry.commitTime());
     }
 
     @Override

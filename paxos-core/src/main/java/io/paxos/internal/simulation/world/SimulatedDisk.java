@@ -379,12 +379,12 @@ public final class SimulatedDisk implements Storage {
         }
         files.put(file, content);
         entriesChanged = true;
-        return new OpenFile(content, 1, generation);
+        return new OpenFile(content, 1);
     }
 
     @Override
     public StorageFile open(String file) throws IOException {
-        return new OpenFile(existing(file), 1, generation);
+        return new OpenFile(existing(file), 1);
     }
 
     @Override
@@ -394,12 +394,12 @@ public final class SimulatedDisk implements Storage {
 
     @Override
     public StorageFile openInBlocks(String file) throws IOException {
-        return new OpenFile(existing(file), BLOCK_BYTES, generation);
+        return new OpenFile(existing(file), BLOCK_BYTES);
     }
 
     /** Opens a file of the {@link #stores}, which suffers the same faults as all others. */
     StorageFile open(SimulatedFile file) {
-        return new OpenFile(file, 1, generation);
+        return new OpenFile(file, 1);
     }
 
     private SimulatedFile existing(String file) throws FileNotFoundException {
@@ -455,12 +455,11 @@ public final class SimulatedDisk implements Storage {
 
         private final SimulatedFile file;
         private final int blockBytes;
-        private final int openGeneration;
+        private final int openGeneration = generation;
 
-        OpenFile(SimulatedFile file, int blockBytes, int openGeneration) {
+        OpenFile(SimulatedFile file, int blockBytes) {
             this.file = file;
             this.blockBytes = blockBytes;
-            this.openGeneration = openGeneration;
         }
 
         @Override
