@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deploys builds that throw for some commands, after they have changed the state. An operator skips those commands,
@@ -58,6 +59,24 @@ final class FaultyBuilds implements Upgrades {
     /** @param number counts the starts of the run */
     private record Build(int number, boolean isSecond, boolean isCorrected, FailurePolicy policy) {}
 
+    /** Remembers when and why each node has last stopped. */
+    private static final class LastStops implements Property {
+        private final Map<NodeId, TraceEvent.Stopped> byNode = new HashMap<>();
+
+        @Override
+        public Set<TraceEvent.Kind> watches() {
+            return Set.of(TraceEvent.Kind.STOPPED);
+        }
+
+        @Override
+        public @Nullable String observe(TraceEvent event) {
+            if (event instanceof TraceEvent.Stopped stop) {
+                byNode.put(stop.node(), stop);
+            }
+            return null;
+        }
+    }
+
     private final SimulatedCluster log;
     private final SplittableRandom random;
     private final long endMicros;
@@ -68,7 +87,10 @@ final class FaultyBuilds implements Upgrades {
     private final FailurePolicy policy;
 
     private final Map<NodeId, Build> builds = new HashMap<>();
-    private final Set<NodeId> stoppedOnce = new HashSet<>();
+
+    /** When each node has last stopped at a command. */
+    private final Map<NodeId, Long> failureMicros = new HashMap<>();
+
     private final Set<Position> applied = new HashSet<>();
     private final Set<Position> failed = new HashSet<>();
     private final Set<Position> forced = new HashSet<>();
@@ -95,7 +117,9 @@ final class FaultyBuilds implements Upgrades {
 
     /** A restored cluster runs a corrected build. */
     static Simulation<?, ?, ?> ofOneLog(Simulation<?, ?, ?> simulation) {
-        return simulation.withUpgrades(log -> log.name().equals(SimulatedCluster.NAME) ? new FaultyBuilds(log) : NONE);
+        return simulation
+                .alsoJudging(() -> List.of(new LastStops()))
+                .withUpgrades(log -> log.name().equals(SimulatedCluster.NAME) ? new FaultyBuilds(log) : NONE);
     }
 
     static Simulation<?, ?, ?> ofGroups(Simulation<?, ?, ?> simulation) {
@@ -111,7 +135,7 @@ final class FaultyBuilds implements Upgrades {
 
     @Override
     public int install(SimulatedNode node) {
-        boolean followsAdvice = policy == FailurePolicy.STOP && stoppedOnce.contains(node.id());
+        boolean followsAdvice = policy == FailurePolicy.STOP && failureMicros.containsKey(node.id());
         builds.put(
                 node.id(),
                 new Build(
@@ -212,9 +236,26 @@ final class FaultyBuilds implements Upgrades {
         skipped.computeIfAbsent(skip.position(), position -> new HashSet<>()).add(node.member());
         if (hasEnded() && node.isDamaged() && log.config().has(FaultClass.DAMAGED_SNAPSHOTS)) {
             // The rebuild stops the node if its snapshot is damaged. Only a start fetches another one.
-            log.scheduler().after(timeoutMicros(), node::start);
+            long skipMicros = log.nowMicros();
+            log.scheduler().after(timeoutMicros(), () -> startAfterRebuild(node, skipMicros));
         }
         checkNotBoth(node, skip.position());
+    }
+
+    /** {@code StopsOnlyForCause} excuses many stops of a damaged node, and this start must not hide them. */
+    private void startAfterRebuild(SimulatedNode node, long skipMicros) {
+        for (Property property : log.recorder().judges().properties()) {
+            TraceEvent.Stopped stop = property instanceof LastStops stops ? stops.byNode.get(node.id()) : null;
+            if (stop != null && stop.atMicros() >= skipMicros && !isExpected(stop)) {
+                log.reportViolation("StopsOnlyForCause", node.id() + " stopped after a skip: " + stop.reason());
+            }
+        }
+        node.start();
+    }
+
+    private boolean isExpected(TraceEvent.Stopped stop) {
+        return stop.reason().startsWith("a snapshot cannot be restored")
+                || stop.atMicros() == failureMicros.getOrDefault(stop.node(), -1L);
     }
 
     private void checkNotBoth(SimulatedNode node, Position position) {
@@ -230,7 +271,7 @@ final class FaultyBuilds implements Upgrades {
 
     @Override
     public boolean onApplyFailed(SimulatedNode node) {
-        stoppedOnce.add(node.id());
+        failureMicros.put(node.id(), log.nowMicros());
         log.scheduler().after(1 + random.nextLong(timeoutMicros() / 4), node::start);
         return true;
     }
