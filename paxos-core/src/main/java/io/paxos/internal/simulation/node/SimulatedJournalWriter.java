@@ -123,12 +123,7 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
 
     @Override
     public void beforeAppend(List<DurableRecord> records) {
-        for (DurableRecord record : records) {
-            if (record instanceof DurableRecord.Trimmed) {
-                node.beginStep(CrashPoint.Step.TRIM);
-                return;
-            }
-        }
+        node.crashPoint().ifPresent(point -> point.beginAppend(records, node.disk()));
     }
 
     @Override

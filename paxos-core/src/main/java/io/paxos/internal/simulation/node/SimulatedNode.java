@@ -26,6 +26,7 @@ import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -214,10 +215,8 @@ public final class SimulatedNode {
         crashPoint = point;
     }
 
-    void beginStep(CrashPoint.Step step) {
-        if (crashPoint != null) {
-            crashPoint.beginStep(step, disk);
-        }
+    Optional<CrashPoint> crashPoint() {
+        return Optional.ofNullable(crashPoint);
     }
 
     /**

@@ -89,10 +89,7 @@ final class SimulatedSnapshots implements SnapshotTasks.Owner {
         busy = false;
         SnapshotTask task = queue.removeFirst();
         queuedBytes -= bytesOf(task);
-        CrashPoint.Step step = stepOf(task);
-        if (step != null) {
-            node.beginStep(step);
-        }
+        node.crashPoint().ifPresent(point -> point.beginTask(task, node.disk()));
         if (task instanceof SnapshotTask.Finish && prepared != null && keepsPace(prepared)) {
             prepared.run();
         }
@@ -109,19 +106,6 @@ final class SimulatedSnapshots implements SnapshotTasks.Owner {
      */
     private static boolean keepsPace(PreparedRestore restore) {
         return restore.hasAllBytes() && (restore.id().checksum() & 1) == 0;
-    }
-
-    private static CrashPoint.@Nullable Step stepOf(SnapshotTask task) {
-        if (task instanceof SnapshotTask.Write
-                || task instanceof SnapshotTask.ResumeWrite
-                || task instanceof SnapshotTask.Flush) {
-            return CrashPoint.Step.WRITE;
-        } else if (task instanceof SnapshotTask.Receive) {
-            return CrashPoint.Step.RECEIVE;
-        } else if (task instanceof SnapshotTask.Store) {
-            return CrashPoint.Step.STORE;
-        }
-        return task instanceof SnapshotTask.Finish ? CrashPoint.Step.FINISH : null;
     }
 
     /** Performs a random part of the current task, as a killed process would. */

@@ -1,13 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
+import io.paxos.internal.node.work.SnapshotTask;
 import io.paxos.internal.simulation.world.SimulatedDisk;
+import io.paxos.model.DurableRecord;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Cuts a node's power at a selected disk call during snapshot work, for example at the second call of the first
- * {@link CrashPoint.Step#WRITE}. Tests use it to try every such point.
+ * {@link Step#WRITE}. Tests use it to try every such point.
  */
 final class PowerCutAtCall implements CrashPoint {
+
+    /** The kinds of snapshot work that change the disk. One step can make several disk calls. */
+    enum Step {
+        /** The node writes a snapshot and deletes the oldest one, or stores the log index before that. */
+        WRITE,
+        /** The node begins to receive a snapshot from a peer. */
+        RECEIVE,
+        /** The node stores one piece of the snapshot that it is receiving. */
+        STORE,
+        /** The node forces, renames and verifies a received snapshot. */
+        FINISH,
+        /** The journal records the new start of the log, and deletes the segments before it. */
+        TRIM
+    }
 
     private final Step step;
     private final int call;
@@ -26,9 +44,36 @@ final class PowerCutAtCall implements CrashPoint {
         this.call = call;
     }
 
-    /** Begins a step. If it is the selected one, schedules the power cut on the disk. */
     @Override
-    public void beginStep(Step current, SimulatedDisk disk) {
+    public void beginTask(SnapshotTask task, SimulatedDisk disk) {
+        Step current = stepOf(task);
+        if (current != null) {
+            beginStep(current, disk);
+        }
+    }
+
+    private static @Nullable Step stepOf(SnapshotTask task) {
+        if (task instanceof SnapshotTask.Write
+                || task instanceof SnapshotTask.ResumeWrite
+                || task instanceof SnapshotTask.Flush) {
+            return Step.WRITE;
+        } else if (task instanceof SnapshotTask.Receive) {
+            return Step.RECEIVE;
+        } else if (task instanceof SnapshotTask.Store) {
+            return Step.STORE;
+        }
+        return task instanceof SnapshotTask.Finish ? Step.FINISH : null;
+    }
+
+    @Override
+    public void beginAppend(List<DurableRecord> records, SimulatedDisk disk) {
+        if (records.stream().anyMatch(DurableRecord.Trimmed.class::isInstance)) {
+            beginStep(Step.TRIM, disk);
+        }
+    }
+
+    /** Begins a step. If it is the selected one, schedules the power cut on the disk. */
+    private void beginStep(Step current, SimulatedDisk disk) {
         inSelectedStep = current == step && --stepsLeft == 0;
         if (inSelectedStep) {
             stepOccurred = true;

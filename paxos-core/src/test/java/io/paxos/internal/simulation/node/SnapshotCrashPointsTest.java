@@ -4,7 +4,7 @@ package io.paxos.internal.simulation.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.internal.simulation.node.CrashPoint.Step;
+import io.paxos.internal.simulation.node.PowerCutAtCall.Step;
 import io.paxos.internal.simulation.world.SnapshotCounters;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.FaultPlan;
