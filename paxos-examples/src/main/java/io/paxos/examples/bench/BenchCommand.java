@@ -6,7 +6,6 @@ import io.paxos.examples.bench.report.ResultTable;
 import io.paxos.examples.bench.report.TsvFile;
 import io.paxos.examples.cli.Subcommand;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,17 +128,16 @@ public final class BenchCommand extends Subcommand implements Callable<Integer> 
         Path html = Path.of(options.outputPrefix() + ".html");
 
         progress.clear();
-        PrintWriter out = out();
-        facts.forEach(out::println);
-        out.println();
-        lines.forEach(out::println);
-        out.println();
+        facts.forEach(out()::println);
+        out().println();
+        lines.forEach(out()::println);
+        out().println();
         try {
             Files.writeString(html, page.html());
         } catch (IOException e) {
             throw new IOException("--out: " + html + " cannot be written: " + e, e);
         }
-        out.println("written: " + tsv.file() + ", " + html);
+        out().println("written: " + tsv.file() + ", " + html);
     }
 
     /** Describes the planned run and its maximum duration. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.NodeListener;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
@@ -14,11 +16,9 @@ import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
-import io.paxos.transport.netty.internal.connect.Address;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.PrintStream;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -94,7 +94,6 @@ final class BenchNode implements Callable<Integer> {
     private ProtocolOptions protocol = new ProtocolOptions();
 
     private final DigestMachine machine = new DigestMachine(() -> tuning == Tuning.TUNED);
-    private final PrintStream out = System.out;
 
     @Override
     public Integer call() throws IOException {
@@ -122,16 +121,8 @@ final class BenchNode implements Callable<Integer> {
     }
 
     private NettyTransport transport(NodeId self, ClusterOption members) {
-        Address ownAddress = members.addresses().get(self);
-        if (ownAddress == null) {
-            throw new IllegalArgumentException("id: " + self + " is not in " + members);
-        }
-        var builder = NettyTransport.builder().bind(ownAddress.host(), ownAddress.port());
-        members.addresses().forEach((peer, address) -> {
-            if (!peer.equals(self)) {
-                builder.peer(peer, address.host(), address.port());
-            }
-        });
+        checkArgument(members.addresses().containsKey(self), "id: " + self + " is not in " + members);
+        var builder = NettyTransport.builder().peers(members.toString());
         if (tls != null) {
             builder.tls(tls.get(0), tls.get(1), tls.get(2));
         }
@@ -167,9 +158,7 @@ final class BenchNode implements Callable<Integer> {
             case STATUS -> printLine(status(node.status()).encode());
             case HEAP -> printLine(Long.toString(usedAfterFullCollection()));
             case COMPILATION_TIME -> printLine(Long.toString(compilationMillis()));
-            case LOAD -> {
-                new DaemonThread(() -> runLoad(node, words[1]), "bench-load").start();
-            }
+            case LOAD -> new DaemonThread(() -> runLoad(node, words[1]), "bench-load").start();
             default ->
                 throw new IllegalArgumentException("'" + line + "' is none of status, heap, compiled, load SPEC");
         }
@@ -229,10 +218,7 @@ final class BenchNode implements Callable<Integer> {
     }
 
     /** Writes a whole line. The main thread and the load thread both call it. */
-    private void printLine(String line) {
-        synchronized (out) {
-            out.println(LINE_PREFIX + line);
-            out.flush();
-        }
+    private static void printLine(String line) {
+        System.out.println(LINE_PREFIX + line);
     }
 }

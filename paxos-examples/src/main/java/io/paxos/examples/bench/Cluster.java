@@ -3,7 +3,6 @@ package io.paxos.examples.bench;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
-import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.cli.ThisProgram;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -15,8 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** A cluster of processes on this machine, with new directories. Not thread-safe. */
 final class Cluster implements AutoCloseable {
@@ -26,24 +28,11 @@ final class Cluster implements AutoCloseable {
     private static final long POLL_MILLIS = 20;
     private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(15);
 
-    /**
-     * The configuration of a cluster.
-     *
-     * @param snapshotEveryBytes bytes of log between snapshots; 0 for no snapshots
-     * @param inFlightMax the most operations that any load keeps in flight
-     * @param inFlightBytesMax the total size of those operations
-     */
-    record Settings(
-            int nodes,
-            ProtocolOptions protocol,
-            List<String> jvmOptions,
-            long snapshotEveryBytes,
-            int inFlightMax,
-            int inFlightBytesMax,
-            boolean memberTls,
-            Tuning tuning) {
-        Settings {
-            jvmOptions = List.copyOf(jvmOptions);
+    /** The configuration of a cluster. Its limits fit the largest load of the plan. */
+    record Settings(BenchOptions options, LoadPlan plan, boolean memberTls, Tuning tuning) {
+        /** Creates the settings of a run that measures only one cluster. */
+        Settings(BenchOptions options, LoadPlan plan) {
+            this(options, plan, options.memberTls().get(0), options.tunings().get(0));
         }
     }
 
@@ -57,28 +46,23 @@ final class Cluster implements AutoCloseable {
         this.settings = settings;
         this.leftovers = leftovers;
         this.home = Files.createTempDirectory(leftovers.home(), "cluster-");
-        int[] ports = FreePorts.find(2 * settings.nodes);
-        this.clientPorts = new int[settings.nodes];
-        StringBuilder members = new StringBuilder();
-        for (int i = 0; i < settings.nodes; i++) {
-            members.append(i == 0 ? "" : ",")
-                    .append('n')
-                    .append(i + 1)
-                    .append("=127.0.0.1:")
-                    .append(ports[i]);
-            clientPorts[i] = ports[settings.nodes + i];
-        }
+        BenchOptions options = settings.options;
+        int[] ports = FreePorts.find(2 * options.nodes());
+        this.clientPorts = Arrays.copyOfRange(ports, options.nodes(), ports.length);
+        String members = IntStream.range(0, options.nodes())
+                .mapToObj(i -> "n" + (i + 1) + "=127.0.0.1:" + ports[i])
+                .collect(Collectors.joining(","));
         DevelopmentCa ca = settings.memberTls ? DevelopmentCa.create() : null;
-        for (int i = 0; i < settings.nodes; i++) {
+        for (int i = 0; i < options.nodes(); i++) {
             String id = "n" + (i + 1);
-            List<String> command = ThisProgram.command(settings.jvmOptions);
-            command.addAll(List.of("bench", "node", "--id", id, "--cluster", members.toString()));
+            List<String> command = ThisProgram.command(options.jvmOptions());
+            command.addAll(List.of("bench", "node", "--id", id, "--cluster", members));
             command.addAll(List.of("--data", home.resolve(id).toString(), "--port", "" + clientPorts[i]));
-            command.addAll(List.of("--snapshot-every", "" + settings.snapshotEveryBytes));
-            command.addAll(List.of("--in-flight", "" + settings.inFlightMax));
-            command.addAll(List.of("--in-flight-bytes", "" + settings.inFlightBytesMax));
+            command.addAll(List.of("--snapshot-every", "" + options.snapshotEveryBytes()));
+            command.addAll(List.of("--in-flight", "" + settings.plan.inFlightMax()));
+            command.addAll(List.of("--in-flight-bytes", "" + settings.plan.inFlightBytesMax()));
             command.addAll(List.of("--tuning", settings.tuning.name()));
-            command.addAll(settings.protocol.arguments());
+            command.addAll(options.protocol().arguments());
             if (ca != null) {
                 TlsFiles files = ca.issue(home.resolve("tls"), new ClusterId(BenchNode.CLUSTER), new NodeId(i + 1));
                 command.addAll(
@@ -107,7 +91,7 @@ final class Cluster implements AutoCloseable {
     /** Waits until one node leads and all are ready. Returns the leader's index. */
     int awaitLeader() throws IOException {
         long seconds = READY_TIMEOUT_SECONDS
-                + 2 * settings.protocol.electionTimeoutMax().toSeconds();
+                + 2 * settings.options.protocol().electionTimeoutMax().toSeconds();
         for (long pollsLeft = TimeUnit.SECONDS.toMillis(seconds) / POLL_MILLIS; pollsLeft > 0; pollsLeft--) {
             int leader = -1;
             int ready = 0;
@@ -160,9 +144,9 @@ final class Cluster implements AutoCloseable {
         var builder = PaxosClient.builder()
                 .cluster(BenchNode.CLUSTER)
                 .timeout(CLIENT_TIMEOUT)
-                .inFlightCommandsMax(Math.max(4_096, settings.inFlightMax))
-                .inFlightReadsMax(Math.max(4_096, settings.inFlightMax))
-                .inFlightBytesMax(Math.max(16 << 20, settings.inFlightBytesMax));
+                .inFlightCommandsMax(Math.max(4_096, settings.plan.inFlightMax()))
+                .inFlightReadsMax(Math.max(4_096, settings.plan.inFlightMax()))
+                .inFlightBytesMax(Math.max(16 << 20, settings.plan.inFlightBytesMax()));
         if (settings.tuning == Tuning.TUNED) {
             builder.completeInline();
         }
@@ -199,17 +183,11 @@ final class Cluster implements AutoCloseable {
             for (NodeProcess node : nodes) {
                 statuses.add(node.status());
             }
-            if (statuses.stream()
-                            .mapToLong(NodeProcess.Status::appliedCommands)
-                            .distinct()
-                            .count()
-                    == 1) {
-                long digests = statuses.stream()
-                        .mapToLong(NodeProcess.Status::digest)
-                        .distinct()
-                        .count();
-                checkIo(digests <= 1, "the nodes applied different commands: " + statuses);
-                return statuses.get(0).appliedCommands();
+            NodeProcess.Status first = statuses.get(0);
+            if (statuses.stream().allMatch(each -> each.appliedCommands() == first.appliedCommands())) {
+                boolean areEqual = statuses.stream().allMatch(each -> each.digest() == first.digest());
+                checkIo(areEqual, "the nodes applied different commands: " + statuses);
+                return first.appliedCommands();
             }
             pause();
         }

@@ -14,6 +14,7 @@ import io.paxos.examples.bench.report.TsvFile;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +42,9 @@ record FailOverRun(BenchOptions options, Leftovers leftovers, Progress progress,
         LoadSpec spec = plan.loads().get(0);
         progress.begin("starting " + options.nodes() + " nodes");
         List<FailOver> kills = new ArrayList<>();
-        try (Cluster cluster = Cluster.start(PlanRun.settings(options, plan), leftovers)) {
+        try (Cluster cluster = Cluster.start(new Cluster.Settings(options, plan), leftovers)) {
             try (LoadSource source = new LoadSource(cluster, LoadPlace.CLIENT)) {
-                progress.begin("warm-up, " + plan.warmUpMillis() / 1_000 + " s at most");
-                new WarmUp(source, progress).run(plan);
+                new WarmUp(source, progress).run(plan, "");
             }
             Gaps gaps = new Gaps();
             try (PaxosClient client = cluster.connect()) {
@@ -105,7 +105,7 @@ record FailOverRun(BenchOptions options, Leftovers leftovers, Progress progress,
     /** Returns the median and the worst failover time as text. */
     static List<String> summary(List<FailOver> kills) {
         double[] millis = kills.stream().mapToDouble(FailOver::outageMillis).toArray();
-        double worst = kills.stream().mapToDouble(FailOver::outageMillis).max().orElse(Double.NaN);
+        double worst = Arrays.stream(millis).max().orElse(Double.NaN);
         return List.of("fail-over, " + kills.size() + (kills.size() == 1 ? " kill" : " kills")
                 + ": from kill -9 of the leader to the first answer, median "
                 + Figure.formatNumber(Medians.of(millis), 0, true) + " ms, worst " + Figure.formatNumber(worst, 0, true)

@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.storage.FileTree;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Removes the benchmark's processes and directories when the benchmark ends, or in a shutdown hook. If this process
@@ -80,28 +77,13 @@ final class Leftovers implements AutoCloseable {
         for (NodeProcess process : processes) {
             process.awaitExit();
         }
-        delete(directory);
+        new FileTree(directory).delete("");
     }
 
     /** Removes one cluster's processes, and its directory below {@link #home}. */
     synchronized void removeCluster(List<NodeProcess> clusterProcesses, Path directory) throws IOException {
         clear(clusterProcesses, directory);
         processes.removeAll(clusterProcesses);
-    }
-
-    private static void delete(Path directory) throws IOException {
-        if (!Files.exists(directory)) {
-            return;
-        }
-        try (Stream<Path> tree = Files.walk(directory)) {
-            for (Path each : tree.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(each);
-            }
-        } catch (UncheckedIOException e) {
-            if (!(e.getCause() instanceof NoSuchFileException)) {
-                throw e.getCause();
-            }
-        }
     }
 
     @Override

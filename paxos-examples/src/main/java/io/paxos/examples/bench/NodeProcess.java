@@ -10,7 +10,6 @@ import io.paxos.examples.bench.load.LoadWatcher;
 import io.paxos.examples.cli.DaemonThread;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +31,7 @@ final class NodeProcess {
     private static final long EXIT_TIMEOUT_SECONDS = 20;
     private static final long POLL_MILLIS = 50;
     private static final int QUOTED_LOG_LINES = 3;
+    private static final LoadWatcher NO_WATCHER = (operations, nanos) -> {};
 
     /**
      * The status that a node reports.
@@ -63,9 +63,8 @@ final class NodeProcess {
     private final Path log;
 
     private volatile @Nullable Process process;
-    private @Nullable Writer toNode;
     private LinkedBlockingQueue<String> answers = new LinkedBlockingQueue<>();
-    private volatile @Nullable LoadWatcher watcher;
+    private volatile LoadWatcher watcher = NO_WATCHER;
 
     NodeProcess(String id, List<String> command, Path log) {
         this.id = id;
@@ -79,7 +78,6 @@ final class NodeProcess {
                 .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
         process = newProcess;
-        toNode = new OutputStreamWriter(newProcess.getOutputStream(), StandardCharsets.UTF_8);
         LinkedBlockingQueue<String> newAnswers = new LinkedBlockingQueue<>();
         answers = newAnswers;
         new DaemonThread(() -> readOutput(newProcess, newAnswers), "bench-" + id).start();
@@ -110,24 +108,11 @@ final class NodeProcess {
     }
 
     private void onLine(String line, LinkedBlockingQueue<String> answerQueue) {
-        LoadWatcher current = watcher;
         String[] words = line.split(" ", -1);
         switch (words[0]) {
-            case BenchNode.LOAD_BEGUN -> {
-                if (current != null) {
-                    current.onMeasurementStart();
-                }
-            }
-            case BenchNode.LOAD_PROGRESS -> {
-                if (current != null) {
-                    current.onProgress(Long.parseLong(words[1]), Long.parseLong(words[2]));
-                }
-            }
-            case BenchNode.LOAD_ENDED -> {
-                if (current != null) {
-                    current.onMeasurementEnd();
-                }
-            }
+            case BenchNode.LOAD_BEGUN -> watcher.onMeasurementStart();
+            case BenchNode.LOAD_PROGRESS -> watcher.onProgress(Long.parseLong(words[1]), Long.parseLong(words[2]));
+            case BenchNode.LOAD_ENDED -> watcher.onMeasurementEnd();
             default -> answerQueue.add(line);
         }
     }
@@ -156,16 +141,13 @@ final class NodeProcess {
                     BenchNode.LOAD + " " + spec.encode(),
                     TimeUnit.MILLISECONDS.toSeconds(millis) + 2 * ANSWER_TIMEOUT_SECONDS));
         } finally {
-            watcher = null;
+            watcher = NO_WATCHER;
         }
     }
 
     private String ask(String request, long seconds) throws IOException {
         Process current = requireProcess();
-        Writer out = toNode;
-        if (out == null) {
-            throw new IllegalStateException(id + " is not started");
-        }
+        Writer out = current.outputWriter(StandardCharsets.UTF_8);
         try {
             answers.clear();
             out.write(request + "\n");

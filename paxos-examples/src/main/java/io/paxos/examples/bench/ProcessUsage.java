@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param writtenBytes the bytes that the process wrote to storage
  * @param residentBytes its current resident memory
  */
-record ProcessUsage(double cpuMicros, double writtenBytes, double residentBytes) {
+public record ProcessUsage(double cpuMicros, double writtenBytes, double residentBytes) {
 
     private static final double NANOS_PER_MICRO = 1e3;
     private static final double KIB = 1_024;
@@ -28,7 +28,12 @@ record ProcessUsage(double cpuMicros, double writtenBytes, double residentBytes)
                         .map(nanos -> nanos / NANOS_PER_MICRO)
                         .orElse(Double.NaN),
                 readField(proc.resolve("io"), "write_bytes:"),
-                readField(proc.resolve("status"), "VmRSS:") * KIB);
+                readResidentBytes(proc));
+    }
+
+    /** Returns the resident memory of the process with this directory in {@code /proc}, or NaN if it is unknown. */
+    public static double readResidentBytes(Path proc) {
+        return readField(proc.resolve("status"), "VmRSS:") * KIB;
     }
 
     private static double readField(Path file, String name) {

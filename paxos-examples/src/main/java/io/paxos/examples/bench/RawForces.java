@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.kv.ParallelTasks;
 import io.paxos.storage.DirectFile;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -84,39 +85,20 @@ final class RawForces {
 
     private static Histogram measureConcurrently(Path directory, int files, long durationNanos, WriteMode mode)
             throws IOException {
-        List<Thread> threads = new ArrayList<>();
         List<Histogram> parts = new ArrayList<>();
-        List<Exception> failures = new ArrayList<>();
-        for (int i = 0; i < files; i++) {
-            Path file = directory.resolve("force-" + i);
-            Histogram part = RawLimits.newHistogram();
-            parts.add(part);
-            threads.add(new Thread(
-                    () -> {
-                        try {
-                            force(file, durationNanos, mode, part);
-                        } catch (IOException | UnsupportedOperationException e) {
-                            synchronized (failures) {
-                                failures.add(e);
-                            }
-                        }
-                    },
-                    "bench-force-" + i));
-        }
-        threads.forEach(Thread::start);
-        try {
-            for (Thread thread : threads) {
-                thread.join();
+        try (ParallelTasks tasks = new ParallelTasks("bench-force")) {
+            for (int i = 0; i < files; i++) {
+                Path file = directory.resolve("force-" + i);
+                Histogram part = RawLimits.newHistogram();
+                parts.add(part);
+                tasks.start(() -> force(file, durationNanos, mode, part));
             }
+            tasks.awaitAll();
+        } catch (IOException | UnsupportedOperationException e) {
+            throw new IOException("forces cannot be measured in " + directory + ": " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while forces were measured");
-        }
-        synchronized (failures) {
-            if (!failures.isEmpty()) {
-                throw new IOException(
-                        "forces cannot be measured in " + directory + ": " + failures.get(0), failures.get(0));
-            }
         }
         Histogram all = RawLimits.newHistogram();
         parts.forEach(all::add);

@@ -16,36 +16,23 @@ import java.util.function.ToDoubleFunction;
  * Runs a steady load to find memory leaks. After each minute, the load pauses and every node reports its heap after a
  * full garbage collection.
  */
-final class SoakRun {
+record SoakRun(BenchOptions options, Leftovers leftovers, Progress progress, TsvFile tsv) {
 
     private static final double PERCENT = 100;
-
-    private final BenchOptions options;
-    private final Leftovers leftovers;
-    private final Progress progress;
-    private final TsvFile tsv;
-    private final List<SoakMinute> results = new ArrayList<>();
-
-    SoakRun(BenchOptions options, Leftovers leftovers, Progress progress, TsvFile tsv) {
-        this.options = options;
-        this.leftovers = leftovers;
-        this.progress = progress;
-        this.tsv = tsv;
-    }
 
     List<SoakMinute> run() throws IOException, InterruptedException {
         tsv.writeRow(header(options.nodes()));
         LoadPlan plan = LoadPlan.of(options);
         LoadSpec spec = plan.loads().get(0).withSpan(TimeUnit.MINUTES.toMillis(1));
         progress.begin("starting " + options.nodes() + " nodes");
-        try (Cluster cluster = Cluster.start(PlanRun.settings(options, plan), leftovers);
+        List<SoakMinute> results = new ArrayList<>();
+        try (Cluster cluster = Cluster.start(new Cluster.Settings(options, plan), leftovers);
                 LoadSource source = new LoadSource(cluster, options.place())) {
-            progress.begin("warm-up, " + plan.warmUpMillis() / 1_000 + " s at most");
-            new WarmUp(source, progress).run(plan);
+            new WarmUp(source, progress).run(plan, "");
             for (int minute = 1; minute <= options.soakMinutes(); minute++) {
                 String title = "minute " + minute + " of " + options.soakMinutes() + ", " + spec.title();
                 LoadSource.Measured measured = source.measure(spec, title, progress);
-                recordMinute(minute, measured.result(), cluster);
+                results.add(recordMinute(minute, measured.result(), cluster));
             }
             progress.printLine(
                     "all nodes have applied the same " + cluster.awaitConvergence() + " commands in the same order");
@@ -53,7 +40,7 @@ final class SoakRun {
         return List.copyOf(results);
     }
 
-    private void recordMinute(int number, LoadResult result, Cluster cluster) throws IOException {
+    private SoakMinute recordMinute(int number, LoadResult result, Cluster cluster) throws IOException {
         List<Double> heap = new ArrayList<>();
         List<Double> resident = new ArrayList<>();
         for (int i = 0; i < cluster.size(); i++) {
@@ -69,9 +56,9 @@ final class SoakRun {
                 cluster.awaitLeader(),
                 heap,
                 resident);
-        results.add(minute);
         tsv.writeRow(row(minute));
         progress.printLine(line(minute));
+        return minute;
     }
 
     static List<String> header(int nodes) {

@@ -14,7 +14,7 @@ import java.io.IOException;
  * <p>Every third window uses the lowest concurrency in the {@link LoadPlan}, which runs other code paths. Otherwise the
  * JVM would compile those paths during the measurement.
  */
-final class WarmUp {
+record WarmUp(LoadSource source, Progress progress) {
 
     private static final long WINDOW_MILLIS_MAX = 2_000;
     private static final int STABLE_WINDOWS = 5;
@@ -29,17 +29,11 @@ final class WarmUp {
 
     private static final int WINDOWS_MIN = 2 * STABLE_WINDOWS;
 
-    private final LoadSource source;
-    private final Progress progress;
-    private final int processors = Runtime.getRuntime().availableProcessors();
-
-    WarmUp(LoadSource source, Progress progress) {
-        this.source = source;
-        this.progress = progress;
-    }
+    private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
     /** Warms up writes. If the plan has reads, it warms them up for at most half as long. */
-    void run(LoadPlan plan) throws IOException, InterruptedException {
+    void run(LoadPlan plan, String titlePrefix) throws IOException, InterruptedException {
+        progress.begin(titlePrefix + "warm-up, " + plan.warmUpMillis() / 1_000 + " s at most");
         run(plan, Operation.WRITE, plan.warmUpMillis());
         if (plan.hasReads()) {
             run(plan, Operation.READ, plan.warmUpMillis() / 2);
@@ -63,7 +57,7 @@ final class WarmUp {
                             : LoadPlan.warmUp(operation, windowMillis),
                     watcher("warm-up, " + operation.label() + "s", elapsedMillis));
             boolean isCompiling =
-                    source.compilationMillis() - jitMillisBefore > COMPILATION_SHARE_MAX * processors * windowMillis;
+                    source.compilationMillis() - jitMillisBefore > COMPILATION_SHARE_MAX * PROCESSORS * windowMillis;
             if (!isLowConcurrency) {
                 stableWindows = result.operationsPerSecond() <= bestPerSecond * STABLE_GROWTH_MAX && !isCompiling
                         ? stableWindows + 1

@@ -3,6 +3,8 @@ package io.paxos.examples.bench.load;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import java.util.Locale;
+
 /**
  * The description of one load. A <em>closed loop</em> keeps a fixed number of operations in flight. An <em>open
  * loop</em> sends at a fixed rate.
@@ -66,7 +68,7 @@ public record LoadSpec(
         String[] fields = text.split(":", -1);
         checkArgument(fields.length == 6, "load: '" + text + "' does not have six fields");
         return new LoadSpec(
-                Operation.parse(fields[0]),
+                Operation.valueOf(fields[0].toUpperCase(Locale.ROOT)),
                 Integer.parseInt(fields[1]),
                 Integer.parseInt(fields[2]),
                 Long.parseLong(fields[3]),

@@ -11,13 +11,4 @@ public enum Operation {
     public String label() {
         return this == WRITE ? "write" : "read";
     }
-
-    static Operation parse(String word) {
-        for (Operation each : values()) {
-            if (each.label().equals(word)) {
-                return each;
-            }
-        }
-        throw new IllegalArgumentException("operation: '" + word + "' is none of write, read");
-    }
 }

@@ -25,12 +25,8 @@ public record Axis(double min, double max, boolean isLog) {
 
     /** Returns an axis that covers all values. A linear axis begins at 0. */
     public static Axis of(List<Double> values, boolean isLog) {
-        double low = Double.POSITIVE_INFINITY;
-        double high = Double.NEGATIVE_INFINITY;
-        for (double value : values) {
-            low = Math.min(low, value);
-            high = Math.max(high, value);
-        }
+        double low = values.stream().reduce(Double.POSITIVE_INFINITY, Math::min);
+        double high = values.stream().reduce(Double.NEGATIVE_INFINITY, Math::max);
         if (!isLog) {
             double max = high > 0 ? high : 1;
             double step = roundUp(max / LINEAR_TICKS);
@@ -78,10 +74,7 @@ public record Axis(double min, double max, boolean isLog) {
     }
 
     private static String withoutTrailingZeros(double value) {
-        String text = Figure.formatNumber(value, 2, false);
-        return text.replaceAll("\\.?0+$", "").isEmpty()
-                ? "0"
-                : text.contains(".") ? text.replaceAll("\\.?0+$", "") : text;
+        return Figure.formatNumber(value, 2, false).replaceAll("\\.?0+$", "");
     }
 
     /** Rounds up to 1, 2 or 5 times a power of ten. */

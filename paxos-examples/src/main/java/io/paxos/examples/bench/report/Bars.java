@@ -6,6 +6,7 @@ import static io.paxos.internal.base.Markup.point;
 
 import io.paxos.internal.base.Markup;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Draws stacked horizontal bars as SVG. */
@@ -66,11 +67,7 @@ final class Bars {
     }
 
     private static double sum(Bar bar) {
-        double sum = 0;
-        for (double part : bar.parts) {
-            sum += Double.isNaN(part) ? 0 : part;
-        }
-        return sum;
+        return Arrays.stream(bar.parts).filter(part -> !Double.isNaN(part)).sum();
     }
 
     private void drawBar(Markup out, Bar bar, double y, double scale) {

@@ -7,6 +7,7 @@ import static io.paxos.internal.base.Markup.point;
 import io.paxos.internal.base.Markup;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** Draws a line chart as SVG. Lines differ in marker as well as in colour. */
 final class Chart {
@@ -64,8 +65,8 @@ final class Chart {
         if (lines.isEmpty()) {
             return;
         }
-        Axis x = Axis.of(values(true), isLogX);
-        Axis y = Axis.of(values(false), isLogY);
+        Axis x = Axis.of(values(Point::x), isLogX);
+        Axis y = Axis.of(values(Point::y), isLogY);
         out.open("figure");
         out.element("figcaption", title);
         drawLegend(out);
@@ -78,14 +79,11 @@ final class Chart {
         out.close().close().newLine();
     }
 
-    private List<Double> values(boolean isX) {
-        List<Double> values = new ArrayList<>();
-        for (Line line : lines) {
-            for (Point point : line.points) {
-                values.add(isX ? point.x : point.y);
-            }
-        }
-        return values;
+    private List<Double> values(Function<Point, Double> coordinate) {
+        return lines.stream()
+                .flatMap(line -> line.points.stream())
+                .map(coordinate)
+                .toList();
     }
 
     private void drawLegend(Markup out) {

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
 
 /** Renders the results of a load, failover or soak benchmark as a self-contained HTML page without scripts. */
 public final class ResultPage {
@@ -68,19 +69,13 @@ public final class ResultPage {
             Chart resident = new Chart("Resident memory, MiB", "minute", false, false);
             int nodes = all.isEmpty() ? 0 : all.get(0).heapBytes().size();
             for (int i = 0; i < nodes; i++) {
-                List<Chart.Point> heapPoints = new ArrayList<>();
-                List<Chart.Point> residentPoints = new ArrayList<>();
-                for (SoakMinute each : all) {
-                    heapPoints.add(point(each.minute(), each.heapBytes().get(i) / Figure.MIB));
-                    residentPoints.add(point(each.minute(), each.residentBytes().get(i) / Figure.MIB));
-                }
-                heap.add(new Chart.Line("n" + (i + 1), heapPoints, all.size() < 60));
-                resident.add(new Chart.Line("n" + (i + 1), residentPoints, all.size() < 60));
+                int node = i;
+                heap.add(lineOf("n" + (i + 1), all, each -> each.heapBytes().get(node) / Figure.MIB));
+                resident.add(
+                        lineOf("n" + (i + 1), all, each -> each.residentBytes().get(node) / Figure.MIB));
             }
-            List<Chart.Point> rate = new ArrayList<>();
-            all.forEach(each -> rate.add(point(each.minute(), each.perSecond())));
             Chart throughput = new Chart("Operations per second", "minute", false, false);
-            throughput.add(new Chart.Line("ops/s", rate, all.size() < 60));
+            throughput.add(lineOf("ops/s", all, SoakMinute::perSecond));
             out.open("div", "class", "plots");
             throughput.draw(out);
             heap.draw(out);
@@ -89,8 +84,14 @@ public final class ResultPage {
         };
     }
 
-    private static Chart.Point point(int minute, double value) {
-        return new Chart.Point(minute, value, "minute " + minute + ": " + Figure.formatNumber(value, 1, true));
+    private static Chart.Line lineOf(String name, List<SoakMinute> all, ToDoubleFunction<SoakMinute> figure) {
+        List<Chart.Point> points = new ArrayList<>();
+        for (SoakMinute each : all) {
+            double value = figure.applyAsDouble(each);
+            String title = "minute " + each.minute() + ": " + Figure.formatNumber(value, 1, true);
+            points.add(new Chart.Point(each.minute(), value, title));
+        }
+        return new Chart.Line(name, points, all.size() < 60);
     }
 
     public String html() {
