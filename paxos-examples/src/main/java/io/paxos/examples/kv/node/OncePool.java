@@ -15,6 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,7 +100,7 @@ public final class OncePool implements AutoCloseable {
     }
 
     private OnceSession attach(Key key, OnceName name) {
-        detachIdle(0);
+        makeSpaceForOneSession();
         OnceSession fresh = new OnceSession(
                 name,
                 sessionMillis,
@@ -135,16 +136,20 @@ public final class OncePool implements AutoCloseable {
         return sessionCount.getAsInt() + opening.size() >= OnceSessions.SESSIONS_MAX;
     }
 
-    /** Detaches the least recently used sessions, to make space for another and to free these bytes of replies. */
-    private void detachIdle(long surplusBytes) {
-        long freedBytes = 0;
+    private void makeSpaceForOneSession() {
+        detachIdle(sessions.size() + 1L - ATTACHED_SESSIONS_MAX, session -> 1);
+    }
+
+    /** Detaches the least recently used idle sessions, until the sum of their weights reaches the surplus. */
+    private void detachIdle(long surplus, ToLongFunction<OnceSession> weight) {
+        long freed = 0;
         Iterator<OnceSession> oldest = sessions.values().iterator();
-        while ((sessions.size() >= ATTACHED_SESSIONS_MAX || freedBytes < surplusBytes) && oldest.hasNext()) {
+        while (freed < surplus && oldest.hasNext()) {
             OnceSession session = oldest.next();
             if (session.isIdle()) {
                 session.detach();
                 oldest.remove();
-                freedBytes += session.answerBytes();
+                freed += weight.applyAsLong(session);
             }
         }
     }
@@ -178,7 +183,8 @@ public final class OncePool implements AutoCloseable {
                 busy = true;
             }
         }
-        detachIdle(answerBytes - ANSWER_BYTES_MAX);
+        detachIdle(answerBytes - ANSWER_BYTES_MAX, OnceSession::answerBytes);
+        makeSpaceForOneSession();
         if (busy) {
             keepTicking();
         }

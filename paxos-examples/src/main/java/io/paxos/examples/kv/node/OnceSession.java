@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -78,12 +79,9 @@ final class OnceSession implements SessionReceiver {
     }
 
     /** A command in flight, and the calls that wait for it. */
-    private static final class Pending {
-        private final Command command;
-        private final List<Call> calls = new ArrayList<>();
-
+    private record Pending(Command command, List<Call> calls) {
         Pending(Command command) {
-            this.command = command;
+            this(command, new ArrayList<>());
         }
     }
 
@@ -266,7 +264,9 @@ final class OnceSession implements SessionReceiver {
     }
 
     private void remember(SessionResult result) {
-        answers.putIfAbsent(result.sequence(), result);
+        if (answers.putIfAbsent(result.sequence(), result) == null) {
+            answerBytes += result.result().length;
+        }
         if (result.status() == SessionResult.Status.DECLINED
                 && (lastDeclined == null || lastDeclined.sequence() < result.sequence())) {
             lastDeclined = result;
@@ -275,11 +275,8 @@ final class OnceSession implements SessionReceiver {
 
     /** Keeps the newest replies, within the limits that the log has for one session. */
     private void trimAnswers() {
-        answers.headMap(expectedSequence - ANSWERS_KEPT, false).clear();
-        answerBytes = answers.values().stream()
-                .mapToLong(each -> each.result().length)
-                .sum();
-        while (answerBytes > SessionTable.SESSION_RESULT_BYTES_MAX && answers.size() > 1) {
+        while ((!answers.isEmpty() && answers.firstKey() < expectedSequence - ANSWERS_KEPT)
+                || (answers.size() > 1 && answerBytes > SessionTable.SESSION_RESULT_BYTES_MAX)) {
             answerBytes -= answers.pollFirstEntry().getValue().result().length;
         }
     }
@@ -351,8 +348,9 @@ final class OnceSession implements SessionReceiver {
             }
             expectedSequence = reportedSequence;
             forgetAnswers();
-            cached.forEach(this::remember);
-            isFenced = answers.values().removeIf(result -> result.status() == SessionResult.Status.KEY_MOVED);
+            Predicate<SessionResult> isFence = result -> result.status() == SessionResult.Status.KEY_MOVED;
+            isFenced = cached.stream().anyMatch(isFence);
+            cached.stream().filter(isFence.negate()).forEach(this::remember);
             if (expectedSequence == OPENING && !pending.isEmpty() && !pending.containsKey(OPENING)) {
                 failPending(OnceErrors::expiredWithUnknownOutcome);
             }
