@@ -226,7 +226,6 @@ public final class MemberCommand implements Runnable {
     }
 
     private void printToError(String line) {
-        PrintWriter err = spec.commandLine().getErr();
-        err.println(line);
+        spec.commandLine().getErr().println(line);
     }
 }

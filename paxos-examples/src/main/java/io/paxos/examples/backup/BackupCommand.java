@@ -16,7 +16,6 @@ import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.login.LoginOptions;
-import io.paxos.examples.login.ServerLogin;
 import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import io.paxos.transport.netty.internal.operator.MemberReply;
@@ -84,13 +83,7 @@ public final class BackupCommand extends Subcommand implements Callable<Integer>
                 return 0;
             }
             if (server != null) {
-                new FreshSnapshot(
-                                addressOf(server),
-                                readFlags(secret::value),
-                                readFlags(login::read),
-                                Duration.ofSeconds(waitSeconds),
-                                console)
-                        .requestAndAwait(data, allowsStale);
+                new FreshSnapshot(portOf(server), console).requestAndAwait(data, allowsStale);
             }
             if (target.toString().equals("-")) {
                 // System.out would hide a broken pipe or a full disk.
@@ -116,8 +109,7 @@ public final class BackupCommand extends Subcommand implements Callable<Integer>
                     "--consistent needs --server, and a directory for --to. It takes neither --data nor --allow-stale");
         }
         OptionRange.require("--wait-seconds", waitSeconds, 1, WAIT_SECONDS_MAX);
-        var ports =
-                new CommandPorts("GROUP", List.of(addressOf(server)), readFlags(secret::value), readFlags(login::read));
+        CommandPorts ports = portOf(server).groupCommands();
         BackupConsole console = new BackupConsole(spec, System::nanoTime);
         String request =
                 "backup " + LayoutRequest.encode(target.toAbsolutePath().toString());
@@ -141,17 +133,14 @@ public final class BackupCommand extends Subcommand implements Callable<Integer>
         checkFlag(!directory.toString().equals("-"), "--to: a host with groups needs a directory");
         GroupSnapshots snapshots = null;
         if (server != null) {
-            ServerAddress address = addressOf(server);
-            String adminSecret = readFlags(secret::value);
-            ServerLogin serverLogin = readFlags(login::read);
-            Duration timeout = Duration.ofSeconds(waitSeconds);
-            new FreshSnapshot(address, adminSecret, serverLogin, timeout, console).requireOwner(host.placement());
-            snapshots = new GroupSnapshots(address, adminSecret, serverLogin, timeout);
+            SnapshotServerPort port = portOf(server);
+            new FreshSnapshot(port, console).requireOwner(host.placement());
+            snapshots = new GroupSnapshots(port.groupCommands(), port.timeout());
         }
         new HostBackup(host, snapshots, allowsStale, console).writeTo(directory);
     }
 
-    private ServerAddress addressOf(String text) {
+    private SnapshotServerPort portOf(String text) {
         validateFlags(() -> LoginOptions.requireNoLogin("--server", text));
         String bracketed = text.strip().replaceFirst("^([0-9A-Fa-f]*:[0-9A-Fa-f:]*):", "[$1]:"); // allows ::1:7001
         List<ServerAddress> addresses;
@@ -161,6 +150,7 @@ public final class BackupCommand extends Subcommand implements Callable<Integer>
             addresses = List.of();
         }
         checkFlag(addresses.size() == 1, "--server: '" + text + "' is not HOST:PORT of one node");
-        return addresses.get(0);
+        return new SnapshotServerPort(
+                addresses.get(0), readFlags(secret::value), readFlags(login::read), Duration.ofSeconds(waitSeconds));
     }
 }

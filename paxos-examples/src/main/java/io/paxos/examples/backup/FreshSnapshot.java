@@ -1,19 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
-import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.kv.resp.Decimal;
-import io.paxos.examples.login.ServerLogin;
 import io.paxos.journal.JournalInspection;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
 /** Asks a running server for a snapshot, and waits until the server has a snapshot that includes all earlier writes. */
-final class FreshSnapshot {
-    private static final int REPLY_MILLIS = 30_000;
+record FreshSnapshot(SnapshotServerPort server, BackupConsole console) {
     private static final long POLL_MILLIS = 100;
 
     /**
@@ -24,30 +20,17 @@ final class FreshSnapshot {
 
     private static final int REQUESTS_MAX = 4;
 
-    private final SnapshotServerPort server;
-    private final String name;
-    private final Duration timeout;
-    private final long deadlineNanos;
-    private final BackupConsole console;
-
-    FreshSnapshot(ServerAddress address, String secret, ServerLogin login, Duration timeout, BackupConsole console) {
-        this.server = new SnapshotServerPort(address, secret, login, (int) Math.min(REPLY_MILLIS, timeout.toMillis()));
-        this.name = address.toString();
-        this.timeout = timeout;
-        this.deadlineNanos = System.nanoTime() + timeout.toNanos();
-        this.console = console;
-    }
-
     /**
      * Checks that the directory belongs to the server, then requests a snapshot and waits for it.
      *
      * @param allowsStale whether to continue if the server cannot confirm that it is up to date
      */
     void requestAndAwait(Path directory, boolean allowsStale) throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + server.timeout().toNanos();
         requireOwner(directory);
         Optional<String> obstacle = server.catchUp();
         if (obstacle.isPresent()) {
-            String doubt = name + " cannot confirm that it is up to date";
+            String doubt = server + " cannot confirm that it is up to date";
             if (!allowsStale) {
                 throw new IOException(doubt + " (" + obstacle.get()
                         + "); back up another node, or use --allow-stale if the majority is lost");
@@ -70,8 +53,8 @@ final class FreshSnapshot {
                 return;
             }
             if (System.nanoTime() - deadlineNanos > 0) {
-                throw new IOException(
-                        name + " took no snapshot within " + timeout.toSeconds() + " s; raise --wait-seconds");
+                throw new IOException(server + " took no snapshot within "
+                        + server.timeout().toSeconds() + " s; raise --wait-seconds");
             }
             console.onSnapshotWait(wanted);
             Thread.sleep(POLL_MILLIS);
@@ -86,11 +69,11 @@ final class FreshSnapshot {
 
     private void request(int earlierRequests) throws IOException {
         if (earlierRequests == REQUESTS_MAX) {
-            throw new IOException(name + " fails to take a snapshot; see its log");
+            throw new IOException(server + " fails to take a snapshot; see its log");
         }
         Optional<String> refusal = server.requestSnapshot();
         if (refusal.isPresent()) {
-            throw new IOException(name + " refuses to take a snapshot: " + refusal.get());
+            throw new IOException(server + " refuses to take a snapshot: " + refusal.get());
         }
     }
 
@@ -103,10 +86,10 @@ final class FreshSnapshot {
         if (owner == null
                 || !journal.isRunning()
                 || !node.equals(owner.member().node() + " of cluster " + owner.cluster())) {
-            throw new IOException(name + " is " + node + ", which does not run on " + directory);
+            throw new IOException(server + " is " + node + ", which does not run on " + directory);
         }
         if (owner.member().incarnation().isWitness()) {
-            throw new IOException(name + " is a witness, which has no state; use a full member");
+            throw new IOException(server + " is a witness, which has no state; use a full member");
         }
     }
 
@@ -120,7 +103,7 @@ final class FreshSnapshot {
 
     private IOException notReady(String field) {
         return new IOException(
-                name + " reports no " + field + "; it is still starting, or is no Redis port of paxos-kv."
+                server + " reports no " + field + "; it is still starting, or is no Redis port of paxos-kv."
                         + " Write an admin port as http://HOST:PORT");
     }
 }

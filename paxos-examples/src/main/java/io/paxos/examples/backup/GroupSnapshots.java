@@ -6,16 +6,18 @@ import static io.paxos.internal.base.Checks.checkIo;
 import io.paxos.examples.admin.CommandPorts;
 import io.paxos.examples.admin.PortReply;
 import io.paxos.examples.admin.PortReply.Code;
-import io.paxos.examples.admin.ServerAddress;
-import io.paxos.examples.login.ServerLogin;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.report.InfoParser;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Asks a running host for snapshots that include all earlier writes of their group. */
-final class GroupSnapshots {
+/**
+ * Asks a running host for snapshots that include all earlier writes of their group.
+ *
+ * @param timeout bounds the wait for each snapshot
+ */
+record GroupSnapshots(CommandPorts port, Duration timeout) {
     /** The host does not serve this client, so the other groups would fail too. */
     static final class SilentServerException extends IOException {
         private static final long serialVersionUID = 1;
@@ -23,15 +25,6 @@ final class GroupSnapshots {
         SilentServerException(String message) {
             super(message);
         }
-    }
-
-    private final CommandPorts port;
-    private final Duration timeout;
-
-    /** @param timeout bounds the wait for each snapshot */
-    GroupSnapshots(ServerAddress address, String secret, ServerLogin login, Duration timeout) {
-        this.port = new CommandPorts("GROUP", List.of(address), secret, login);
-        this.timeout = timeout;
     }
 
     /** Returns the groups in which the host votes. */

@@ -2,17 +2,22 @@
 package io.paxos.examples.backup;
 
 import io.paxos.examples.admin.AdminClient;
+import io.paxos.examples.admin.CommandPorts;
 import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.login.ServerLogin;
 import io.paxos.transport.netty.internal.operator.MemberListing;
 import io.paxos.transport.netty.internal.report.InfoParser;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** The requests that {@link FreshSnapshot} sends to a Redis port or an admin port. */
-record SnapshotServerPort(ServerAddress server, String secret, ServerLogin login, int timeoutMillis) {
+record SnapshotServerPort(ServerAddress server, String secret, ServerLogin login, Duration timeout) {
+    /** Upper bound of the wait for one reply. The timeout bounds the wait for a whole snapshot. */
+    private static final int REPLY_MILLIS_MAX = 30_000;
 
     /** Omits the secret. */
     @Override
@@ -59,12 +64,20 @@ record SnapshotServerPort(ServerAddress server, String secret, ServerLogin login
                 : Optional.empty();
     }
 
+    CommandPorts groupCommands() {
+        return new CommandPorts("GROUP", List.of(server), secret, login);
+    }
+
+    private int replyMillis() {
+        return (int) Math.min(REPLY_MILLIS_MAX, timeout.toMillis());
+    }
+
     private AdminClient admin() {
-        return new AdminClient(server, timeoutMillis);
+        return new AdminClient(server, replyMillis());
     }
 
     private String redis(String command) throws IOException {
-        return answerOf(() -> login.exchange(server.resolve(), command, timeoutMillis));
+        return answerOf(() -> login.exchange(server.resolve(), command, replyMillis()));
     }
 
     private <T> T answerOf(Exchange<T> exchange) throws IOException {

@@ -229,7 +229,7 @@ public final class DemoCommand implements Callable<Integer> {
             if (adminPorts.containsKey(id)) {
                 options.addAll(List.of("--admin-port", String.valueOf(adminPorts.get(id))));
             }
-            members.add(DemoNode.of(id.toString(), cluster, options, home, portOf(id), files));
+            members.add(new DemoNode(id.toString(), cluster, options, home, portOf(id), files));
         }
         return members;
     }

@@ -16,17 +16,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The directory of a demo. It holds a data directory and a log file for each node, and the certificates. */
-final class DemoDirectory {
-    private final Path path;
-
-    /** The directories that this demo created, innermost first. */
-    private final CreatedDirectories created;
-
-    private DemoDirectory(Path path, CreatedDirectories created) {
-        this.path = path;
-        this.created = created;
-    }
+/**
+ * The directory of a demo. It holds a data directory and a log file for each node, and the certificates.
+ *
+ * @param created the directories that this demo created
+ */
+record DemoDirectory(Path path, CreatedDirectories created) {
 
     /** Opens or creates the given directory. Null selects a new temporary one. */
     static DemoDirectory open(@Nullable Path requestedPath) throws OperatorException {
@@ -45,10 +40,6 @@ final class DemoDirectory {
             String reason = failure instanceof FileSystemException ? failure.toString() : failure.getMessage();
             throw new OperatorException("--dir: cannot create the directory for the data: " + reason);
         }
-    }
-
-    Path path() {
-        return path;
     }
 
     /** Returns the nodes that an earlier demo or a membership change has left here with data. */

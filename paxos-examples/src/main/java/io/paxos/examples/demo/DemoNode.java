@@ -10,7 +10,6 @@ import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.TlsFiles;
 import io.paxos.transport.netty.internal.report.InfoParser;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,18 +36,13 @@ final class DemoNode {
     private volatile @Nullable Process process;
     private boolean removed;
 
-    private DemoNode(String id, int clientPort, Path log, List<String> command) {
+    /** Prepares a node with its data in {@code home/id}. Without TLS files, it uses plain TCP. */
+    DemoNode(String id, ClusterOption cluster, List<String> options, Path home, int clientPort, @Nullable TlsFiles tls)
+            throws IOException {
         this.id = id;
         this.clientPort = clientPort;
-        this.log = log;
-        this.command = List.copyOf(command);
-    }
-
-    /** Prepares a node with its data in {@code home/id}. Without TLS files, it uses plain TCP. */
-    static DemoNode of(
-            String id, ClusterOption cluster, List<String> options, Path home, int clientPort, @Nullable TlsFiles tls)
-            throws IOException {
-        List<String> command = ThisProgram.command(List.of());
+        this.log = home.resolve(id + ".log");
+        this.command = ThisProgram.command(List.of());
         command.addAll(List.of("server", "--id", id, "--cluster", cluster.toString()));
         command.addAll(List.of(
                 "--cluster-name",
@@ -62,7 +56,6 @@ final class DemoNode {
             command.addAll(List.of("--tls-key", tls.privateKey().toString()));
             command.addAll(List.of("--tls-ca", tls.trustedCas().toString()));
         }
-        return new DemoNode(id, clientPort, home.resolve(id + ".log"), command);
     }
 
     /**
@@ -79,14 +72,10 @@ final class DemoNode {
         builder.environment().keySet().removeIf(name -> name.startsWith(OptionVariables.PREFIX));
         Process child = builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .redirectInput(ProcessBuilder.Redirect.from(new File(nullDevice())))
+                .redirectInput(ProcessBuilder.Redirect.DISCARD.file()) // the null device
                 .start();
         process = child;
         var unused = child.onExit().thenRun(() -> onExit.accept(this));
-    }
-
-    private static String nullDevice() {
-        return File.separatorChar == '\\' ? "NUL" : "/dev/null";
     }
 
     /** Asks all running nodes to stop, and kills those that exceed the time limit. */

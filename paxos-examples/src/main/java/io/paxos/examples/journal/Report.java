@@ -254,8 +254,7 @@ final class Report {
                         : "damaged; a start fetches the unknown slots from the other members";
             }
             case REFUSED -> "a start would be refused: " + refusalMessage;
-            case RUNNING -> "not judged: " + refusalMessage;
-            case NO_JOURNAL -> "not judged: " + refusalMessage;
+            case RUNNING, NO_JOURNAL -> "not judged: " + refusalMessage;
         };
     }
 }

@@ -11,17 +11,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** One node of the lock service. It shows everything that an application needs to serve remote clients. */
-final class LockServer implements AutoCloseable {
+record LockServer(PaxosNode node, NettyClientEndpoint endpoint) implements AutoCloseable {
 
     static final String CLUSTER_NAME_DEFAULT = "paxos-lock";
-
-    private final PaxosNode node;
-    private final NettyClientEndpoint endpoint;
-
-    private LockServer(PaxosNode node, NettyClientEndpoint endpoint) {
-        this.node = node;
-        this.endpoint = endpoint;
-    }
 
     /** Returns the settings of a node. Its directory is formatted if it is empty or absent. */
     static NodeBuilder nodeOf(String clusterName, NodeId id, ClusterOption cluster, Path directory) {
@@ -58,10 +50,6 @@ final class LockServer implements AutoCloseable {
             node.close();
             throw e;
         }
-    }
-
-    PaxosNode node() {
-        return node;
     }
 
     int clientPort() {

@@ -34,7 +34,6 @@ final class ManySeeds {
     private final int threads;
 
     private final AtomicLong finishedCount = new AtomicLong();
-    private final Object lock = new Object();
     private final TreeSet<Long> runningOffsets = new TreeSet<>();
 
     /** The next seed to run, as an offset from {@link #firstSeed}. */
@@ -75,18 +74,14 @@ final class ManySeeds {
      * Describes the failure, if there is one. Otherwise describes the seeds below the first unfinished one, and how to
      * continue from there. Any thread may call it.
      */
-    String resultSoFar() {
-        synchronized (lock) {
-            if (lowestFailedOffset != Long.MAX_VALUE) {
-                long seed = firstSeed + lowestFailedOffset;
-                return "seed " + seed + " " + describeFailure() + " | replay: " + flags.replayLine(seed, options);
-            }
-            long done = runningOffsets.isEmpty() ? nextOffset : runningOffsets.first();
-            return done + " of " + count + " seeds from " + firstSeed + ": " + (done == 0 ? "no result yet" : verdict())
-                    + (done == count
-                            ? ""
-                            : "; continue with --from " + (firstSeed + done) + " --seeds " + (count - done));
+    synchronized String resultSoFar() {
+        if (lowestFailedOffset != Long.MAX_VALUE) {
+            long seed = firstSeed + lowestFailedOffset;
+            return "seed " + seed + " " + describeFailure() + " | replay: " + flags.replayLine(seed, options);
         }
+        long done = runningOffsets.isEmpty() ? nextOffset : runningOffsets.first();
+        return done + " of " + count + " seeds from " + firstSeed + ": " + (done == 0 ? "no result yet" : verdict())
+                + (done == count ? "" : "; continue with --from " + (firstSeed + done) + " --seeds " + (count - done));
     }
 
     private String verdict() {
@@ -135,7 +130,7 @@ final class ManySeeds {
     private void work() {
         while (true) {
             long offset;
-            synchronized (lock) {
+            synchronized (this) {
                 if (nextOffset >= count || nextOffset > lowestFailedOffset) {
                     return;
                 }
@@ -153,7 +148,7 @@ final class ManySeeds {
                 // An exception also counts as a failure of this seed, which reproduces the exception.
                 recordFailure(offset, null, e);
             }
-            synchronized (lock) {
+            synchronized (this) {
                 runningOffsets.remove(offset);
             }
             finishedCount.incrementAndGet();
@@ -161,22 +156,19 @@ final class ManySeeds {
     }
 
     /** Reports a seed whose linearizability check reached its limit. The search continues with the other seeds. */
-    private void undecided(long offset, SimulationResult result) {
-        synchronized (lock) {
-            undecided.add(firstSeed + offset);
-            output.out()
-                    .println("seed " + (firstSeed + offset) + " is undecided: " + result.undecided() + " | replay: "
-                            + flags.replayLine(firstSeed + offset, options));
-        }
+    private synchronized void undecided(long offset, SimulationResult result) {
+        undecided.add(firstSeed + offset);
+        output.out()
+                .println("seed " + (firstSeed + offset) + " is undecided: " + result.undecided() + " | replay: "
+                        + flags.replayLine(firstSeed + offset, options));
     }
 
-    private void recordFailure(long offset, @Nullable SimulationResult result, @Nullable Throwable thrown) {
-        synchronized (lock) {
-            if (offset < lowestFailedOffset) {
-                lowestFailedOffset = offset;
-                failure = result;
-                failureCause = thrown;
-            }
+    private synchronized void recordFailure(
+            long offset, @Nullable SimulationResult result, @Nullable Throwable thrown) {
+        if (offset < lowestFailedOffset) {
+            lowestFailedOffset = offset;
+            failure = result;
+            failureCause = thrown;
         }
     }
 

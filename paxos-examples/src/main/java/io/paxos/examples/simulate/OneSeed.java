@@ -19,20 +19,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the simulation with one seed, and prints the measurements and the verdict. */
-final class OneSeed {
+record OneSeed(RunOptions flags, Simulation<?, ?, ?> simulation, SimulationOptions options, Output output) {
 
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final RunOptions flags;
-    private final Simulation<?, ?, ?> simulation;
-    private final SimulationOptions options;
-    private final Output output;
-
-    OneSeed(RunOptions flags, Simulation<?, ?, ?> simulation, SimulationOptions options, Output output) {
-        this.flags = flags;
-        this.simulation = simulation.with(options);
-        this.options = options;
-        this.output = output;
+    OneSeed {
+        simulation = simulation.with(options);
     }
 
     Finding run(long seed) {

@@ -64,7 +64,8 @@ public final class SimulateCommand extends Subcommand implements Callable<Intege
         // Hides the expected warnings about incomplete journal writes after simulated crashes. The property must be set
         // before the first logger exists.
         System.setProperty("paxos.log.level", "ERROR");
-        Output output = new Output(out(), err(), report, checkedEvents(), checkedPart());
+        OptionRange.require("--events", events, 1, 1_000_000);
+        Output output = new Output(out(), err(), report, events, checkedPart());
         run.warnOfUnusedFlags(output.err());
         try {
             Finding finding = seeds == null ? runOne(output) : runMany(output);
@@ -111,11 +112,6 @@ public final class SimulateCommand extends Subcommand implements Callable<Intege
 
     private void rejectWithoutSeeds(String flag, @Nullable Object value) {
         checkFlag(value == null, flag + ": only with --seeds");
-    }
-
-    private int checkedEvents() {
-        OptionRange.require("--events", events, 1, 1_000_000);
-        return events;
     }
 
     private RunReport.@Nullable Part checkedPart() {
