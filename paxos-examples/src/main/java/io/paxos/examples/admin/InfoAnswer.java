@@ -24,7 +24,6 @@ import java.util.Map;
  * @param failure why the request failed, or an empty string if it succeeded
  */
 record InfoAnswer(ServerAddress address, InfoFields info, String failure) {
-    private static final int LINE_BYTES_MAX = 200;
     private static final String WRONG_PORT_MESSAGE =
             "this is not the Redis port (--port) of a paxos-kv server; write an admin port as http://HOST:PORT";
 
@@ -91,11 +90,7 @@ record InfoAnswer(ServerAddress address, InfoFields info, String failure) {
     }
 
     private static String readReply(InputStream in) throws IOException {
-        StringBuilder line = new StringBuilder();
-        for (int c = in.read(); c >= 0 && c != '\n' && line.length() < LINE_BYTES_MAX; c = in.read()) {
-            line.append((char) c);
-        }
-        String header = line.toString().strip();
+        String header = ServerLogin.readLine(in);
         ServerLogin.requireAdmitted(header);
         if (header.isEmpty()) {
             throw new EOFException("the connection was closed; check that this is the Redis port (--port)");

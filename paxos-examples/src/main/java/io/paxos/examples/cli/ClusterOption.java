@@ -98,13 +98,4 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
                 .map(member -> member.getKey() + "=" + member.getValue())
                 .collect(Collectors.joining(","));
     }
-
-    /** Parses the address of one member, as {@code host:port} or {@code [IPv6 address]:port}. */
-    public static Address parseAddress(String text) {
-        Address address = Address.parseOrNull(text.strip());
-        if (address == null) {
-            throw new IllegalArgumentException("'" + text + "' is not of the form host:port with a port in 1..65535");
-        }
-        return address;
-    }
 }

@@ -8,6 +8,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.paxos.examples.login.SecretText;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
@@ -22,8 +23,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -79,7 +78,8 @@ public final class CopyFile implements Closeable {
         }
         CopyFile file;
         try {
-            file = new CopyFile(path, FileChannel.open(path, Set.of(CREATE, READ, WRITE), ownerOnly(path)), format);
+            file = new CopyFile(
+                    path, FileChannel.open(path, Set.of(CREATE, READ, WRITE), SecretText.ownerOnly(path)), format);
         } catch (FileSystemException failure) { // Its message can be only the path.
             throw new IOException("cannot open " + path + ": " + failure, failure);
         }
@@ -90,14 +90,6 @@ public final class CopyFile implements Closeable {
             file.close();
             throw failure;
         }
-    }
-
-    private static FileAttribute<?>[] ownerOnly(Path path) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                }
-                : new FileAttribute<?>[0];
     }
 
     /** Returns the position of the next read. It is empty until {@link #begin}. */

@@ -31,7 +31,7 @@ public final class CommandSetup {
         register(root, NodeId.class, NodeId::parse);
         register(root, ClusterId.class, ClusterId::new);
         register(root, ClusterOption.class, ClusterOption::parseHosts);
-        register(root, Address.class, ClusterOption::parseAddress);
+        register(root, Address.class, Address::parseArgument);
         register(root, LogStart.class, LogStart::parse);
         registerEnum(root, TlsMode.class, "'%s' is not off, optional or required");
         registerEnum(root, MemberAccess.class, "'%s' is not off, local or any");

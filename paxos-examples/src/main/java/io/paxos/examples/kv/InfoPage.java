@@ -65,7 +65,7 @@ public final class InfoPage {
         page.section("Server");
         page.field("redis_version", REDIS_VERSION);
         page.field("redis_mode", settings.groups() == null ? "standalone" : "cluster");
-        page.field("paxos_kv_version", settings.version());
+        page.field("paxos_kv_version", Main.Version.text());
         page.field("library_version", LibraryVersion.TEXT);
         page.field("cluster", settings.clusterName());
         page.field("node", settings.id());

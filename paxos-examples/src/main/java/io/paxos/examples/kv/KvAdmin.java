@@ -4,14 +4,19 @@ package io.paxos.examples.kv;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
+import io.paxos.PaxosServer;
 import io.paxos.examples.admin.AdminOptions;
+import io.paxos.examples.bench.ProcessUsage;
 import io.paxos.micrometer.PaxosMetrics;
 import io.paxos.transport.netty.admin.AdminServer;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -19,12 +24,12 @@ import java.util.function.Supplier;
  * The admin port of the key-value server, with its Micrometer registry. It opens before the node starts, and closes
  * after the node has stopped. A server without this port never loads Micrometer.
  */
-public final class KvAdmin implements AutoCloseable {
+final class KvAdmin implements AutoCloseable {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Tags nodeTags;
     private final AdminServer server;
-    private final ProcessMetrics process;
+    private final JvmGcMetrics collections;
 
     KvAdmin(AdminOptions options, KvServer.Settings settings, InfoPage page, KvBackend backend) throws IOException {
         this.nodeTags = Tags.of(
@@ -32,7 +37,7 @@ public final class KvAdmin implements AutoCloseable {
         // These two gauges report "live, but not ready" while the node starts. PaxosMetrics replaces them in attach().
         Gauge.builder("paxos.live", () -> 1).tags(nodeTags).register(registry);
         Gauge.builder("paxos.ready", () -> 0).tags(nodeTags).register(registry);
-        this.server = options.open(builder -> builder.application("paxos-kv " + settings.version())
+        this.server = options.open(builder -> builder.application("paxos-kv " + Main.Version.text())
                 .readiness(page::obstacles)
                 .warnings(page::warnings)
                 .fields(() -> page.fields().values())
@@ -40,20 +45,23 @@ public final class KvAdmin implements AutoCloseable {
                 .figure("paxos.store.limit.bytes", "Limit for keys and values", () ->
                         (double) settings.storeBound().bytesMax())
                 .metrics(registry::scrape));
-        this.process = new ProcessMetrics(registry, nodeTags);
+        this.collections = new JvmGcMetrics(nodeTags);
+        collections.bindTo(registry);
+        new JvmThreadMetrics(nodeTags).bindTo(registry);
+        new FileDescriptorMetrics(nodeTags).bindTo(registry);
+        gauge(
+                "process.resident.memory.bytes",
+                "Resident memory of the process",
+                () -> ProcessUsage.readResidentBytes(Path.of("/proc/self")));
     }
 
-    /** Publishes the started node on this port and over JMX. */
-    public void attach(PaxosNode node) {
-        new PaxosMetrics(node).bindTo(registry);
-        node.registerMBean();
-        server.attach(node);
-    }
-
-    /** Publishes the started host on this port. */
-    public void attach(PaxosHost<?> host) {
-        new PaxosMetrics(host).bindTo(registry);
-        server.attach(host);
+    /** Publishes the started node or host on this port, and a node also over JMX. */
+    void attach(PaxosServer started) {
+        new PaxosMetrics(started).bindTo(registry);
+        if (started instanceof PaxosNode node) {
+            node.registerMBean();
+        }
+        server.attach(started);
     }
 
     /** Publishes a gauge of the server. The tags alternate between names and values. */
@@ -76,7 +84,7 @@ public final class KvAdmin implements AutoCloseable {
     @Override
     public void close() {
         server.close();
-        process.close();
+        collections.close();
         registry.close();
     }
 }

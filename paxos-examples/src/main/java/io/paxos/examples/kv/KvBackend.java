@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.EndpointStatus;
+import io.paxos.PaxosServer;
 import io.paxos.examples.kv.cluster.ClusterRoutes;
 import io.paxos.examples.kv.redis.KvLog;
 import io.paxos.examples.kv.redis.Saves;
-import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
 import io.paxos.transport.netty.internal.report.InfoWriter;
 import io.paxos.transport.netty.internal.report.ServerHealth;
 import java.util.function.Consumer;
@@ -30,18 +29,7 @@ public interface KvBackend extends AutoCloseable {
      *
      * @param onFailure receives the reason if the server must stop
      */
-    Started start(ClientSecurity security, Consumer<String> onFailure);
-
-    /** Connects a started backend to the server's other ports. */
-    interface Started {
-
-        NettyClientEndpointBuilder connect(NettyClientEndpointBuilder endpoint);
-
-        /** Adds the problems of a port to the health. */
-        void register(EndpointStatus port);
-
-        void attachTo(KvAdmin admin);
-    }
+    PaxosServer start(ClientSecurity security, Consumer<String> onFailure);
 
     /** Returns the size of all stores together, in bytes. */
     long storeBytes();
@@ -56,9 +44,6 @@ public interface KvBackend extends AutoCloseable {
 
     /** Completes the section {@code Server} of {@code INFO}, and adds the others. */
     void writeInfo(InfoWriter page, ServerHealth health);
-
-    /** Returns whether it has failed, and a restart would fail again or do harm. */
-    boolean needsOperator();
 
     /** Closes the replicas and the transport, and answers all waiting commands. */
     @Override

@@ -3,11 +3,14 @@ package io.paxos.examples.kv;
 
 import static io.paxos.internal.base.Checks.checkPresent;
 
-import io.paxos.FailedCommand;
+import io.paxos.ClientGateway;
+import io.paxos.HostGateway;
 import io.paxos.NodeBuilder;
+import io.paxos.PaxosHost;
+import io.paxos.PaxosNode;
+import io.paxos.PaxosServer;
 import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.cli.ClusterOption;
-import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.examples.kv.cluster.ClusterCommands;
 import io.paxos.examples.kv.cluster.ClusterRoutes;
@@ -41,6 +44,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +62,6 @@ public final class KvServer implements AutoCloseable {
      *
      * @param groups null if the server has one log
      * @param dataDirectory the node's directory; it is formatted if it is empty or absent
-     * @param directWrites whether the log may bypass the page cache
      * @param rejoin whether the directory replaces a lost one, so that the node follows without a vote
      * @param join whether the node waits to be added to a running cluster
      * @param advertisedAddress the member address to announce; null for the entry in {@code cluster}
@@ -70,16 +73,15 @@ public final class KvServer implements AutoCloseable {
      * @param valueBytesMax maximum length of a value, in bytes
      * @param storeBound maximum size of the store
      * @param clientBufferBytes the memory budget for the clients of each port; 0 selects a share of the heap
+     * @param ofReplica applies the settings that a single node and the replica of a group have in common
      */
     public record Settings(
             ClusterId clusterName,
             NodeId id,
             ClusterOption cluster,
             GroupOptions.@Nullable Settings groups,
-            ProtocolOptions protocol,
             List<NodeId> preferredLeaders,
             Path dataDirectory,
-            boolean directWrites,
             boolean rejoin,
             boolean join,
             @Nullable Address advertisedAddress,
@@ -94,41 +96,10 @@ public final class KvServer implements AutoCloseable {
             KvStoreOptions store,
             StoreBound storeBound,
             long clientBufferBytes,
-            SnapshotSettings snapshots,
-            LogOptions log,
+            long snapshotEveryBytes,
+            boolean logReads,
             TimeOptions time,
-            LocalReadOptions localReads,
-            int automaticReleaseMax,
-            FailedCommand.@Nullable Policy onFailedCommand,
-            String version) {
-
-        /** Applies the settings that a single node and the replica of a group have in common. */
-        public NodeBuilder applyTo(NodeBuilder node) {
-            if (onFailedCommand != null) {
-                node.onFailedCommand(onFailedCommand);
-            }
-            return protocol.applyTo(log.applyTo(localReads.applyTo(node, id)))
-                    .directWrites(directWrites)
-                    .automaticReleaseMax(automaticReleaseMax)
-                    .snapshotEveryBytes(snapshots.everyBytes())
-                    .snapshotFetchBytesPerSecond(snapshots.fetchBytesPerSecond())
-                    .snapshotWritePercentMax(snapshots.writePercent())
-                    .snapshotRetainedBytesMax(snapshots.retainedBytes())
-                    // No callback of this server blocks, so the node's own threads can complete the futures.
-                    .completeInline()
-                    .submitTimeout(timeout);
-        }
-    }
-
-    /**
-     * The settings for snapshots.
-     *
-     * @param everyBytes bytes of log between two snapshots; 0 disables periodic snapshots
-     * @param fetchBytesPerSecond maximum bytes per second of a snapshot fetch; 0 means no limit
-     * @param writePercent maximum share of time spent writing a snapshot
-     * @param retainedBytes maximum bytes of log retained for a node that fetches a snapshot
-     */
-    public record SnapshotSettings(long everyBytes, long fetchBytesPerSecond, int writePercent, long retainedBytes) {}
+            Consumer<NodeBuilder> ofReplica) {}
 
     private final Settings settings;
     private final NettyTransport transport;
@@ -137,6 +108,7 @@ public final class KvServer implements AutoCloseable {
     private final ClientSecurity security;
     private final InfoPage page;
     private final CompletableFuture<String> endReason = new CompletableFuture<>();
+    private @Nullable PaxosServer running;
     private @Nullable KvListener listener;
     private @Nullable NettyClientEndpoint endpoint;
     private @Nullable KvAdmin admin;
@@ -206,7 +178,7 @@ public final class KvServer implements AutoCloseable {
         ClusterRoutes routes = backend.routes();
         ClusterCommands cluster = routes == null ? null : new ClusterCommands(settings.clusterName(), routes);
         CommandTable table = new CommandTable(
-                new HandshakeCommands(settings.version(), page::text, cluster),
+                new HandshakeCommands(Main.Version.text(), page::text, cluster),
                 backend.saves(),
                 settings.valueBytesMax());
         RespLimits limits =
@@ -221,13 +193,16 @@ public final class KvServer implements AutoCloseable {
                 new KvConnection.Port(limits, table, backend.log(), routes, memory, refusals, security.redisGate()));
     }
 
-    private void serve(KvBackend.Started started) throws IOException {
+    private void serve(PaxosServer started) throws IOException {
+        running = started;
+        HostGateway groups = started instanceof PaxosHost<?> host ? host.clients() : null;
+        ClientGateway gateway = groups == null ? ((PaxosNode) started).clients() : groups.placement();
         if (settings.clientPort() != 0) {
-            NettyClientEndpoint newEndpoint = started.connect(
-                            security.applyTo(NettyClientEndpoint.on(settings.host(), settings.clientPort())))
+            var builder = security.applyTo(NettyClientEndpoint.on(settings.host(), settings.clientPort()));
+            NettyClientEndpoint newEndpoint = (groups == null ? builder.gateway(gateway) : builder.gateways(groups))
                     .commandFilter((group, command) -> Optional.ofNullable(backend.storeRefusal(group, command))
                             .map(reply -> new String(reply, 1, reply.length - 1, StandardCharsets.UTF_8).strip()))
-                    .logReads(settings.log().allowsReads())
+                    .logReads(settings.logReads())
                     .connectionsMax(ServerLimits.ENDPOINT_CONNECTIONS_MAX)
                     .bufferBytesMax(settings.clientBufferBytes())
                     .eventLoopGroup(transport.eventLoopGroup())
@@ -235,16 +210,16 @@ public final class KvServer implements AutoCloseable {
             endpoint = newEndpoint;
             LOG.info("{}: PaxosClient connects to {}", settings.id(), newEndpoint.localAddress());
         }
-        security.start(started::register, Objects.requireNonNull(listener), endpoint);
-        started.register(stores.status());
+        security.start(gateway::register, Objects.requireNonNull(listener), endpoint);
+        gateway.register(stores.status());
         monitor(started);
     }
 
-    private void monitor(KvBackend.Started started) {
+    private void monitor(PaxosServer started) {
         ServerLimits limits = new ServerLimits(backend, settings.storeBound(), Objects.requireNonNull(listener));
         page.reportLimits(limits::reasons);
         if (admin != null) {
-            started.attachTo(admin);
+            admin.attach(started);
             limits.publishTo(admin);
             if (endpoint != null) {
                 ServerLimits.publishTo(admin, endpoint);
@@ -264,7 +239,7 @@ public final class KvServer implements AutoCloseable {
 
     /** Returns whether the node has failed, and a restart would fail again or do harm. */
     boolean needsOperator() {
-        return backend.needsOperator();
+        return running != null && running.needsOperator();
     }
 
     public KvBackend backend() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.NodeBuilder;
 import io.paxos.examples.cli.OptionRange;
 import picocli.CommandLine.Option;
 
@@ -24,7 +25,9 @@ final class KvSnapshotOptions {
         OptionRange.require("--snapshot-retained", snapshotRetained, 0, BYTES_LIMIT);
     }
 
-    KvServer.SnapshotSettings settings(long everyBytes) {
-        return new KvServer.SnapshotSettings(everyBytes, snapshotRate, snapshotWritePercent, snapshotRetained);
+    NodeBuilder applyTo(NodeBuilder node) {
+        return node.snapshotFetchBytesPerSecond(snapshotRate)
+                .snapshotWritePercentMax(snapshotWritePercent)
+                .snapshotRetainedBytesMax(snapshotRetained);
     }
 }

@@ -5,6 +5,7 @@ import static io.paxos.examples.cli.BadFlagException.readFlags;
 import static io.paxos.examples.cli.BadFlagException.validateFlags;
 
 import io.paxos.FailedCommand;
+import io.paxos.NodeBuilder;
 import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
@@ -185,15 +186,14 @@ public final class ServerCommand implements Callable<Integer> {
             boolean isFounding = !join && !rejoin && !DataDirectory.hasReplicas(data);
             hostSettings.check(HostCapacity.ofThisProcess(), members.voters().size(), store.isOnDisk(data), isFounding);
         }
+        long snapshotEveryBytes = store.snapshotEveryBytes(data, groups.isEnabled());
         KvServer.Settings settings = new KvServer.Settings(
                 name,
                 id,
                 members,
                 hostSettings,
-                protocol,
                 preferredLeaders(),
                 data,
-                !bufferedWrites,
                 rejoin,
                 join,
                 advertise,
@@ -208,18 +208,28 @@ public final class ServerCommand implements Callable<Integer> {
                 store,
                 storeBound,
                 clientBufferBytes == null ? 0 : clientBufferBytes,
-                snapshots.settings(store.snapshotEveryBytes(data, groups.isEnabled())),
-                log,
+                snapshotEveryBytes,
+                log.allowsReads(),
                 time,
-                localReads,
-                automaticReleaseMax,
-                onFailedCommand,
-                Main.Version.text());
+                replica -> configure(replica).snapshotEveryBytes(snapshotEveryBytes));
         try {
             return KvServer.start(settings, tls, security.load(id, host, tls, settings.groups() != null), admin);
         } catch (IllegalArgumentException refused) { // the library checks some combinations of settings
             throw new LastingFailure(String.valueOf(refused.getMessage()));
         }
+    }
+
+    private NodeBuilder configure(NodeBuilder replica) {
+        if (onFailedCommand != null) {
+            replica.onFailedCommand(onFailedCommand);
+        }
+        return snapshots
+                .applyTo(protocol.applyTo(log.applyTo(localReads.applyTo(replica, id))))
+                .directWrites(!bufferedWrites)
+                .automaticReleaseMax(automaticReleaseMax)
+                // No callback of this server blocks, so the node's own threads can complete the futures.
+                .completeInline()
+                .submitTimeout(Duration.ofMillis(timeoutMillis));
     }
 
     private List<NodeId> preferredLeaders() {

@@ -117,13 +117,9 @@ final class WitnessCommand implements Callable<Integer> {
             NettyTransport transport =
                     tls.build(deployment.applyTo(NettyTransport.builder().peers(peers)));
             tls.adviseIfUnprotected(transport);
-            if (founding.isEnabled()) {
-                try (PaxosHost<?> host = startHost(members, transport)) {
-                    return serve(host, host::close);
-                }
-            }
-            try (PaxosNode node = startNode(members, transport)) {
-                return serve(node, node::close);
+            try (PaxosServer server =
+                    founding.isEnabled() ? startHost(members, transport) : startNode(members, transport)) {
+                return serve(server);
             }
         } catch (IllegalArgumentException refused) {
             throw new LastingFailure(String.valueOf(refused.getMessage()));
@@ -203,12 +199,12 @@ final class WitnessCommand implements Callable<Integer> {
     }
 
     /** Returns the exit code after a close, and throws after a failure. */
-    private int serve(PaxosServer server, Runnable close) throws IOException, InterruptedException, OperatorException {
+    private int serve(PaxosServer server) throws IOException, InterruptedException, OperatorException {
         try (AdminServer port = admin.isEnabled() ? openAdminPort(server) : null) {
             if (port != null) {
                 port.attach(server);
             }
-            Runtime.getRuntime().addShutdownHook(new Thread(close, "witness-shutdown"));
+            Runtime.getRuntime().addShutdownHook(new Thread(server::close, "witness-shutdown"));
             NodeEnd end = server.awaitEnd();
             if (!end.failed()) {
                 return 0;

@@ -2,18 +2,17 @@
 package io.paxos.examples.login;
 
 import static io.paxos.internal.base.Checks.checkArgument;
-import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paxos.transport.netty.internal.connect.FailureText;
+import io.paxos.transport.netty.internal.connect.SmallFiles;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /** Reads small files with secrets, as editors save them. No message shows the content. */
 public final class SecretText {
@@ -24,18 +23,7 @@ public final class SecretText {
 
     /** @throws IOException with a message that names the file and the reason */
     static byte[] read(Path file) throws IOException {
-        String problem = FailureText.whyUnreadable(file);
-        if (problem != null) {
-            throw new IOException(file + ": " + problem);
-        }
-        byte[] content;
-        try (InputStream in = Files.newInputStream(file)) {
-            content = in.readNBytes(BYTES_MAX + 1);
-        } catch (IOException failed) {
-            throw new IOException(file + ": " + FailureText.of(failed), failed);
-        }
-        checkIo(content.length <= BYTES_MAX, file + ": is larger than " + BYTES_MAX + " bytes");
-        return content;
+        return SmallFiles.read(file, BYTES_MAX);
     }
 
     /** Returns UTF-16 if the content begins with its byte order mark, and otherwise UTF-8. */
@@ -74,5 +62,14 @@ public final class SecretText {
                 password.getBytes(UTF_8).length <= ClientMessage.Login.PASSWORD_BYTES_MAX,
                 "the password is longer than " + ClientMessage.Login.PASSWORD_BYTES_MAX + " bytes");
         return password;
+    }
+
+    /** Returns the attributes of a new file that only its owner may read and write. */
+    public static FileAttribute<?>[] ownerOnly(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
+                }
+                : new FileAttribute<?>[0];
     }
 }

@@ -106,12 +106,16 @@ public final class ServerLogin {
     private void logIn(Socket socket) throws IOException {
         String request = "*3\r\n" + bulk("AUTH") + bulk(user) + bulk(password);
         socket.getOutputStream().write(request.getBytes(UTF_8));
-        InputStream in = socket.getInputStream();
+        checkLoginReply(readLine(socket.getInputStream()));
+    }
+
+    /** Reads the first line of a reply, without its line break. A long line is cut. */
+    public static String readLine(InputStream in) throws IOException {
         StringBuilder line = new StringBuilder();
         for (int c = in.read(); c >= 0 && c != '\n' && line.length() < LINE_BYTES_MAX; c = in.read()) {
             line.append((char) c);
         }
-        checkLoginReply(line.toString().strip());
+        return line.toString().strip();
     }
 
     /** Never repeats the reply, because another kind of server may echo the request. */

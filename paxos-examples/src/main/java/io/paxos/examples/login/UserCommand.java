@@ -15,7 +15,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -117,7 +116,7 @@ public final class UserCommand extends Subcommand implements Runnable {
     /** Writes no line end, because some programs would take it as a part of the password. */
     private static void storePassword(String password, Path file) throws IOException {
         try {
-            createPrivate(file);
+            Files.createFile(file, SecretText.ownerOnly(file));
         } catch (FileAlreadyExistsException exists) {
             throw new IOException(
                     file + ": exists already; choose another file, or use it with --password-file", exists);
@@ -161,20 +160,11 @@ public final class UserCommand extends Subcommand implements Runnable {
     private static void append(byte[] addition, Path file) throws IOException {
         try {
             if (Files.notExists(file)) {
-                createPrivate(file);
+                Files.createFile(file, SecretText.ownerOnly(file));
             }
             Files.write(file, addition, StandardOpenOption.APPEND);
         } catch (IOException failed) {
             throw cannotWrite(file, failed);
-        }
-    }
-
-    /** Creates a file that only its owner can read. Fails if the file exists. */
-    private static void createPrivate(Path file) throws IOException {
-        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        } else {
-            Files.createFile(file);
         }
     }
 

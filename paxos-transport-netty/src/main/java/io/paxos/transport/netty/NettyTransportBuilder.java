@@ -8,6 +8,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.connect.AddressList;
 import io.paxos.transport.netty.internal.connect.NativeSockets;
 import io.paxos.transport.netty.internal.connect.SettingRange;
 import io.paxos.transport.netty.internal.connect.SharedLoops;
@@ -94,7 +95,7 @@ public final class NettyTransportBuilder {
      * @throws IllegalArgumentException if an entry is malformed, or a node or an address appears twice
      */
     public NettyTransportBuilder peers(String list) {
-        peers.putAll(Address.parseList("peers", list));
+        peers.putAll(AddressList.parseByNode("peers", list));
         return this;
     }
 

@@ -4,7 +4,6 @@ package io.paxos.examples.kv.cluster;
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.PaxosHost;
-import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.cluster.GroupOwner.OwnVoter;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.Address;
@@ -99,11 +98,7 @@ public final class ClusterRoutes {
 
     /** Completes with true once {@link #map} contains all earlier changes of the layout, or else with false. */
     CompletableFuture<Boolean> confirmLayout() {
-        return Objects.requireNonNull(replicas)
-                .host
-                .clients()
-                .confirmedLayout()
-                .handle((done, failure) -> failure == null);
+        return replicas().host.clients().confirmedLayout().handle((done, failure) -> failure == null);
     }
 
     private OwnVoter ownVoterOf(GroupLayout group) {
@@ -122,7 +117,7 @@ public final class ClusterRoutes {
 
     @Nullable
     KvReplica runningVoter(GroupLayout group) {
-        KvReplica replica = Objects.requireNonNull(replicas).find(group.number());
+        KvReplica replica = replicas().find(group.number());
         if (replica == null || replica.node.clients().isRemoved()) {
             return null;
         }
@@ -151,12 +146,12 @@ public final class ClusterRoutes {
                         && GroupOwner.hasVote(group, self)
                         && runningVoter(group) == null
                         && current.layout().splitThatCreated(group.number()).isPresent()
-                        && !Objects.requireNonNull(replicas).host.failedGroups().containsKey(group.number()));
+                        && !replicas().host.failedGroups().containsKey(group.number()));
     }
 
     /** Returns how long a request waits for a split, in nanoseconds. */
     long pauseNanosMax() {
-        return Objects.requireNonNull(replicas).timeout.toNanos();
+        return replicas().timeout.toNanos();
     }
 
     /** Returns whether a command would wait for a leader without effect, because this host reaches no majority. */
@@ -203,17 +198,12 @@ public final class ClusterRoutes {
         NodeId owner = range.owner().host();
         return !owner.equals(self)
                 && GroupOwner.hasVote(range.group(), owner)
-                && Objects.requireNonNull(replicas)
-                        .host
-                        .clients()
-                        .placement()
-                        .leader()
-                        .isEmpty();
+                && replicas().host.clients().placement().leader().isEmpty();
     }
 
     /** Returns whether the range's owner or contact has changed since the last {@link #refresh}. */
     private boolean isOutdated(SlotMap.Range range) {
-        ClusterLayout layout = Objects.requireNonNull(replicas).host.layout();
+        ClusterLayout layout = replicas().host.layout();
         GroupOwner.Hosts hosts = new GroupOwner.Hosts(
                 self, this::isReachable, host -> addressOf(layout, host).isPresent(), layout::isWitness);
         return !GroupOwner.of(range.group(), ownVoterOf(range.group()), hosts).equals(range.owner());
@@ -225,7 +215,7 @@ public final class ClusterRoutes {
      */
     private boolean hasFailedAsOwner(SlotMap.Range range) {
         GroupLayout group = range.group();
-        PaxosHost<?> host = Objects.requireNonNull(replicas).host;
+        PaxosHost<?> host = replicas().host;
         return host.failedGroups().containsKey(group.number())
                 && GroupOwner.votersOf(group).stream()
                         .filter(voter -> isReachable(voter) && !host.layout().isWitness(voter))
@@ -244,7 +234,7 @@ public final class ClusterRoutes {
     }
 
     boolean isReachable(NodeId host) {
-        return Objects.requireNonNull(replicas).host.isReachable(host);
+        return replicas().host.isReachable(host);
     }
 
     /** Returns a host's Redis address. It is empty if the host has advertised none, or the same one as this host. */
@@ -254,7 +244,7 @@ public final class ClusterRoutes {
         }
         return layout.host(host)
                 .map(known -> known.addresses().get(SERVICE))
-                .map(ClusterOption::parseAddress)
+                .map(Address::parseArgument)
                 .filter(address -> !address.equals(ownAddress));
     }
 

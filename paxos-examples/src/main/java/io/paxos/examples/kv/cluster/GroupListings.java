@@ -109,18 +109,10 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
         both.writeBytes(("*" + (RespReply.numberOf(first) + RespReply.numberOf(second)) + "\r\n")
                 .getBytes(StandardCharsets.US_ASCII));
         for (byte[] array : List.of(first, second)) {
-            int start = headerEnd(array) + 2;
+            int start = RespReply.nextLine(array, 0);
             both.write(array, start, array.length - start);
         }
         return both.toByteArray();
-    }
-
-    private static int headerEnd(byte[] reply) {
-        int end = 1;
-        while (reply[end] != '\r') {
-            end++;
-        }
-        return end;
     }
 
     /**

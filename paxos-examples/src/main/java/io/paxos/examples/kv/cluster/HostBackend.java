@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.cluster;
 
-import io.paxos.EndpointStatus;
 import io.paxos.HostBuilder;
 import io.paxos.HostedGroup;
 import io.paxos.NodeEnd;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosHost;
+import io.paxos.PaxosServer;
 import io.paxos.examples.cli.DaemonThread;
 import io.paxos.examples.kv.ClientSecurity;
 import io.paxos.examples.kv.GroupOptions;
-import io.paxos.examples.kv.KvAdmin;
 import io.paxos.examples.kv.KvBackend;
 import io.paxos.examples.kv.KvServer;
 import io.paxos.examples.kv.node.ReadCounts;
@@ -19,7 +18,6 @@ import io.paxos.examples.kv.redis.Saves;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.kv.store.KvStores;
 import io.paxos.transport.netty.NettyTransport;
-import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
 import io.paxos.transport.netty.internal.operator.LayoutService;
 import io.paxos.transport.netty.internal.report.HostFields;
 import io.paxos.transport.netty.internal.report.InfoWriter;
@@ -82,7 +80,7 @@ public final class HostBackend implements KvBackend {
     }
 
     @Override
-    public Started start(ClientSecurity security, Consumer<String> onFailure) {
+    public PaxosServer start(ClientSecurity security, Consumer<String> onFailure) {
         HostBuilder<KvStateMachine> builder = PaxosHost.builder(group -> stores.create())
                 .cluster(settings.clusterName())
                 .node(settings.id())
@@ -95,7 +93,7 @@ public final class HostBackend implements KvBackend {
                 .join(settings.join() || settings.rejoin())
                 .transport(transport)
                 .stateBytesMax(settings.storeBound().bytesMax(), KvStateMachine::storeBytes)
-                .eachReplica(settings::applyTo);
+                .eachReplica(settings.ofReplica());
         groups.zones().forEach(builder::zone);
         settings.time().applyTo(builder);
         if (groups.isCrossSlot()) { // A read of several groups needs it, even before the first transaction.
@@ -114,7 +112,7 @@ public final class HostBackend implements KvBackend {
         host.clients().register(users);
         new DaemonThread(() -> reportFailure(host, onFailure), "kv-host-end").start();
         var unused = host.metrics(); // starts the measurements for the figures in INFO
-        return new StartedHost(host);
+        return host;
     }
 
     private static void reportFailure(PaxosHost<?> host, Consumer<String> onFailure) {
@@ -175,7 +173,7 @@ public final class HostBackend implements KvBackend {
         }
         reads.writeTo(page);
         page.section("Snapshots");
-        page.field("snapshot_every_bytes", settings.snapshots().everyBytes());
+        page.field("snapshot_every_bytes", settings.snapshotEveryBytes());
         page.field("store_bytes", storeBytes());
         page.field("store_bytes_max", settings.storeBound().bytesMax());
         NodeFields.writePeers(page, settings.id(), placement, settings.cluster().addressTexts(), transport);
@@ -195,12 +193,6 @@ public final class HostBackend implements KvBackend {
     }
 
     @Override
-    public boolean needsOperator() {
-        PaxosHost<KvStateMachine> host = host();
-        return host != null && host.needsOperator();
-    }
-
-    @Override
     public void close() {
         KvReplicas running = replicas;
         if (running != null) {
@@ -209,23 +201,5 @@ public final class HostBackend implements KvBackend {
             transport.close();
         }
         stores.close();
-    }
-
-    private record StartedHost(PaxosHost<KvStateMachine> host) implements Started {
-
-        @Override
-        public NettyClientEndpointBuilder connect(NettyClientEndpointBuilder endpoint) {
-            return endpoint.gateways(host.clients());
-        }
-
-        @Override
-        public void register(EndpointStatus port) {
-            host.clients().register(port);
-        }
-
-        @Override
-        public void attachTo(KvAdmin admin) {
-            admin.attach(host);
-        }
     }
 }

@@ -75,7 +75,7 @@ final class RelayedListings extends RelayedKvLog {
                 return CompletableFuture.completedFuture(reply);
             }
             List<byte[]> page = RespReply.elementsOf(reply);
-            long nextHash = Long.parseLong(OptionParser.text(page.get(0)).split("\r\n", -1)[1]);
+            long nextHash = Long.parseLong(OptionParser.text(RespReply.contentOf(page.get(0))));
             long next = nextHash == 0 ? cursors.afterLast() : cursors.of(nextHash);
             if (nextHash != 0 && next == cursor) {
                 return count > KvCommand.ARGUMENTS_MAX

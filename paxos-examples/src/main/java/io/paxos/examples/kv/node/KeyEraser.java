@@ -9,7 +9,6 @@ import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -101,21 +100,10 @@ public final class KeyEraser {
     }
 
     /** The first bulk string of a page is its cursor, and the others are its keys. */
-    private void parsePage(byte[] page) {
-        for (int start = 0; start < page.length; ) {
-            int end = start + 1;
-            int length = 0;
-            while (page[end] != '\r') {
-                length = length * 10 + (page[end++] - '0');
-            }
-            end += 2;
-            if (page[start] == '$') {
-                keys.add(Arrays.copyOfRange(page, end, end + length));
-                end += length + 2;
-            }
-            start = end;
-        }
-        cursor = Long.parseLong(OptionParser.text(keys.remove()));
+    private void parsePage(byte[] reply) {
+        List<byte[]> page = RespReply.elementsOf(reply);
+        cursor = Long.parseLong(OptionParser.text(RespReply.contentOf(page.get(0))));
+        RespReply.elementsOf(page.get(1)).forEach(key -> keys.add(RespReply.contentOf(key)));
     }
 
     private KvCommand nextDeletion() {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.node;
 
-import io.paxos.EndpointStatus;
+import io.paxos.NodeBuilder;
 import io.paxos.NodeListener;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
+import io.paxos.PaxosServer;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.ClientSecurity;
-import io.paxos.examples.kv.KvAdmin;
 import io.paxos.examples.kv.KvBackend;
 import io.paxos.examples.kv.KvServer;
 import io.paxos.examples.kv.cluster.ClusterRoutes;
@@ -16,12 +16,12 @@ import io.paxos.examples.kv.redis.Saves;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.transport.netty.NettyTransport;
-import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
 import io.paxos.transport.netty.internal.operator.MemberService;
 import io.paxos.transport.netty.internal.report.InfoWriter;
 import io.paxos.transport.netty.internal.report.NodeFields;
 import io.paxos.transport.netty.internal.report.ServerHealth;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +34,7 @@ public final class NodeBackend implements KvBackend {
     private final NodeLog log;
     private volatile @Nullable PaxosNode node;
     private @Nullable OnceSessions onceSessions;
+    private @Nullable OncePool oncePool;
 
     public NodeBackend(KvServer.Settings settings, KvStateMachine stateMachine, NettyTransport transport) {
         this.settings = settings;
@@ -58,27 +59,31 @@ public final class NodeBackend implements KvBackend {
     }
 
     @Override
-    public Started start(ClientSecurity security, Consumer<String> onFailure) {
+    public PaxosServer start(ClientSecurity security, Consumer<String> onFailure) {
         PaxosNode started = startNode(onFailure);
         node = started;
+        oncePool = new OncePool(
+                started.clients()::sessionCount,
+                security.newQuota(started.clients()::sessionCensus),
+                settings.onceTimeout(),
+                settings.timeout());
         OnceSessions sessions = new OnceSessions(
                 started.clients(),
                 () -> started.read(ReadLevel.LINEARIZABLE, stateMachine::storeBytes),
                 command -> storeRefusal(0, command),
-                security.newQuota(started.clients()::sessionCensus),
-                settings.onceTimeout(),
-                settings.timeout());
+                oncePool);
         onceSessions = sessions;
         log.serveMembers(new RedisMembers(
                 new MemberService(started, settings.cluster().addressTexts()), settings.memberAccess()));
         log.startServing(started, sessions, transport, settings.cluster());
         started.metrics(); // starts the measurements for the figures in INFO
-        return new StartedNode(started);
+        return started;
     }
 
     private PaxosNode startNode(Consumer<String> onFailure) {
-        return settings.applyTo(settings.time().applyTo(PaxosNode.builder()))
-                .cluster(settings.clusterName())
+        NodeBuilder builder = settings.time().applyTo(PaxosNode.builder());
+        settings.ofReplica().accept(builder);
+        return builder.cluster(settings.clusterName())
                 .node(settings.id())
                 .voters(settings.cluster().voters())
                 .learners(List.copyOf(settings.cluster().learners()))
@@ -128,19 +133,13 @@ public final class NodeBackend implements KvBackend {
             NodeFields.writeMembers(page, status);
             log.readCounts().writeTo(page);
             NodeFields.writeSnapshots(page, status);
-            page.field("snapshot_every_bytes", settings.snapshots().everyBytes());
+            page.field("snapshot_every_bytes", settings.snapshotEveryBytes());
             page.field("store_bytes", stateMachine.storeBytes());
             page.field("store_slot", stateMachine.lastCommandSlot());
             page.field("store_bytes_max", settings.storeBound().bytesMax());
             NodeFields.writeDisk(page, running, status);
         }
         NodeFields.writePeers(page, settings.id(), status, settings.cluster().addressTexts(), transport);
-    }
-
-    @Override
-    public boolean needsOperator() {
-        PaxosNode running = node;
-        return running != null && running.needsOperator();
     }
 
     @Override
@@ -154,25 +153,8 @@ public final class NodeBackend implements KvBackend {
         }
         if (onceSessions != null) {
             onceSessions.close();
+            Objects.requireNonNull(oncePool).close();
             onceSessions = null;
-        }
-    }
-
-    private record StartedNode(PaxosNode node) implements Started {
-
-        @Override
-        public NettyClientEndpointBuilder connect(NettyClientEndpointBuilder endpoint) {
-            return endpoint.gateway(node.clients());
-        }
-
-        @Override
-        public void register(EndpointStatus port) {
-            node.clients().register(port);
-        }
-
-        @Override
-        public void attachTo(KvAdmin admin) {
-            admin.attach(node);
         }
     }
 

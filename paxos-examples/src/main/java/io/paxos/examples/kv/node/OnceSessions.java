@@ -3,11 +3,8 @@ package io.paxos.examples.kv.node;
 
 import io.paxos.ClientGateway;
 import io.paxos.session.SessionTable;
-import io.paxos.transport.netty.internal.endpoint.SessionQuota;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@code ONCE}: a numbered command takes effect once, on any connection and any node. Each client name has a
@@ -25,7 +22,6 @@ public final class OnceSessions implements AutoCloseable {
     final Supplier<CompletableFuture<?>> upToDate;
     final OnceSession.Admission admission;
     private final OncePool pool;
-    private boolean ownsPool;
     private volatile boolean closed;
 
     /**
@@ -45,22 +41,6 @@ public final class OnceSessions implements AutoCloseable {
         this.pool = pool;
     }
 
-    /** Creates the sessions of a server's only log, with an {@link OncePool} of their own. */
-    OnceSessions(
-            ClientGateway gateway,
-            Supplier<CompletableFuture<?>> upToDate,
-            OnceSession.Admission admission,
-            @Nullable SessionQuota userQuota,
-            Duration sessionTimeout,
-            Duration commandTimeout) {
-        this(
-                gateway,
-                upToDate,
-                admission,
-                new OncePool(gateway::sessionCount, userQuota, sessionTimeout, commandTimeout));
-        this.ownsPool = true;
-    }
-
     /** Executes a command, or finds its earlier reply. Any thread may call it. The future always gets a RESP2 reply. */
     CompletableFuture<byte[]> submit(OnceCommand command) {
         return pool.submit(this, command);
@@ -75,8 +55,5 @@ public final class OnceSessions implements AutoCloseable {
     public void close() {
         closed = true;
         pool.forget(this);
-        if (ownsPool) {
-            pool.close();
-        }
     }
 }

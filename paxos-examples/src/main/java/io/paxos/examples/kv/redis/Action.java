@@ -53,7 +53,11 @@ public sealed interface Action {
 
     /** Replies at once, and then closes the connection if {@code close} is set. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Answer(byte[] reply, boolean close) implements Action {}
+    record Answer(byte[] reply, boolean close) implements Action {
+        public Answer(byte[] reply) {
+            this(reply, false);
+        }
+    }
 
     /** Replies with an error that also aborts an open transaction. The text begins with the error code. */
     record Reject(String error, boolean isUnknownCommand) implements Action {

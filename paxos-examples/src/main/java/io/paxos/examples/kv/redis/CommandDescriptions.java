@@ -24,21 +24,18 @@ record CommandDescriptions(Map<String, CommandDefinition> commands, boolean isCl
         String subcommand = texts.isEmpty() ? "INFO" : texts.get(0).toUpperCase(Locale.ROOT);
         Action wrongArity = new Action.Reject(CommandTable.wrongArity("COMMAND|" + subcommand));
         return switch (subcommand) {
-            case "COUNT" -> texts.size() == 1 ? answer(RespReply.integer(commands.size())) : wrongArity;
+            case "COUNT" -> texts.size() == 1 ? new Action.Answer(RespReply.integer(commands.size())) : wrongArity;
             case "INFO" ->
                 new Action.Describe(client ->
                         describeAll(texts.size() > 1 ? texts.subList(1, texts.size()) : commands.keySet(), client));
             case "GETKEYS", "GETKEYSANDFLAGS" ->
                 texts.size() == 1
                         ? wrongArity
-                        : answer(keysOf(arguments.subList(1, arguments.size()), !subcommand.equals("GETKEYS")));
-            case "DOCS", "LIST", "HELP" -> answer(NONE);
+                        : new Action.Answer(
+                                keysOf(arguments.subList(1, arguments.size()), !subcommand.equals("GETKEYS")));
+            case "DOCS", "LIST", "HELP" -> new Action.Answer(NONE);
             default -> HandshakeCommands.unknownSubcommand("COMMAND", texts);
         };
-    }
-
-    private static Action answer(byte[] reply) {
-        return new Action.Answer(reply, false);
     }
 
     private byte[] keysOf(List<byte[]> call, boolean withFlags) {

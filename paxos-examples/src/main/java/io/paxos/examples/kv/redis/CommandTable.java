@@ -67,20 +67,16 @@ public final class CommandTable {
         entries.put("WATCH", new CommandDefinition(1, UNLIMITED, "k*", watch));
         define("ONCE", 3, UNLIMITED, this::parseOnce);
         define("PING", 0, UNLIMITED, CommandTable::parsePing);
-        define("ECHO", 1, 1, a -> immediateReply(RespReply.bulk(a.get(0))));
+        define("ECHO", 1, 1, a -> new Action.Answer(RespReply.bulk(a.get(0))));
         define("QUIT", 0, UNLIMITED, a -> new Action.Answer(OK, true));
         define("SELECT", 1, 1, a -> parseSelect(a.get(0)));
-        define("AUTH", 1, UNLIMITED, a -> immediateReply(RespReply.error(RedisLogin.NO_PASSWORDS)));
+        define("AUTH", 1, UNLIMITED, a -> new Action.Answer(RespReply.error(RedisLogin.NO_PASSWORDS)));
         define("ACL", 1, UNLIMITED, a -> handshake.parseAcl(texts(a)));
         define("HELLO", 0, UNLIMITED, a -> new Action.Local(client -> handshake.answerHello(texts(a), client)));
         define("CLIENT", 1, UNLIMITED, a -> handshake.parseClient(texts(a)));
         define("CONFIG", 1, UNLIMITED, a -> handshake.parseConfig(texts(a)));
-        define(
-                "COMMAND",
-                0,
-                UNLIMITED,
-                new CommandDescriptions(entries, handshake.cluster().isPresent())::parse);
-        define("INFO", 0, UNLIMITED, a -> new Action.Describe(handshake::info));
+        define("COMMAND", 0, UNLIMITED, new CommandDescriptions(entries, handshake.cluster() != null)::parse);
+        define("INFO", 0, UNLIMITED, a -> new Action.Describe(handshake::answerInfo));
         define("READONLY", 0, 2, CommandTable::parseReadOnly);
         define("READWRITE", 0, 0, a -> new Action.SetReadLevel(ReadLevel.LINEARIZABLE));
         define("MEMBER", 1, UNLIMITED, CommandTable::parseMember);
@@ -90,10 +86,10 @@ public final class CommandTable {
         define("FAILOVER", 0, 2, CommandTable::parseFailover);
         define("BGSAVE", 0, UNLIMITED, a -> parseBgsave(a, saves));
         define("LASTSAVE", 0, 0, a -> new Action.Describe(client -> saves.answerLastsave()));
-        handshake.cluster().ifPresent(cluster -> {
-            define("CLUSTER", 1, UNLIMITED, cluster::parse);
-            define("ASKING", 0, 0, a -> immediateReply(OK)); // without effect, because a split never sends ASK
-        });
+        if (handshake.cluster() != null) {
+            define("CLUSTER", 1, UNLIMITED, handshake.cluster()::parse);
+            define("ASKING", 0, 0, a -> new Action.Answer(OK)); // without effect, because a split never sends ASK
+        }
     }
 
     private void defineStringCommands() {
@@ -186,7 +182,7 @@ public final class CommandTable {
         try {
             return entry.parser().parse(arguments);
         } catch (InvalidArgumentException e) {
-            return immediateReply(e.reply());
+            return new Action.Answer(e.reply());
         }
     }
 
@@ -244,12 +240,12 @@ public final class CommandTable {
             return new Action.TransferLeadership(null);
         }
         if (arguments.size() == 1 || !text(arguments.get(0)).equalsIgnoreCase("TO")) {
-            return immediateReply(SYNTAX_ERROR);
+            return new Action.Answer(SYNTAX_ERROR);
         }
         try {
             return new Action.TransferLeadership(NodeId.parse(text(arguments.get(1))));
         } catch (IllegalArgumentException e) {
-            return immediateReply(
+            return new Action.Answer(
                     RespReply.error("ERR '" + abbreviate(arguments.get(1)) + "' is not a node id such as n1"));
         }
     }
@@ -287,7 +283,7 @@ public final class CommandTable {
         if (OptionParser.parseInteger(number) != 0) {
             throw new InvalidArgumentException("ERR DB index is out of range");
         }
-        return immediateReply(OK);
+        return new Action.Answer(OK);
     }
 
     /** As in Redis, too many arguments do not abort a transaction. */
@@ -295,7 +291,7 @@ public final class CommandTable {
         if (arguments.size() > 1) {
             throw new InvalidArgumentException(wrongArity("PING"));
         }
-        return immediateReply(arguments.isEmpty() ? RespReply.status("PONG") : RespReply.bulk(arguments.get(0)));
+        return new Action.Answer(arguments.isEmpty() ? RespReply.status("PONG") : RespReply.bulk(arguments.get(0)));
     }
 
     /** Translates {@code BGSAVE [SCHEDULE]}. The option has no effect. */
@@ -330,10 +326,6 @@ public final class CommandTable {
 
     private static String abbreviate(byte[] bytes) {
         return new String(bytes, 0, Math.min(bytes.length, 128), StandardCharsets.UTF_8);
-    }
-
-    private static Action immediateReply(byte[] reply) {
-        return new Action.Answer(reply, false);
     }
 
     public static List<String> texts(List<byte[]> arguments) {

@@ -13,13 +13,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the commands that clients and tools send when they connect. */
-public final class HandshakeCommands {
+/**
+ * Answers the commands that clients and tools send when they connect.
+ *
+ * @param version the server's version
+ * @param info builds the text of {@code INFO} for each request
+ * @param cluster null if the server has one log
+ */
+public record HandshakeCommands(
+        String version, Supplier<String> info, @Nullable ClusterCommands cluster) {
 
     private static final byte[] OK = RespReply.status("OK");
     private static final byte[] INVALID_NAME = notOneWord("Client names");
@@ -28,32 +34,11 @@ public final class HandshakeCommands {
     private static final Map<String, Integer> CLIENT_ARGUMENT_COUNTS =
             Map.of("SETNAME", 2, "GETNAME", 1, "ID", 1, "REPLY", 2, "SETINFO", 3);
 
-    private final String version;
-    private final Supplier<String> info;
-    private final @Nullable ClusterCommands cluster;
-
     /**
      * The fixed values for {@code CONFIG GET}. They state in Redis's terms that a write is on disk before its reply.
      */
     private static final Map<String, String> SETTINGS =
             new TreeMap<>(Map.of("save", "", "appendonly", "yes", "appendfsync", "always", "databases", "1"));
-
-    /**
-     * Creates the commands of a server.
-     *
-     * @param version the server's version
-     * @param info builds the text of {@code INFO} for each request
-     * @param cluster null if the server has one log
-     */
-    public HandshakeCommands(String version, Supplier<String> info, @Nullable ClusterCommands cluster) {
-        this.cluster = cluster;
-        this.version = version;
-        this.info = info;
-    }
-
-    Optional<ClusterCommands> cluster() {
-        return Optional.ofNullable(cluster);
-    }
 
     /** Answers {@code HELLO [2|3 [AUTH user password] [SETNAME name]]}. After an error, the connection is unchanged. */
     byte[] answerHello(List<String> arguments, ClientOptions client) {
@@ -180,7 +165,7 @@ public final class HandshakeCommands {
         return budget.isExhausted() ? MatchBudget.EXHAUSTED : client.encodeMap(namesAndValues);
     }
 
-    byte[] info(ClientOptions client) {
+    byte[] answerInfo(ClientOptions client) {
         RedisLogin login = client.login();
         return client.encodeText(login.isLimited() ? InfoPage.limit(info.get(), login.right()) : info.get());
     }

@@ -38,8 +38,8 @@ public final class MultiBlock {
     private static final int LOGIN_REPLY_BYTES_MAX = 256;
 
     private static final String ABORTED = "EXECABORT Transaction discarded because of previous errors.";
-    private static final Action OK = answer(RespReply.status("OK"));
-    private static final Action QUEUED = answer(RespReply.status("QUEUED"));
+    private static final Action OK = new Action.Answer(RespReply.status("OK"));
+    private static final Action QUEUED = new Action.Answer(RespReply.status("QUEUED"));
     private static final Action NOT_ALLOWED = new Action.Reject("ERR Command not allowed inside a transaction");
     private static final Action TOO_LARGE = new Action.Reject("ERR transaction is too large: the limits are "
             + KvCommand.PARTS_MAX + " commands and watched keys, and " + BYTES_MAX + " bytes");
@@ -192,7 +192,7 @@ public final class MultiBlock {
         logins.forEach((index, login) -> commands.set(
                 index, KvCommand.of(Operation.REPLY, login.reply().get()).encode()));
         if (parts == 0) {
-            return answer(RespReply.array(List.of()));
+            return new Action.Answer(RespReply.array(List.of()));
         }
         if (watches.isEmpty()) {
             return hasWrites
@@ -254,10 +254,6 @@ public final class MultiBlock {
 
     /** Replies with an error. Unlike {@link Action.Reject}, this reply does not make the transaction fail. */
     private static Action error(String text) {
-        return answer(RespReply.error(text));
-    }
-
-    private static Action answer(byte[] reply) {
-        return new Action.Answer(reply, false);
+        return new Action.Answer(RespReply.error(text));
     }
 }

@@ -10,7 +10,6 @@ import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.login.UsersFile;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
-import io.paxos.transport.netty.internal.wire.ClientTlsDetector;
 import io.paxos.transport.netty.internal.wire.HandshakeExecutor;
 import io.paxos.transport.netty.internal.wire.TlsFactory;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +43,7 @@ public final class RedisGate implements AutoCloseable {
 
     /** Prepares the empty pipeline of a new connection, and returns the state of its login. */
     RedisLogin admit(Channel channel) {
-        channel.pipeline().addLast(new ClientTlsDetector(tls, handshakes, this::checkTransport));
+        channel.pipeline().addLast(handshakes.newDetector(tls, this::checkTransport));
         RedisLogin login = new RedisLogin(users, () -> String.valueOf(channel.remoteAddress()));
         if (!login.isLoggedIn()) {
             requireInTime(channel, login::isLoggedIn, "login");

@@ -132,6 +132,11 @@ public final class RespReply {
         return elements;
     }
 
+    /** Returns the bytes of a bulk reply that is not null. */
+    public static byte[] contentOf(byte[] bulk) {
+        return Arrays.copyOfRange(bulk, nextLine(bulk, 0), bulk.length - 2);
+    }
+
     private static int endOf(byte[] reply, int start) {
         int end = start;
         for (long open = 1; open > 0; open--) {
@@ -148,7 +153,8 @@ public final class RespReply {
         return Long.parseLong(new String(reply, start + 1, digits, StandardCharsets.US_ASCII));
     }
 
-    private static int nextLine(byte[] reply, int start) {
+    /** Returns the index after the line that begins at {@code start}. */
+    public static int nextLine(byte[] reply, int start) {
         int end = start;
         while (reply[end] != '\r') {
             end++;

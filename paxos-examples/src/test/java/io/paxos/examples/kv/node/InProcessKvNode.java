@@ -39,6 +39,7 @@ public final class InProcessKvNode implements AutoCloseable {
     final NodeLog log = new NodeLog(machine, new StoreBound(64 << 20));
     public final PaxosNode node;
     private final OnceSessions once;
+    private final OncePool pool;
     private final KvListener listener;
 
     /** Starts a cluster of one node, and waits until it is ready. */
@@ -70,13 +71,8 @@ public final class InProcessKvNode implements AutoCloseable {
                 .submitTimeout(timeout);
         more.accept(builder);
         node = builder.start();
-        once = new OnceSessions(
-                node.clients(),
-                () -> node.read(ReadLevel.LINEARIZABLE, () -> ""),
-                any -> null,
-                null,
-                Duration.ofHours(1),
-                timeout);
+        pool = new OncePool(node.clients()::sessionCount, null, Duration.ofHours(1), timeout);
+        once = new OnceSessions(node.clients(), () -> node.read(ReadLevel.LINEARIZABLE, () -> ""), any -> null, pool);
         log.startServing(node, once, transport, cluster);
         listener = EmbeddedKv.listen(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -118,6 +114,7 @@ public final class InProcessKvNode implements AutoCloseable {
         log.close();
         node.close();
         once.close();
+        pool.close();
         listener.close();
     }
 }

@@ -190,7 +190,8 @@ class OnceSessionTest {
     void repliesOfAllNamesAreBoundedAndCanBeReadAgain() {
         Duration timeout = Duration.ofMinutes(1);
         KvCommand command = KvCommand.add(new byte[1], 1);
-        try (var log = new OnceSessions(gateway, CompletableFuture::new, any -> null, null, timeout, timeout)) {
+        try (var pool = new OncePool(gateway::sessionCount, null, timeout, timeout);
+                var log = new OnceSessions(gateway, CompletableFuture::new, any -> null, pool)) {
             for (int client = 0; client <= OncePool.ANSWER_BYTES_MAX / LARGE.length; client++) {
                 log.submit(new OnceCommand("default", "c" + client, 1, command)).join();
             }

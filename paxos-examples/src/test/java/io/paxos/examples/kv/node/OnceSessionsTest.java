@@ -42,6 +42,8 @@ class OnceSessionsTest {
     private final OnceSessions[] sessions = new OnceSessions[3];
     private volatile boolean isFull;
 
+    private final List<OncePool> pools = new ArrayList<>();
+
     @BeforeEach
     void start() {
         cluster.startAll();
@@ -55,14 +57,19 @@ class OnceSessionsTest {
                 node.clients(),
                 () -> node.read(ReadLevel.LINEARIZABLE, () -> ""),
                 command -> isFull ? FULL : null,
-                null,
-                timeout,
-                TIMEOUT);
+                poolOf(node.clients(), timeout));
+    }
+
+    private OncePool poolOf(ClientGateway gateway, Duration timeout) {
+        OncePool pool = new OncePool(gateway::sessionCount, null, timeout, TIMEOUT);
+        pools.add(pool);
+        return pool;
     }
 
     @AfterEach
     void stop() {
         Stream.of(sessions).forEach(OnceSessions::close);
+        pools.forEach(OncePool::close);
         cluster.close();
     }
 
@@ -101,9 +108,7 @@ class OnceSessionsTest {
                 almostFull,
                 () -> cluster.node(1).read(ReadLevel.LINEARIZABLE, () -> ""),
                 any -> null,
-                null,
-                Duration.ofHours(1),
-                TIMEOUT);
+                poolOf(almostFull, Duration.ofHours(1)));
         assertEquals(":2", incremented(0, "second", 1));
         assertEquals(":3", incremented(0, "third", 1));
         String refusal = incremented(0, "fourth", 1);

@@ -33,7 +33,6 @@ final class AdminRoutes implements HttpConnection.Routes {
 
     private final AdminSettings settings;
     private final ChangeRoutes changes;
-    private final GroupMeter groups = new GroupMeter();
     private final ReplyThread probes = new ReplyThread("paxos-admin-probes");
     private final ReplyThread pages = new ReplyThread("paxos-admin-pages");
     private final ReplyThread listings = new ReplyThread("paxos-admin-members");
@@ -42,14 +41,7 @@ final class AdminRoutes implements HttpConnection.Routes {
     AdminRoutes(AdminSettings settings) {
         this.settings = settings;
         this.changes = new ChangeRoutes(settings.secret());
-        pages.everySecond(() -> Optional.ofNullable(attached.get()).ifPresent(this::sample));
-    }
-
-    private void sample(AdminSubject subject) {
-        subject.sample();
-        if (subject instanceof AttachedHost attachedHost) {
-            groups.onSecond(attachedHost.host());
-        }
+        pages.everySecond(() -> Optional.ofNullable(attached.get()).ifPresent(AdminSubject::sample));
     }
 
     void attach(PaxosServer server) {
@@ -62,7 +54,7 @@ final class AdminRoutes implements HttpConnection.Routes {
 
     private static void detach(@Nullable AdminSubject previous) {
         if (previous != null) {
-            previous.detach();
+            previous.stopTimers().run();
         }
     }
 
@@ -106,9 +98,10 @@ final class AdminRoutes implements HttpConnection.Routes {
             return page.html(Instant.now());
         }
         PaxosHost<?> host = attachedHost.host();
+        var figures = new GroupMeter(attachedHost.layout().rates()).measure(host);
         List<String> reasons = settings.health(current).reasons();
         return page.html(
-                new HostSections(LayoutReport.of(host), fields, reasons, groups.measure(host), path),
+                new HostSections(LayoutReport.of(host), fields, reasons, figures, path),
                 host.metrics().acrossGroups(),
                 Instant.now());
     }

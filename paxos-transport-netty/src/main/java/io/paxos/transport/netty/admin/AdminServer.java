@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,26 +52,21 @@ public final class AdminServer implements AutoCloseable {
     private final AdminRoutes routes;
     private final InetSocketAddress localAddress;
 
-    private AdminServer(HttpListener listener, AdminRoutes routes, InetSocketAddress localAddress) {
-        this.listener = listener;
-        this.routes = routes;
-        this.localAddress = localAddress;
-    }
-
     /** Returns a builder for a server at this address. Port 0 selects a free port. */
     public static AdminServerBuilder on(String host, int port) {
         return new AdminServerBuilder(Address.checked("admin", host, port, 0));
     }
 
-    static AdminServer open(Address address, AdminSettings settings, Consumer<AdminRoutes> attach) throws IOException {
+    AdminServer(Address address, AdminSettings settings, @Nullable PaxosServer server) throws IOException {
         InetSocketAddress resolved = address.resolveForBind();
-        HttpListener listener = new HttpListener();
-        AdminRoutes routes = new AdminRoutes(settings);
-        attach.accept(routes);
+        listener = new HttpListener();
+        routes = new AdminRoutes(settings);
+        if (server != null) {
+            routes.attach(server);
+        }
         try {
-            InetSocketAddress bound = listener.bind(resolved, routes);
-            LOG.info("the status page is at http://{}/", new Address(address.host(), bound.getPort()));
-            return new AdminServer(listener, routes, bound);
+            localAddress = listener.bind(resolved, routes);
+            LOG.info("the status page is at http://{}/", new Address(address.host(), localAddress.getPort()));
         } catch (IOException failed) {
             listener.close();
             routes.close();

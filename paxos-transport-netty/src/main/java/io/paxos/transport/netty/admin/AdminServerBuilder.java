@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +29,7 @@ public final class AdminServerBuilder {
     private final List<ApplicationFigure> figures = new ArrayList<>();
     private Supplier<Map<String, ?>> fields = Map::of;
     private String application = "";
-    private Consumer<AdminRoutes> attach = routes -> {};
+    private @Nullable PaxosServer server;
     private @Nullable AdminSecret secret;
     private @Nullable Supplier<String> metrics;
 
@@ -43,8 +42,7 @@ public final class AdminServerBuilder {
      * {@link AdminServer#attach}. For a host, the status page shows where each group lives.
      */
     public AdminServerBuilder server(PaxosServer started) {
-        Objects.requireNonNull(started, "server");
-        attach = routes -> routes.attach(started);
+        server = Objects.requireNonNull(started, "server");
         return this;
     }
 
@@ -140,6 +138,6 @@ public final class AdminServerBuilder {
                 List.copyOf(figures),
                 fields,
                 metrics);
-        return AdminServer.open(address, settings, attach);
+        return new AdminServer(address, settings, server);
     }
 }

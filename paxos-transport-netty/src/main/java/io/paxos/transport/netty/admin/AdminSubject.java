@@ -30,6 +30,6 @@ sealed interface AdminSubject permits AttachedNode, AttachedHost {
     /** Adds the last second to the history. */
     void sample();
 
-    /** Ends the measurements. */
-    void detach();
+    /** Returns the action that ends the recording into {@link #timers}. */
+    Runnable stopTimers();
 }

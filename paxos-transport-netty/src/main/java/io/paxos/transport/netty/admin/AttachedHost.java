@@ -75,9 +75,4 @@ record AttachedHost(
         layout.measureLoad();
         history.sample(Instant.now(), host.metrics().counts(), Optional.empty(), host.isReady());
     }
-
-    @Override
-    public void detach() {
-        stopTimers.run();
-    }
 }

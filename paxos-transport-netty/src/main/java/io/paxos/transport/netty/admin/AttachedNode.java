@@ -56,9 +56,4 @@ record AttachedNode(
         history.sample(
                 Instant.now(), node.counts(), node.leader(), node.health().isReady());
     }
-
-    @Override
-    public void detach() {
-        stopTimers.run();
-    }
 }

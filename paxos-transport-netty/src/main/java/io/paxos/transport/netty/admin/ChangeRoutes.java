@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * A page can become the same origin through DNS rebinding. It still lacks the secret, and requests with an
  * {@code Origin} are refused as well.
  */
-final class ChangeRoutes {
+record ChangeRoutes(@Nullable AdminSecret secret) {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final Set<String> LISTINGS = Set.of("/members", "/hosts", "/groups", "/transactions");
@@ -39,12 +39,6 @@ final class ChangeRoutes {
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Pattern SPACES = Pattern.compile("\\s+");
-
-    private final @Nullable AdminSecret secret;
-
-    ChangeRoutes(@Nullable AdminSecret secret) {
-        this.secret = secret;
-    }
 
     static boolean serves(String path) {
         return lists(path) || ONLY_POST.contains(path);

@@ -17,13 +17,7 @@ import java.util.OptionalLong;
  * Measures the replicas of a host for the status page. It reads only what they have published, so it wakes none. Only
  * the thread that renders replies uses it.
  */
-final class GroupMeter {
-    private final GroupRates rates = new GroupRates();
-
-    /** Call it once a second. */
-    void onSecond(PaxosHost<?> host) {
-        rates.poll(host);
-    }
+record GroupMeter(GroupRates rates) {
 
     /** Returns the figures of the running replicas, by group. */
     Map<Integer, ReplicaFigures> measure(PaxosHost<?> host) {

@@ -15,7 +15,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.paxos.ClientGateway;
 import io.paxos.HostGateway;
-import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.EventLoops;
@@ -27,21 +26,15 @@ import io.paxos.transport.netty.internal.endpoint.EndpointContext;
 import io.paxos.transport.netty.internal.endpoint.EndpointGuard;
 import io.paxos.transport.netty.internal.endpoint.EndpointLimits;
 import io.paxos.transport.netty.internal.endpoint.EndpointTls;
-import io.paxos.transport.netty.internal.guard.RateLimitedLog;
-import io.paxos.transport.netty.internal.wire.ClientTlsDetector;
 import io.paxos.transport.netty.internal.wire.HandshakeExecutor;
 import io.paxos.transport.netty.internal.wire.TlsFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,35 +74,22 @@ public final class NettyClientEndpoint implements AutoCloseable {
 
     NettyClientEndpoint(
             Address address,
-            ClientGateway gateway,
+            EndpointContext context,
             @Nullable HostGateway host,
-            EndpointLimits limits,
-            Map<NodeId, Address> addresses,
-            boolean logReads,
-            @Nullable EndpointGuard guard,
-            @Nullable BiFunction<Integer, byte[], Optional<String>> commandFilter,
             @Nullable TlsFactory tls,
             boolean tlsOptional,
             Sockets sockets,
             @Nullable EventLoopGroup sharedGroup)
             throws IOException {
+        this.context = context;
+        ClientGateway gateway = context.gateway();
+        EndpointGuard guard = context.guard();
         String threadName = "paxos-" + gateway.node() + "-clients";
-        context = new EndpointContext(
-                gateway,
-                host,
-                limits,
-                new TreeMap<>(addresses),
-                new RateLimitedLog(LOG, System::nanoTime),
-                logReads,
-                guard);
-        if (commandFilter != null) {
-            context.filterCommands(commandFilter);
-        }
         this.tlsOptional = tlsOptional;
         handshakes = new HandshakeExecutor(threadName);
         EventLoopGroup group = sharedGroup != null
                 ? sharedGroup
-                : EventLoops.newGroup(limits.ioThreads(), threadName, sockets.ioHandlers());
+                : EventLoops.newGroup(context.limits().ioThreads(), threadName, sockets.ioHandlers());
         ownGroup = sharedGroup == null ? group : null;
         try {
             server = bind(address, sockets, group, tls);
@@ -123,7 +103,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
         Address boundAddress = new Address(
                 address.isWildcard() ? "0.0.0.0" : address.host(),
                 localAddress().getPort());
-        String advertised = addresses.getOrDefault(gateway.node(), boundAddress).toString();
+        String advertised = context.ownAddressOr(boundAddress).toString();
         if (host == null) {
             gateway.advertiseClientAddress(advertised);
         } else {
@@ -180,7 +160,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
                         }
                         KeepAlive.CLIENTS.applyTo(channel);
                         if (tls != null && tlsOptional) {
-                            channel.pipeline().addLast(new ClientTlsDetector(tls, handshakes, (any, usesTls) -> true));
+                            channel.pipeline().addLast(handshakes.newDetector(tls, (any, usesTls) -> true));
                         } else if (tls != null) {
                             handshakes.addTls(channel, tls.newEngine("", 0));
                         }
@@ -283,18 +263,14 @@ public final class NettyClientEndpoint implements AutoCloseable {
 
     /** Runs on the channel's event loop, because another thread could see the pipeline before it is initialized. */
     private static void sendClosing(Channel channel) {
-        try {
-            channel.eventLoop().execute(() -> {
-                EndpointConnection connection = channel.pipeline().get(EndpointConnection.class);
-                if (connection == null) {
-                    ChannelFuture unused = channel.close();
-                } else {
-                    connection.sendClosing();
-                }
-            });
-        } catch (RejectedExecutionException shutDown) {
-            LOG.debug("the event loop of {} has shut down, which closes the connection", channel);
-        }
+        EventLoops.executeUnlessShutDown(channel.eventLoop(), () -> {
+            EndpointConnection connection = channel.pipeline().get(EndpointConnection.class);
+            if (connection == null) {
+                ChannelFuture unused = channel.close();
+            } else {
+                connection.sendClosing();
+            }
+        });
     }
 
     @Override

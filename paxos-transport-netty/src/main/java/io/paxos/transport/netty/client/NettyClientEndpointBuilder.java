@@ -12,13 +12,16 @@ import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.GroupGuard;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.connect.AddressList;
 import io.paxos.transport.netty.internal.connect.NativeSockets;
 import io.paxos.transport.netty.internal.connect.SettingRange;
 import io.paxos.transport.netty.internal.connect.SharedLoops;
+import io.paxos.transport.netty.internal.endpoint.EndpointContext;
 import io.paxos.transport.netty.internal.endpoint.EndpointGuard;
 import io.paxos.transport.netty.internal.endpoint.EndpointLimits;
 import io.paxos.transport.netty.internal.endpoint.EndpointTls;
 import io.paxos.transport.netty.internal.endpoint.SessionQuota;
+import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
 import io.paxos.transport.netty.internal.tls.CredentialFiles;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
@@ -34,6 +37,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Configures a {@link NettyClientEndpoint}. Only {@link #gateway} or {@link #gateways} is required. A value out of
@@ -104,7 +108,7 @@ public final class NettyClientEndpointBuilder {
 
     /** Calls {@link #clientAddress} for each entry of a list such as {@code n1=host:7400,n2=[::1]:7400}. */
     public NettyClientEndpointBuilder clientAddresses(String list) {
-        addresses.putAll(Address.parseList("clientAddresses", list));
+        addresses.putAll(AddressList.parseByNode("clientAddresses", list));
         return this;
     }
 
@@ -342,18 +346,11 @@ public final class NettyClientEndpointBuilder {
         EventLoopGroup loops = sockets == null ? SharedLoops.unwrap(eventLoopGroup) : eventLoopGroup;
         Sockets selected = sockets != null ? sockets : NativeSockets.suits(loops) ? Sockets.preferred() : Sockets.NIO;
         EndpointGuard logins = guard == null ? null : new EndpointGuard(guard, groupGuard, node, userSessionsMax);
-        return new NettyClientEndpoint(
-                bind,
-                node,
-                host,
-                limits,
-                addresses,
-                logReads,
-                logins,
-                commandFilter,
-                tls,
-                tlsOptional,
-                selected,
-                loops);
+        var warnings = new RateLimitedLog(LoggerFactory.getLogger(NettyClientEndpoint.class), System::nanoTime);
+        var context = new EndpointContext(node, host, limits, new TreeMap<>(addresses), warnings, logReads, logins);
+        if (commandFilter != null) {
+            context.filterCommands(commandFilter);
+        }
+        return new NettyClientEndpoint(bind, context, host, tls, tlsOptional, selected, loops);
     }
 }

@@ -83,7 +83,7 @@ public final class PaxosClientBuilder {
     public PaxosClientBuilder addresses(String list) {
         addresses.addAll(
                 list.contains("=")
-                        ? Address.parseList("addresses", list).values()
+                        ? AddressList.parseByNode("addresses", list).values()
                         : AddressList.parse("addresses", list));
         return this;
     }

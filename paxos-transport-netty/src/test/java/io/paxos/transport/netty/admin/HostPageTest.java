@@ -9,6 +9,7 @@ import io.paxos.StateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestHostCluster;
+import io.paxos.transport.netty.internal.report.GroupRates;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -74,8 +75,8 @@ class HostPageTest {
             PaxosHost<Sink> host = cluster.host(1);
             cluster.move(1, 1, 2, 3);
             cluster.move(2, 2, 1, 3);
-            GroupMeter meter = new GroupMeter();
-            meter.onSecond(host);
+            GroupMeter meter = new GroupMeter(new GroupRates());
+            meter.rates().poll(host);
             host.group(1).orElseThrow().node().submitAndWait(new byte[2_048], TIMEOUT);
             cluster.await("the groups sleep", () -> awakeGroups(host) == 0);
 

@@ -78,7 +78,6 @@ class HostSectionsTest {
                 Set.of(new NodeId(hostCount)),
                 Set.of(),
                 Map.of(1, "planted"),
-                List.of(),
                 Map.of());
     }
 

@@ -5,14 +5,12 @@ import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.netty.util.NetUtil;
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +53,15 @@ public record Address(String host, int port) {
         return address;
     }
 
+    /** Parses {@code host:port} as an operator types it. Surrounding spaces and a wildcard are allowed. */
+    public static Address parseArgument(String text) {
+        Address address = parseOrNull(text.strip());
+        if (address == null) {
+            throw new IllegalArgumentException("'" + text + "' is not of the form host:port with a port in 1..65535");
+        }
+        return address;
+    }
+
     /** Parses the format of {@link #toString}. Returns null if the text is malformed or longer than 255 characters. */
     public static @Nullable Address parseOrNull(String text) {
         Address address = parseAnyPort(text);
@@ -80,11 +87,6 @@ public record Address(String host, int port) {
     public boolean isLoopback() {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         return literal != null ? literal.isLoopbackAddress() : host.equalsIgnoreCase("localhost");
-    }
-
-    /** Calls {@link AddressList#parseByNode}. */
-    public static Map<NodeId, Address> parseList(String field, String list) {
-        return AddressList.parseByNode(field, list);
     }
 
     /**

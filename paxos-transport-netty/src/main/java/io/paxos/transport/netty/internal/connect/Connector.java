@@ -7,7 +7,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,11 +31,7 @@ public final class Connector {
         attempt.addListener((ChannelFutureListener) result -> {
             Throwable cause = result.isSuccess() ? null : result.cause();
             if (cause != null) {
-                try {
-                    loop.execute(() -> onFailure.accept(cause));
-                } catch (RejectedExecutionException shutDown) {
-                    // The event loop has shut down, so no caller waits for the failure.
-                }
+                EventLoops.executeUnlessShutDown(loop, () -> onFailure.accept(cause));
             }
         });
         Channel channel = attempt.channel();

@@ -9,9 +9,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
@@ -99,16 +97,5 @@ public final class FailureText {
     public static String printable(String text) {
         String shortened = text.length() > LENGTH_MAX ? text.substring(0, LENGTH_MAX) + "..." : text;
         return shortened.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
-    }
-
-    /** Returns why the file cannot be read, or null if it can. */
-    public static @Nullable String whyUnreadable(Path file) {
-        if (Files.notExists(file)) {
-            return "no such file";
-        }
-        if (!Files.isReadable(file)) {
-            return "permission denied";
-        }
-        return Files.isDirectory(file) ? "is a directory" : null;
     }
 }

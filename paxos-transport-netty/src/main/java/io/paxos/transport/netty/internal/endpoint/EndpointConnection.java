@@ -9,6 +9,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.paxos.internal.base.jvm.Pass;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.FoundingId;
+import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.guard.MemoryAccount;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
@@ -18,7 +19,6 @@ import io.paxos.transport.netty.internal.wire.ClientMessage.Reason;
 import io.paxos.transport.netty.internal.wire.ClientMessageKind;
 import io.paxos.transport.netty.internal.wire.OutgoingFrames;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
@@ -460,11 +460,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     }
 
     private void runOnLoop(Consumer<ChannelHandlerContext> task) {
-        try {
-            context.channel().eventLoop().execute(() -> task.accept(context));
-        } catch (RejectedExecutionException shutDown) {
-            LOG.debug("{}: the event loop of {} is shut down", endpoint.name(), remote);
-        }
+        EventLoops.executeUnlessShutDown(context.channel().eventLoop(), () -> task.accept(context));
     }
 
     private void sendUpdates(ChannelHandlerContext ctx) {

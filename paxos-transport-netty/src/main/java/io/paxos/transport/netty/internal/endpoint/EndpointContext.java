@@ -210,6 +210,11 @@ public final class EndpointContext {
                 .orElse(addresses.get(member));
     }
 
+    /** Returns the configured client address of this node, or else the fallback. */
+    public Address ownAddressOr(Address fallback) {
+        return addresses.getOrDefault(gateway.node(), fallback);
+    }
+
     int readsMax(ClientGateway replica) {
         return Math.min(limits.readsMax(), replica.readsMax());
     }

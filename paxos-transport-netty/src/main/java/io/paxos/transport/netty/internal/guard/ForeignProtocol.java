@@ -3,7 +3,6 @@ package io.paxos.transport.netty.internal.guard;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,27 +13,14 @@ public final class ForeignProtocol {
     /** Maximum number of received bytes in a log line. */
     public static final int SHOWN_BYTES_MAX = 16;
 
-    private static final List<Map.Entry<String, String>> PROTOCOL_BY_PREFIX = List.of(
-            Map.entry("SSH-", "SSH"),
-            Map.entry("GET ", "HTTP"),
-            Map.entry("POST", "HTTP"),
-            Map.entry("PUT ", "HTTP"),
-            Map.entry("HEAD", "HTTP"),
-            Map.entry("DELE", "HTTP"),
-            Map.entry("OPTI", "HTTP"),
-            Map.entry("PATC", "HTTP"),
-            Map.entry("CONN", "HTTP"),
-            Map.entry("HTTP", "HTTP"),
-            Map.entry("PRI ", "HTTP/2"),
-            Map.entry("PROX", "the PROXY protocol"),
-            Map.entry("\r\n\r\n", "the PROXY protocol"),
-            Map.entry("PING", "a Redis client"),
-            Map.entry("INFO", "a Redis client"),
-            Map.entry("AUTH", "a Redis client"),
-            Map.entry("QUIT", "a Redis client"));
-
-    private static final int TLS_HANDSHAKE = 0x16;
-    private static final int TLS_MAJOR = 0x03;
+    /** No two patterns match the same text, so their order has no effect. */
+    private static final Map<String, Pattern> PREFIXES_BY_PROTOCOL = Map.of(
+            "SSH", Pattern.compile("SSH-"),
+            "HTTP", Pattern.compile("GET |POST|PUT |HEAD|DELE|OPTI|PATC|CONN|HTTP"),
+            "HTTP/2", Pattern.compile("PRI "),
+            "TLS", Pattern.compile("\\x16\\x03"),
+            "the PROXY protocol", Pattern.compile("PROX|\r\n\r\n"),
+            "a Redis client", Pattern.compile("PING|INFO|AUTH|QUIT|\\*[0-9]"));
 
     private ForeignProtocol() {}
 
@@ -43,16 +29,10 @@ public final class ForeignProtocol {
         String text = new String(received, StandardCharsets.ISO_8859_1);
         Matcher login = Pattern.compile("(?i)AUTH").matcher(text);
         byte[] firstBytes = login.find() ? Arrays.copyOf(received, login.end()) : received;
-        for (Map.Entry<String, String> prefix : PROTOCOL_BY_PREFIX) {
-            if (text.startsWith(prefix.getKey())) {
-                return "it looks like " + prefix.getValue() + ": " + formatBytes(firstBytes);
+        for (Map.Entry<String, Pattern> protocol : PREFIXES_BY_PROTOCOL.entrySet()) {
+            if (protocol.getValue().matcher(text).lookingAt()) {
+                return "it looks like " + protocol.getKey() + ": " + formatBytes(firstBytes);
             }
-        }
-        if (firstBytes.length >= 2 && firstBytes[0] == TLS_HANDSHAKE && firstBytes[1] == TLS_MAJOR) {
-            return "it looks like TLS: " + formatBytes(firstBytes);
-        }
-        if (firstBytes.length >= 2 && firstBytes[0] == '*' && firstBytes[1] >= '0' && firstBytes[1] <= '9') {
-            return "it looks like a Redis client: " + formatBytes(firstBytes);
         }
         return "it uses an unknown protocol: " + formatBytes(firstBytes);
     }

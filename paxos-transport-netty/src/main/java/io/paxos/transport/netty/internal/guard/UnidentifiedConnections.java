@@ -21,28 +21,22 @@ public final class UnidentifiedConnections {
     }
 
     /** Adds the channel. Returns the evicted channel, which the caller must close, or null. */
-    public @Nullable Channel add(Channel channel) {
-        synchronized (channels) {
-            channels.add(channel);
-            if (channels.size() <= max) {
-                return null;
-            }
-            Iterator<Channel> eldest = channels.iterator();
-            Channel evicted = eldest.next();
-            eldest.remove();
-            return evicted;
+    public synchronized @Nullable Channel add(Channel channel) {
+        channels.add(channel);
+        if (channels.size() <= max) {
+            return null;
         }
+        Iterator<Channel> eldest = channels.iterator();
+        Channel evicted = eldest.next();
+        eldest.remove();
+        return evicted;
     }
 
-    public void remove(Channel channel) {
-        synchronized (channels) {
-            channels.remove(channel);
-        }
+    public synchronized void remove(Channel channel) {
+        channels.remove(channel);
     }
 
-    public int size() {
-        synchronized (channels) {
-            return channels.size();
-        }
+    public synchronized int size() {
+        return channels.size();
     }
 }

@@ -13,8 +13,10 @@ import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.ListeningPort;
+import io.paxos.transport.netty.internal.guard.TlsDetector;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,11 +50,25 @@ public final class MemberPort {
                     protected void initChannel(SocketChannel channel) {
                         accepted.add(channel);
                         local.limits().keepAlive().applyTo(channel);
-                        channel.pipeline().addLast(new TlsDetector(local.tls(), tlsFailures));
+                        channel.pipeline().addLast(newDetector(local.tls(), tlsFailures));
                         channel.pipeline().addLast(new InboundConnection(local, links));
                     }
                 });
         return ListeningPort.bind(bootstrap, address);
+    }
+
+    /** Admits every connection. {@link InboundConnection} closes those that do not fit the TLS mode. */
+    private static TlsDetector newDetector(@Nullable MemberTls tls, TlsFailures failures) {
+        if (tls != null) {
+            return new TlsDetector(
+                    channel -> tls.newHandler(tls.newAcceptingEngine(), channel), (any, usesTls) -> true);
+        }
+        return new TlsDetector(null, (channel, usesTls) -> {
+            if (usesTls && channel.remoteAddress() instanceof InetSocketAddress remote) {
+                failures.onUnexpectedTls(remote.getHostString());
+            }
+            return true;
+        });
     }
 
     public static void warnIfUnprotected(InetSocketAddress address, boolean plainByDefault, TlsMode mode) {

@@ -98,7 +98,7 @@ public final class PeerRegistry {
             return refusal;
         }
         Registration old;
-        synchronized (registrations) {
+        synchronized (this) {
             old = registrations.get(node);
             refusal = old == null ? refusalIfFull(node) : refusalIfConflicting(hello, newcomer.remote(), old);
             if (refusal != null) {
@@ -128,66 +128,56 @@ public final class PeerRegistry {
         if (refusal != null) {
             return refusal;
         }
-        synchronized (registrations) {
+        synchronized (this) {
             Registration known = registrations.get(expectedNode);
             return known == null ? null : refusalIfConflicting(answer, remoteAddress, known);
         }
     }
 
     /** Records that the connection closed. The peer's identity stays registered. */
-    void onConnectionClosed(NodeId node, AdmittedConnection connection) {
-        synchronized (registrations) {
-            registrations.computeIfPresent(
-                    node,
-                    (unused, known) -> known.connection() == connection
-                            ? new Registration(known.member(), known.boot(), known.run(), known.remote(), null)
-                            : known);
-        }
+    synchronized void onConnectionClosed(NodeId node, AdmittedConnection connection) {
+        registrations.computeIfPresent(
+                node,
+                (unused, known) -> known.connection() == connection
+                        ? new Registration(known.member(), known.boot(), known.run(), known.remote(), null)
+                        : known);
     }
 
     /** Removes the entries of unknown nodes that are not connected. */
-    void forgetUnknownNodes() {
-        synchronized (registrations) {
-            registrations
-                    .values()
-                    .removeIf(known -> known.connection() == null
-                            && !directory.isKnown(known.member().node()));
-        }
+    synchronized void forgetUnknownNodes() {
+        registrations
+                .values()
+                .removeIf(known -> known.connection() == null
+                        && !directory.isKnown(known.member().node()));
     }
 
-    List<NodeId> connectedNodes() {
-        synchronized (registrations) {
-            return registrations.values().stream()
-                    .filter(known -> known.connection() != null)
-                    .map(known -> known.member().node())
-                    .toList();
-        }
+    synchronized List<NodeId> connectedNodes() {
+        return registrations.values().stream()
+                .filter(known -> known.connection() != null)
+                .map(known -> known.member().node())
+                .toList();
     }
 
     /**
      * Records a node that waits to be added as a member, so that the caller logs it only once. Returns false if the
      * node is already recorded, or if {@link #UNKNOWN_NODES_MAX} nodes are.
      */
-    boolean noteJoiner(NodeId node) {
-        synchronized (reportedJoiners) {
-            reportedJoiners.removeIf(directory::isKnown);
-            return reportedJoiners.size() < UNKNOWN_NODES_MAX && reportedJoiners.add(node);
-        }
+    synchronized boolean noteJoiner(NodeId node) {
+        reportedJoiners.removeIf(directory::isKnown);
+        return reportedJoiners.size() < UNKNOWN_NODES_MAX && reportedJoiners.add(node);
     }
 
     /** Returns whether the peer's inbound connection uses TLS. */
-    public ConnectionSecurity security(NodeId node) {
-        synchronized (registrations) {
-            Registration known = registrations.get(node);
-            AdmittedConnection connection = known == null ? null : known.connection();
-            return connection == null ? ConnectionSecurity.NOT_CONNECTED : connection.security();
-        }
+    public synchronized ConnectionSecurity security(NodeId node) {
+        Registration known = registrations.get(node);
+        AdmittedConnection connection = known == null ? null : known.connection();
+        return connection == null ? ConnectionSecurity.NOT_CONNECTED : connection.security();
     }
 
     /** Returns the peers whose inbound connection has a backlog. */
     public Set<NodeId> backloggedPeers() {
         Set<NodeId> peers = new TreeSet<>();
-        synchronized (registrations) {
+        synchronized (this) {
             registrations.forEach((node, known) -> {
                 AdmittedConnection connection = known.connection();
                 if (connection != null && connection.hasBacklog()) {

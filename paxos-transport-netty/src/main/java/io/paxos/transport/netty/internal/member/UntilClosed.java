@@ -8,14 +8,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** Forwards calls to the receiver until the transport closes. */
-public final class UntilClosed implements Transport.Receiver {
-    private final Transport.Receiver receiver;
-    private final BooleanSupplier closed;
-
-    public UntilClosed(Transport.Receiver receiver, BooleanSupplier closed) {
-        this.receiver = receiver;
-        this.closed = closed;
-    }
+public record UntilClosed(Transport.Receiver receiver, BooleanSupplier closed) implements Transport.Receiver {
 
     @Override
     public void receive(Frame frame) {

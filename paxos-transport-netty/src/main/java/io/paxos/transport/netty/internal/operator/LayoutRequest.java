@@ -33,17 +33,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code WAIT millis} may follow, and {@code CHECK}, which only reports the progress of an earlier request.
  */
-public final class LayoutRequest {
+public record LayoutRequest(
+        LayoutGoal goal, boolean isCheck, @Nullable Duration timeout) {
     private static final int GROUP_MAX = 1_000_000;
     private static final Pattern ZONE = Pattern.compile("[!-~]{1,64}");
-
-    private final LayoutGoal goal;
-    private boolean isCheck;
-    private @Nullable Duration timeout;
-
-    private LayoutRequest(LayoutGoal goal) {
-        this.goal = goal;
-    }
 
     /**
      * Parses the arguments of {@code HOST}.
@@ -116,17 +109,18 @@ public final class LayoutRequest {
     }
 
     private static LayoutRequest withOptions(LayoutGoal goal, RequestWords words) {
-        LayoutRequest request = new LayoutRequest(goal);
+        boolean isCheck = false;
+        Duration timeout = null;
         while (words.hasNext()) {
             if (words.accept("WAIT")) {
-                request.timeout = words.nextWait();
+                timeout = words.nextWait();
             } else if (words.accept("CHECK")) {
-                request.isCheck = true;
+                isCheck = true;
             } else {
                 throw new IllegalArgumentException("'" + words.next("an option") + "' is none of WAIT, CHECK");
             }
         }
-        return request;
+        return new LayoutRequest(goal, isCheck, timeout);
     }
 
     /** @param hasRole false for a successor, which inherits its role */
@@ -197,14 +191,6 @@ public final class LayoutRequest {
                 && !(goal instanceof LayoutGoal.ResolveLocks)
                 && !(goal instanceof LayoutGoal.SplitGroup split
                         && split.boundary().isEmpty());
-    }
-
-    LayoutGoal goal() {
-        return goal;
-    }
-
-    boolean isCheck() {
-        return isCheck;
     }
 
     Duration timeoutOr(Duration fallback) {

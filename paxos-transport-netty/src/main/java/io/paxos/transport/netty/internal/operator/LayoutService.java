@@ -58,6 +58,10 @@ public final class LayoutService {
         rates.poll(host);
     }
 
+    public GroupRates rates() {
+        return rates;
+    }
+
     /** Lists the hosts, like {@link MemberService#list}. */
     public CompletableFuture<Optional<MemberListing>> listHosts() {
         return list(listings -> {

@@ -49,12 +49,7 @@ final class RequestWords {
     }
 
     String nextAddress(NodeId node) {
-        String text = next("the address of " + node);
-        Address address = Address.parseOrNull(text.strip());
-        if (address == null) {
-            throw new IllegalArgumentException("'" + text + "' is not of the form host:port with a port in 1..65535");
-        }
-        return address.toString();
+        return Address.parseArgument(next("the address of " + node)).toString();
     }
 
     long nextNumber(String meaning, long max) {

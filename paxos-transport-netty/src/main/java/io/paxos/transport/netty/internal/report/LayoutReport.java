@@ -33,7 +33,6 @@ public record LayoutReport(
         Set<NodeId> unreachable,
         Set<NodeId> witnesses,
         Map<Integer, String> failed,
-        List<String> pendingWork,
         Map<NodeId, Failures> reported) {
 
     /**
@@ -85,15 +84,7 @@ public record LayoutReport(
                 .collect(Collectors.toUnmodifiableMap(
                         node -> node, node -> new Failures(layout.failureCountOn(node), layout.failedGroupsOn(node))));
         return new LayoutReport(
-                host.node(),
-                layout.revision(),
-                layout.hosts(),
-                groups,
-                unreachable,
-                witnesses,
-                failed,
-                layout.pendingWork(),
-                reported);
+                host.node(), layout.revision(), layout.hosts(), groups, unreachable, witnesses, failed, reported);
     }
 
     private static GroupLayout withLeader(GroupLayout group, Optional<NodeId> leader) {

@@ -32,7 +32,7 @@ import java.util.Locale;
 import javax.security.auth.x500.X500Principal;
 
 /** Encodes and signs the X.509 certificates (RFC 5280) of a {@code DevelopmentCa}. The JDK has no API for this. */
-public final class CertificateEncoder {
+public record CertificateEncoder(String issuer, KeyPair issuerKeys) {
     private static final byte[] ECDSA_WITH_SHA256 = encode(SEQUENCE, oid("2a8648ce3d040302"));
     private static final byte[] BASIC_CONSTRAINTS = oid("551d13");
     private static final byte[] SUBJECT_ALT_NAME = oid("551d11");
@@ -54,14 +54,6 @@ public final class CertificateEncoder {
     private static final int LAST_UTC_TIME_YEAR = 2049;
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
-
-    private final String issuer;
-    private final KeyPair issuerKeys;
-
-    public CertificateEncoder(String issuer, KeyPair issuerKeys) {
-        this.issuer = issuer;
-        this.issuerKeys = issuerKeys;
-    }
 
     public byte[] encodeCa(String subject, PublicKey key, Instant from, Instant until) throws GeneralSecurityException {
         byte[] caConstraint = encode(SEQUENCE, BASIC_CONSTRAINTS, TRUE, encode(OCTET_STRING, encode(SEQUENCE, TRUE)));

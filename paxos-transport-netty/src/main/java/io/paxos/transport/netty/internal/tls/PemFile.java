@@ -4,9 +4,9 @@ package io.paxos.transport.netty.internal.tls;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.transport.netty.internal.connect.FailureText;
+import io.paxos.transport.netty.internal.connect.SmallFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -63,18 +63,9 @@ public final class PemFile {
     }
 
     public static PemFile read(Path path) throws IOException {
-        String problem = FailureText.whyUnreadable(path);
-        if (problem != null || !Files.isRegularFile(path)) {
-            throw new IOException(path + ": " + (problem != null ? problem : "is not a regular file"));
-        }
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(path)) {
-            bytes = in.readNBytes(BYTES_MAX + 1);
-        } catch (IOException failed) {
-            throw new IOException(path + ": " + FailureText.of(failed), failed);
-        }
-        checkIo(bytes.length <= BYTES_MAX, path + ": is larger than " + BYTES_MAX + " bytes");
-        return new PemFile(path.toString(), bytes);
+        boolean isPipeOrDevice = Files.isReadable(path) && !Files.isDirectory(path) && !Files.isRegularFile(path);
+        checkIo(!isPipeOrDevice, path + ": is not a regular file");
+        return new PemFile(path.toString(), SmallFiles.read(path, BYTES_MAX));
     }
 
     /** Recognizes UTF-16, which Windows PowerShell writes, by the zero bytes in the first BEGIN line. */

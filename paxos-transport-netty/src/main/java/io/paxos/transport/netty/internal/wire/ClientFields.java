@@ -234,7 +234,7 @@ public final class ClientFields {
     }
 
     private static List<Command> readCommands(ByteBuffer in) {
-        int count = readCount("commands", in, Command.OVERHEAD_BYTES);
+        int count = readCount("commands", in, 1, Command.OVERHEAD_BYTES);
         List<Command> commands = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             commands.add(Batch.decodeCommand(in));
@@ -243,7 +243,7 @@ public final class ClientFields {
     }
 
     private static List<SessionResult> readResults(ByteBuffer in) {
-        int count = readCount("results", in, RESULT_OVERHEAD_BYTES);
+        int count = readCount("results", in, 1, RESULT_OVERHEAD_BYTES);
         List<SessionResult> results = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             long sequence = requirePositive("sequence", in.getLong());
@@ -262,7 +262,7 @@ public final class ClientFields {
     }
 
     private static List<ReadRequest> readReads(ByteBuffer in) {
-        int count = readCount("reads", in, READ_OVERHEAD_BYTES);
+        int count = readCount("reads", in, 1, READ_OVERHEAD_BYTES);
         List<ReadRequest> reads = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             long id = in.getLong();
@@ -273,7 +273,7 @@ public final class ClientFields {
     }
 
     private static List<ReadAnswer> readAnswers(ByteBuffer in) {
-        int count = readCount("answers", in, ANSWER_OVERHEAD_BYTES);
+        int count = readCount("answers", in, 1, ANSWER_OVERHEAD_BYTES);
         List<ReadAnswer> answers = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             long id = in.getLong();
@@ -289,9 +289,9 @@ public final class ClientFields {
     }
 
     /** Reads the length of a list, and checks that the remaining bytes can hold that many elements. */
-    private static int readCount(String listName, ByteBuffer in, int elementBytesMin) {
+    static int readCount(String listName, ByteBuffer in, int countMin, int elementBytesMin) {
         int count = in.getInt();
-        if (count < 1 || (long) count * elementBytesMin > in.remaining()) {
+        if (count < countMin || (long) count * elementBytesMin > in.remaining()) {
             throw new MalformedFrameException(
                     "count of " + listName + ": " + count + " with " + in.remaining() + " bytes remaining");
         }

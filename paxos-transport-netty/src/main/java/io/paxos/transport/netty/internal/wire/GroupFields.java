@@ -74,7 +74,7 @@ final class GroupFields {
         return parent == 0 && slot == 0 ? null : new LogOrigin(parent, slot);
     }
 
-    private static List<NodeId> readNodes(String name, ByteBuffer in) {
+    static List<NodeId> readNodes(String name, ByteBuffer in) {
         return readList(name, in, 4, bytes -> new NodeId(bytes.getInt()));
     }
 
@@ -100,7 +100,7 @@ final class GroupFields {
     /** Reads a list that may be empty. */
     private static <T> List<T> readList(
             String name, ByteBuffer in, int elementBytesMin, Function<ByteBuffer, T> element) {
-        int count = LogFields.readCount(in, name, elementBytesMin);
+        int count = ClientFields.readCount(name, in, 0, elementBytesMin);
         List<T> list = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             list.add(element.apply(in));

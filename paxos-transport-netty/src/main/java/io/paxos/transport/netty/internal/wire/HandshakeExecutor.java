@@ -2,10 +2,11 @@
 package io.paxos.transport.netty.internal.wire;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import io.paxos.transport.netty.internal.connect.EventLoops;
+import io.paxos.transport.netty.internal.guard.TlsDetector;
 import io.paxos.transport.netty.internal.guard.TlsHandshakeLimit;
+import java.util.Objects;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLEngine;
@@ -34,11 +35,10 @@ public final class HandshakeExecutor {
         channel.pipeline().addLast(new TlsHandshakeLimit(handler), handler);
     }
 
-    /** Like {@link #addTls}, but inserts TLS after the given handler. */
-    void addTlsAfter(ChannelHandlerContext previous, SSLEngine engine) {
-        SslHandler handler = newHandler(previous.channel(), engine);
-        previous.pipeline().addAfter(previous.name(), null, handler);
-        previous.pipeline().addAfter(previous.name(), null, new TlsHandshakeLimit(handler));
+    /** Returns a handler that adds TLS if the client begins with it. Without TLS, the policy must refuse that. */
+    public TlsDetector newDetector(@Nullable TlsFactory tls, TlsDetector.Policy policy) {
+        return new TlsDetector(
+                channel -> newHandler(channel, Objects.requireNonNull(tls).newEngine("", 0)), policy);
     }
 
     private SslHandler newHandler(Channel channel, SSLEngine engine) {

@@ -6,7 +6,6 @@ import io.paxos.message.MalformedFrameException;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.Entry;
 import io.paxos.model.HoldName;
-import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Fetch;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Hold;
@@ -115,29 +114,11 @@ public final class LogFields {
                 ClientFields.readText(in),
                 readEntries(in),
                 GroupFields.readId(in),
-                readMembers(in));
-    }
-
-    private static List<NodeId> readMembers(ByteBuffer in) {
-        List<NodeId> members = new ArrayList<>();
-        for (int left = readCount(in, "members", 4); left > 0; left--) {
-            members.add(new NodeId(in.getInt()));
-        }
-        return members;
-    }
-
-    /** Reads the length of a list that may be empty, and checks that the remaining bytes can hold it. */
-    static int readCount(ByteBuffer in, String elements, int elementBytesMin) {
-        int count = in.getInt();
-        if (count < 0 || (long) count * elementBytesMin > in.remaining()) {
-            throw new MalformedFrameException(
-                    "count of " + elements + ": " + count + " with " + in.remaining() + " bytes remaining");
-        }
-        return count;
+                GroupFields.readNodes("members", in));
     }
 
     private static List<Entry> readEntries(ByteBuffer in) {
-        int count = readCount(in, "entries", ENTRY_OVERHEAD_BYTES);
+        int count = ClientFields.readCount("entries", in, 0, ENTRY_OVERHEAD_BYTES);
         List<Entry> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             entries.add(readEntry(in));

@@ -21,7 +21,7 @@ import io.paxos.model.Value;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.Sockets;
-import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.connect.AddressList;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.guard.UnidentifiedConnections;
 import java.nio.ByteBuffer;
@@ -64,7 +64,7 @@ public final class Fixtures {
 
     /** The directory of n1, with unused addresses for n2 and n3. */
     static PeerDirectory directory() {
-        return new PeerDirectory(N1, Address.parseList("peers", "n2=127.0.0.1:1,n3=127.0.0.1:2"), false);
+        return new PeerDirectory(N1, AddressList.parseByNode("peers", "n2=127.0.0.1:1,n3=127.0.0.1:2"), false);
     }
 
     static TransportContext local(Transport.Receiver receiver, RateLimitedLog warnings, PeerDirectory directory) {

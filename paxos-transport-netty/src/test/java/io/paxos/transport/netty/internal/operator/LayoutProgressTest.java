@@ -51,15 +51,8 @@ class LayoutProgressTest {
                 true,
                 holds);
         LayoutReport report = new LayoutReport(
-                new NodeId(1),
-                5,
-                hosts,
-                List.of(group),
-                Set.copyOf(nodes(down)),
-                Set.of(),
-                Map.of(),
-                List.of(),
-                Map.of());
+                new NodeId(1), 5, hosts, List.of(group), Set.copyOf(nodes(down)), Set.of(), Map.of(), Map.of());
+
         return new LayoutProgress(report, Set.copyOf(nodes(1, 2, 3, 4)), Map.of(), List.of());
     }
 
@@ -92,7 +85,6 @@ class LayoutProgressTest {
                 old.unreachable(),
                 old.witnesses(),
                 old.failed(),
-                old.pendingWork(),
                 Map.of(N4, new LayoutReport.Failures(count, List.of(lowest))));
         return new LayoutProgress(report, layout.members(), Map.of(), List.of());
     }

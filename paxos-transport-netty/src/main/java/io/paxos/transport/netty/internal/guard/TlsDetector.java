@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.internal.wire;
+package io.paxos.transport.netty.internal.guard;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import java.util.Objects;
+import io.netty.handler.ssl.SslHandler;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Adds TLS to a client's connection if its first byte begins a TLS handshake. Then it leaves the pipeline. */
-public final class ClientTlsDetector extends ChannelInboundHandlerAdapter {
+/**
+ * Adds TLS to an accepted connection if its first byte begins a TLS handshake. Then it leaves the pipeline. No TLS
+ * engine is created for a connection that sends nothing.
+ */
+public final class TlsDetector extends ChannelInboundHandlerAdapter {
 
     private static final byte HANDSHAKE_RECORD = 0x16;
 
@@ -21,15 +25,13 @@ public final class ClientTlsDetector extends ChannelInboundHandlerAdapter {
         boolean admit(Channel channel, boolean usesTls);
     }
 
-    private final @Nullable TlsFactory tls;
-    private final HandshakeExecutor handshakes;
+    private final @Nullable Function<Channel, SslHandler> handlers;
     private final Policy policy;
     private boolean isRefused;
 
-    /** @param tls null if the policy admits no client with TLS */
-    public ClientTlsDetector(@Nullable TlsFactory tls, HandshakeExecutor handshakes, Policy policy) {
-        this.tls = tls;
-        this.handshakes = handshakes;
+    /** @param handlers null if TLS is off. An admitted handshake then reaches the next handler as plain bytes */
+    public TlsDetector(@Nullable Function<Channel, SslHandler> handlers, Policy policy) {
+        this.handlers = handlers;
         this.policy = policy;
     }
 
@@ -48,8 +50,10 @@ public final class ClientTlsDetector extends ChannelInboundHandlerAdapter {
             if (isRefused) {
                 return;
             }
-            if (usesTls) {
-                handshakes.addTlsAfter(ctx, Objects.requireNonNull(tls).newEngine("", 0));
+            if (usesTls && handlers != null) {
+                SslHandler handler = handlers.apply(ctx.channel());
+                ctx.pipeline().addAfter(ctx.name(), null, handler);
+                ctx.pipeline().addAfter(ctx.name(), null, new TlsHandshakeLimit(handler));
             }
             ctx.pipeline().remove(this);
             ctx.fireChannelRead(bytes.retain());

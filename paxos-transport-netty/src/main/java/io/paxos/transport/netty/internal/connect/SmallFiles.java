@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.connect;
+
+import static io.paxos.internal.base.Checks.checkIo;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Reads files that an operator supplies, such as certificates and passwords. */
+public final class SmallFiles {
+    private SmallFiles() {}
+
+    /** Returns the whole content. The message of a failure begins with the file's name. */
+    public static byte[] read(Path file, int bytesMax) throws IOException {
+        checkIo(!Files.notExists(file), file + ": no such file");
+        checkIo(Files.isReadable(file), file + ": permission denied");
+        checkIo(!Files.isDirectory(file), file + ": is a directory");
+        byte[] content;
+        try (InputStream in = Files.newInputStream(file)) {
+            content = in.readNBytes(bytesMax + 1);
+        } catch (IOException failed) {
+            throw new IOException(file + ": " + FailureText.of(failed), failed);
+        }
+        checkIo(content.length <= bytesMax, file + ": is larger than " + bytesMax + " bytes");
+        return content;
+    }
+}
