@@ -25,6 +25,7 @@
       **/ForwardingStorage*,
       **/journal/Samples*,
       **/build/*,
+      **/schedules/*,
       **/message/Sample*,
       **/ModelLog*,
       **/cost/Bound*,

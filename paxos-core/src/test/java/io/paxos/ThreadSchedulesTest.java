@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.Effort;
 import io.paxos.build.PlantedBug;
+import io.paxos.internal.host.HostLogRaces;
 import io.paxos.internal.host.runtime.HostRaces;
 import io.paxos.internal.node.callback.CallbackRaces;
 import io.paxos.internal.node.runtime.CoreRaces;
@@ -30,19 +31,21 @@ class ThreadSchedulesTest {
     void noScheduleLosesWorkOrLeavesAThread() throws Exception {
         List<Enum<?>> races = new ArrayList<>(List.of(CoreRaces.values()));
         races.addAll(List.of(HostRaces.values()));
+        races.addAll(List.of(HostLogRaces.values()));
         races.addAll(List.of(CallbackRaces.values()));
-        Schedules.check(directory, Effort.of(15, THOROUGH_SCHEDULES), races);
+        Schedules.check(directory, Effort.of(15, THOROUGH_SCHEDULES), races, HostLogRaces.ATOMIC_METHODS);
     }
 
     @Tag("thorough")
     @ParameterizedTest
     @EnumSource
     void plantedBugIsFound(ThreadBug bug) throws Exception {
-        new PlantedBug(Class.forName("io.paxos.internal." + bug.target), bug.original, bug.replacement)
-                .compile(directory);
+        new PlantedBug(Class.forName("io.paxos." + bug.target), bug.original, bug.replacement).compile(directory);
 
         String report = assertThrows(
-                        AssertionError.class, () -> Schedules.check(directory, THOROUGH_SCHEDULES, List.of(bug.race)))
+                        AssertionError.class,
+                        () -> Schedules.check(
+                                directory, THOROUGH_SCHEDULES, List.of(bug.race), HostLogRaces.ATOMIC_METHODS))
                 .toString();
 
         assertTrue(report.contains("The following interleaving leads to the error"), report);
@@ -51,26 +54,41 @@ class ThreadSchedulesTest {
     enum ThreadBug {
         INBOX_IS_NOT_CHECKED_AFTER_UNLOCK(
                 CoreRaces.BORROWED_THREADS_LEAVE_NO_INPUT,
-                "node.runtime.CoreLock",
+                "internal.node.runtime.CoreLock",
                 "runAndUnlock(mayWait);",
                 "runAndUnlock(mayWait); return;"),
         CONSUMER_PARKS_DESPITE_CLOSE(
                 HostRaces.POOLED_TASK_FINISHES_AFTER_STOP,
-                "node.runtime.BatchQueue",
+                "internal.node.runtime.BatchQueue",
                 "!wakeupRequested && !closed;",
                 "!wakeupRequested;"),
         BORROWER_LEAVES_LATER_TASKS(
-                HostRaces.BORROWED_LANE_LEAVES_NO_TASK, "host.runtime.Lane", "pass.runAtEnd(start);", ""),
+                HostRaces.BORROWED_LANE_LEAVES_NO_TASK, "internal.host.runtime.Lane", "pass.runAtEnd(start);", ""),
         RELAY_PARKS_DESPITE_INPUT(
                 HostRaces.RELAY_WAKES_FOR_EACH_INPUT,
-                "host.runtime.RelayThread",
+                "internal.host.runtime.RelayThread",
                 "inputs.isEmpty() && !isClosing",
                 "!isClosing"),
         BLOCKED_WORKER_GETS_NO_SUCCESSOR(
                 CallbackRaces.CALLBACK_CAN_WAIT_FOR_A_LATER_ONE,
-                "node.callback.TakeoverPool",
+                "internal.node.callback.TakeoverPool",
                 "markBlocked();\n                schedule(1);",
-                "markBlocked();");
+                "markBlocked();"),
+        FORCE_ANSWERS_LATER_APPENDS(
+                HostLogRaces.APPEND_DURING_A_BATCH_IS_FORCED,
+                "hostlog.HostLog",
+                "onWritten(written, endNanos);",
+                "synchronized (this) { onWritten(written, endNanos); waiting.addAll(waiters); waiters.clear(); }"),
+        PAUSE_DROPS_LATER_APPENDS(
+                HostLogRaces.APPEND_DURING_A_FAILED_WRITE_IS_ANSWERED,
+                "hostlog.HostLog",
+                "isPaused = true;",
+                "isPaused = true; waiters.clear();"),
+        CALLER_CLOSES_THE_HOST_LOG(
+                HostLogRaces.CLOSE_WAITS_FOR_THE_RUNNING_BATCH,
+                "internal.host.runtime.HostLogWriter",
+                "lane.execute(closing);",
+                "closing.run();");
 
         @SuppressWarnings("ImmutableEnumChecker") // A race has no fields.
         final Enum<?> race;

@@ -8,12 +8,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import net.bytebuddy.agent.ByteBuddyAgent;
 import org.jetbrains.lincheck.Lincheck;
 import org.jetbrains.lincheck.jvm.agent.InstrumentationMode;
 import org.jetbrains.lincheck.jvm.agent.LincheckInstrumentation;
+import org.jetbrains.lincheck.util.AnalysisSectionsKt;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
@@ -21,6 +25,7 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.commons.ClassRemapper;
 import org.objectweb.asm.commons.SimpleRemapper;
+import org.objectweb.asm.tree.ClassNode;
 
 /**
  * Runs races under thread schedules that Lincheck chooses. A race is an enum constant that implements {@link Runnable}.
@@ -43,17 +48,24 @@ public final class Schedules {
             "java/util/concurrent/locks/ReentrantLock", Type.getInternalName(StrictWaits.StrictLock.class),
             "java/util/concurrent/locks/Condition", Type.getInternalName(StrictWaits.StrictCondition.class));
 
+    private static final Set<Class<?>> CREATED_CLASSES = new HashSet<>();
+
     private Schedules() {}
 
     /**
      * Runs each race under at most {@code count} schedules. A failure shows its schedule.
      *
      * @param directory a temporary directory. Its classes, such as a planted bug, replace those of the library
+     * @param atomicMethods the methods that run {@link #atomically}, by the internal name of their class
      */
-    public static void check(Path directory, int count, List<? extends Enum<?>> races)
+    public static void check(
+            Path directory, int count, List<? extends Enum<?>> races, Map<String, List<String>> atomicMethods)
             throws IOException, InterruptedException {
         for (String name : WAITING_CLASSES) {
-            replaceWaits(name, directory.resolve(name + ".class"));
+            rewrite(directory, name, List.of());
+        }
+        for (var entry : atomicMethods.entrySet()) {
+            rewrite(directory, entry.getKey(), entry.getValue());
         }
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -65,6 +77,7 @@ public final class Schedules {
                 "-XX:-BytecodeVerificationRemote",
                 "-XX:ActiveProcessorCount=1", // Lincheck's waiting threads would otherwise spin.
                 "-Dlincheck.logLevel=ERROR",
+                "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                 "-Djdk.attach.allowAttachSelf=true",
                 "--add-opens=java.base/java.util.regex=ALL-UNNAMED", // Lincheck reads static patterns.
                 "-cp",
@@ -84,11 +97,17 @@ public final class Schedules {
         }
     }
 
-    private static void replaceWaits(String name, Path file) throws IOException {
+    /** Replaces the waits of a class, and makes the given methods atomic. */
+    private static void rewrite(Path directory, String name, List<String> atomicMethods) throws IOException {
+        Path file = directory.resolve(name + ".class");
         ClassReader reader = Files.exists(file) ? new ClassReader(Files.readAllBytes(file)) : new ClassReader(name);
-        ClassWriter writer = new ClassWriter(0);
-        var names = new SimpleRemapper(Opcodes.ASM9, REPLACEMENTS);
-        reader.accept(new ClassRemapper(writer, names), 0);
+        var type = new ClassNode();
+        reader.accept(new ClassRemapper(type, new SimpleRemapper(Opcodes.ASM9, REPLACEMENTS)), 0);
+        type.methods.stream()
+                .filter(method -> atomicMethods.contains(method.name))
+                .forEach(AtomicMethods::rewrite);
+        ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
+        type.accept(writer);
         Files.createDirectories(file.getParent());
         Files.write(file, writer.toByteArray());
     }
@@ -107,6 +126,32 @@ public final class Schedules {
                 race.run();
             });
         }
+    }
+
+    /**
+     * Runs the action without a thread switch, so that the search spends no schedules on it. Lincheck does not see the
+     * action. So it must not start, wake or await a thread, or take a lock that a suspended thread may hold.
+     */
+    public static <T> T atomically(Callable<T> action) {
+        AnalysisSectionsKt.enterIgnoredSection();
+        try {
+            return action.call();
+        } catch (Exception failed) {
+            throw new AssertionError(failed);
+        } finally {
+            AnalysisSectionsKt.leaveIgnoredSection();
+        }
+    }
+
+    /** Creates objects {@link #atomically}. Lincheck controls their later use, which it would otherwise overlook. */
+    public static <T> T create(Callable<T> constructor) {
+        return atomically(() -> {
+            T created = constructor.call();
+            if (CREATED_CLASSES.add(created.getClass())) {
+                LincheckInstrumentation.INSTANCE.ensureObjectIsTransformed(created);
+            }
+            return created;
+        });
     }
 
     /** Runs each action on a new thread, and waits for all. A reused thread would keep its thread-local state. */

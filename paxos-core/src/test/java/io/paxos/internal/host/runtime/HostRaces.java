@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.runtime;
 
-import io.paxos.hostlog.HostLog;
-import io.paxos.hostlog.HostLogOptions;
-import io.paxos.hostlog.SegmentPiece;
 import io.paxos.internal.base.jvm.Pass;
 import io.paxos.internal.host.HostParts;
 import io.paxos.internal.host.link.HostTicks;
@@ -11,16 +8,10 @@ import io.paxos.internal.node.runtime.BatchQueue;
 import io.paxos.internal.node.runtime.NodeThreads;
 import io.paxos.internal.node.runtime.SerialTask;
 import io.paxos.internal.node.runtime.StopSignal;
-import io.paxos.journal.MemoryStorage;
-import io.paxos.model.Incarnation;
 import io.paxos.schedules.Schedules;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.helpers.NOPLogger;
 
-/** Races of {@link Lane}, {@link PooledTask}, {@link RelayThread} and {@link HostLog}. */
+/** Races of {@link Lane}, {@link PooledTask} and {@link RelayThread}. */
 public enum HostRaces implements Runnable {
     BORROWED_LANE_LEAVES_NO_TASK {
         @Override
@@ -99,20 +90,6 @@ public enum HostRaces implements Runnable {
         }
     },
 
-    CLOSED_HOST_LOG_ANSWERS_EACH_APPEND {
-        @Override
-        public void run() {
-            var runs = new Schedules.Runs();
-            var writer = new LogOnLane(runs);
-            Schedules.inParallel(() -> {
-                writer.append(1);
-                writer.append(2);
-            });
-            runs.await(2);
-            writer.lane.close();
-        }
-    },
-
     RELAY_WAKES_FOR_EACH_INPUT {
         @Override
         public void run() {
@@ -157,54 +134,6 @@ public enum HostRaces implements Runnable {
 
         @Override
         public void finish() {
-            runs.runAlone();
-        }
-    }
-
-    /** Runs a log as {@link HostLogWriter} does, and counts answers. It is closed, because writes take too many steps. */
-    private static final class LogOnLane implements HostLog.Platform, HostLog.Waiter {
-        final Schedules.Runs runs;
-        final Lane lane;
-        final HostLog log;
-
-        LogOnLane(Schedules.Runs runs) {
-            this.runs = runs;
-            lane = new Lane("log", Lane.NEITHER_BORROWS_NOR_LENDS, runs::fail);
-            var options = new HostLogOptions(HostLogOptions.Sharing.ALWAYS, 16 << 10, 0, 1, false);
-            try {
-                log = new HostLog(new MemoryStorage(), options, this, () -> 1);
-                log.close();
-            } catch (IOException failed) {
-                throw new UncheckedIOException(failed);
-            }
-        }
-
-        void append(long replica) {
-            log.add(log.join(new Incarnation(replica), 0), new SegmentPiece(1, 0, new byte[1]), 1, this);
-        }
-
-        @Override
-        public long nowNanos() {
-            return 0;
-        }
-
-        @Override
-        public Logger logger() {
-            return NOPLogger.NOP_LOGGER;
-        }
-
-        @Override
-        public void wakeLogWriter() {
-            lane.execute(() -> log.takeBatch().run());
-        }
-
-        @Override
-        public void onForced() {
-            throw new AssertionError("a closed log has written");
-        }
-
-        @Override
-        public void onFailed() {
             runs.runAlone();
         }
     }

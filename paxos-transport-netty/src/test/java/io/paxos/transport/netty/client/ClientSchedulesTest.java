@@ -1,93 +1,75 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.netty.channel.DefaultEventLoop;
-import io.paxos.ReadLevel;
-import io.paxos.ReadResult;
+import io.paxos.build.Effort;
+import io.paxos.build.PlantedBug;
+import io.paxos.schedules.Schedules;
 import io.paxos.transport.netty.internal.client.ClientLoop;
-import io.paxos.transport.netty.internal.client.ClientSettings;
-import io.paxos.transport.netty.internal.client.InFlightLimiter;
-import io.paxos.transport.netty.internal.client.PendingRead;
-import io.paxos.transport.netty.internal.client.ReadyWaiter;
-import io.paxos.transport.netty.internal.client.route.CallTarget;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Submits calls between and within the tasks of a {@link ClientLoop}. No tick hides a lost wake-up. */
+/** Checks how callers pass work to a {@link ClientLoop}, under the controlled {@link Schedules}. */
 class ClientSchedulesTest {
-    private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private final ClientSettings settings =
-            PaxosClient.builder().address("127.0.0.1", 1).toSettings();
+    private static final int THOROUGH_SCHEDULES = 1_200;
 
-    private boolean rejectsTasks;
-
-    private final ClientLoop loop = new ClientLoop(settings, new DefaultEventLoop() {
-        @Override
-        public void execute(Runnable task) {
-            if (rejectsTasks) {
-                throw new RejectedExecutionException();
-            }
-            tasks.add(task);
-        }
-    });
+    @TempDir
+    Path directory;
 
     @Test
-    void callDuringAnIterationCausesAnotherOne() {
-        CompletableFuture<?> second = submitExpiredCall().thenCompose(first -> submitExpiredCall());
-        runTasks();
-        assertTrue(second.isDone());
-
-        CompletableFuture<Void> closed = loop.close(Duration.ZERO);
-        runTasks();
-        assertTrue(closed.isDone());
+    void noScheduleLosesACallOrCapacity() throws Exception {
+        check(Effort.of(20, THOROUGH_SCHEDULES), ClientRaces.values());
     }
 
-    @Test
-    void readIsAnsweredAtEachStageOfClosing() {
-        CompletableFuture<?> beforeClose = submitRead();
-        var unused = loop.close(Duration.ZERO);
-        CompletableFuture<?> beforeEnd = submitRead();
-        runTasks();
-        assertClosed(beforeClose);
-        assertClosed(beforeEnd);
+    @Tag("thorough")
+    @ParameterizedTest
+    @EnumSource
+    void plantedBugIsFound(ClientLoopBug bug) throws Exception {
+        new PlantedBug(ClientLoop.class, bug.original, bug.replacement).compile(directory);
 
-        rejectsTasks = true;
-        assertClosed(submitRead());
+        String report = assertThrows(AssertionError.class, () -> check(THOROUGH_SCHEDULES, bug.race))
+                .toString();
+
+        assertTrue(report.contains("a future never completes"), report);
     }
 
-    private static void assertClosed(CompletableFuture<?> read) {
-        var thrown = assertThrows(ExecutionException.class, () -> read.get(10, TimeUnit.SECONDS));
-        assertEquals("CLOSED: the client is closed", thrown.getCause().getMessage());
+    private void check(int count, ClientRaces... races) throws Exception {
+        Schedules.check(directory, count, List.of(races), ClientRaces.ATOMIC_METHODS);
     }
 
-    private void runTasks() {
-        while (!tasks.isEmpty()) {
-            tasks.remove().run();
+    enum ClientLoopBug {
+        SOCKET_READ_DRAINS_TOO_EARLY(
+                ClientRaces.CALL_DURING_A_SOCKET_READ_IS_ANSWERED,
+                "completer.flush();\n        drainSubmitted();",
+                "drainSubmitted(); wakeUpPending.set(true); completer.flush(); wakeUpPending.set(false);"),
+        FLAG_IS_CLEARED_AFTER_THE_DRAIN(
+                ClientRaces.CALL_DURING_AN_ITERATION_IS_ANSWERED,
+                "wakeUpPending.set(false);",
+                "try { drain(); } finally { wakeUpPending.set(false); } } void drain() {"),
+        END_IS_CHECKED_BEFORE_THE_CALL_IS_QUEUED(
+                ClientRaces.READ_IS_ANSWERED_DESPITE_CLOSE,
+                "submittedRequests.add(",
+                "boolean ended = this.ended; submittedRequests.add("),
+        END_IS_PUBLISHED_BEFORE_THE_COMPLETER_CLOSES(
+                ClientRaces.COMMAND_IS_ANSWERED_DESPITE_CLOSE,
+                "completer.close();",
+                "ended = true; completer.close();");
+
+        final ClientRaces race;
+        final String original;
+        final String replacement;
+
+        ClientLoopBug(ClientRaces race, String original, String replacement) {
+            this.race = race;
+            this.original = original;
+            this.replacement = replacement;
         }
-    }
-
-    private CompletableFuture<?> submitExpiredCall() {
-        var call = new ReadyWaiter(Long.MIN_VALUE, new CompletableFuture<>());
-        loop.submit(CallTarget.ONLY_LOG, loop.limiter(CallTarget.ONLY_LOG), call);
-        return call.failure();
-    }
-
-    private CompletableFuture<?> submitRead() {
-        var future = new CompletableFuture<ReadResult<byte[]>>();
-        InFlightLimiter limiter = loop.limiter(CallTarget.ONLY_LOG);
-        assertTrue(limiter.reserveRead());
-        loop.submit(
-                CallTarget.ONLY_LOG, limiter, new PendingRead(ReadLevel.LOCAL, new byte[0], Long.MAX_VALUE, future));
-        return future;
     }
 }
