@@ -8,10 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import net.bytebuddy.agent.ByteBuddyAgent;
 import org.jetbrains.lincheck.Lincheck;
@@ -47,8 +45,6 @@ public final class Schedules {
             "java/util/concurrent/locks/LockSupport", Type.getInternalName(StrictWaits.class),
             "java/util/concurrent/locks/ReentrantLock", Type.getInternalName(StrictWaits.StrictLock.class),
             "java/util/concurrent/locks/Condition", Type.getInternalName(StrictWaits.StrictCondition.class));
-
-    private static final Set<Class<?>> CREATED_CLASSES = new HashSet<>();
 
     private Schedules() {}
 
@@ -113,7 +109,7 @@ public final class Schedules {
     }
 
     /** Takes the number of schedules, and then the class and name of each race. */
-    public static void main(String[] arguments) throws ReflectiveOperationException {
+    public static void main(String[] arguments) throws ReflectiveOperationException, IOException {
         // Lincheck would otherwise rewrite all classes again for each race, which takes seconds.
         LincheckInstrumentation.INSTANCE.attachJavaAgentStatically(ByteBuddyAgent.install());
         LincheckInstrumentation.INSTANCE.install(InstrumentationMode.MODEL_CHECKING);
@@ -121,6 +117,9 @@ public final class Schedules {
             Runnable race = (Runnable)
                     Class.forName(arguments[i]).getField(arguments[i + 1]).get(null);
             System.out.println("checking " + race);
+            if (race instanceof SampledRace sampled) { // This takes too long for the time limit of one schedule.
+                LincheckInstrumentation.INSTANCE.ensureObjectIsTransformed(sampled.newSample());
+            }
             Lincheck.runConcurrentTest(Integer.parseInt(arguments[0]), () -> {
                 StrictWaits.setTimedOut(false);
                 race.run();
@@ -143,15 +142,9 @@ public final class Schedules {
         }
     }
 
-    /** Creates objects {@link #atomically}. Lincheck controls their later use, which it would otherwise overlook. */
-    public static <T> T create(Callable<T> constructor) {
-        return atomically(() -> {
-            T created = constructor.call();
-            if (CREATED_CLASSES.add(created.getClass())) {
-                LincheckInstrumentation.INSTANCE.ensureObjectIsTransformed(created);
-            }
-            return created;
-        });
+    /** A race that creates its objects {@link #atomically}. Lincheck would overlook their classes without a sample. */
+    public interface SampledRace extends Runnable {
+        Object newSample() throws IOException;
     }
 
     /** Runs each action on a new thread, and waits for all. A reused thread would keep its thread-local state. */

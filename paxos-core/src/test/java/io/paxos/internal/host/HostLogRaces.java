@@ -21,11 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
 /** Races of an open {@link HostLog} and its {@link HostLogWriter}. No tick hides a lost wake-up. */
-public enum HostLogRaces implements Runnable {
+public enum HostLogRaces implements Schedules.SampledRace {
     APPEND_DURING_A_BATCH_IS_FORCED {
         @Override
         public void run() {
-            var host = Schedules.create(() -> new LoggingHost(false));
+            var host = Schedules.atomically(() -> new LoggingHost(false));
             host.beginBatch();
             host.append(2);
             host.answered.await(2);
@@ -37,7 +37,7 @@ public enum HostLogRaces implements Runnable {
     APPEND_DURING_A_FAILED_WRITE_IS_ANSWERED {
         @Override
         public void run() {
-            var host = Schedules.create(() -> new LoggingHost(true));
+            var host = Schedules.atomically(() -> new LoggingHost(true));
             host.beginBatch();
             host.append(2);
             host.answered.await(2);
@@ -49,7 +49,7 @@ public enum HostLogRaces implements Runnable {
     CLOSE_WAITS_FOR_THE_RUNNING_BATCH {
         @Override
         public void run() {
-            var host = Schedules.create(() -> new LoggingHost(false));
+            var host = Schedules.atomically(() -> new LoggingHost(false));
             host.beginBatch();
             host.writer.close();
             host.append(2);
@@ -61,7 +61,7 @@ public enum HostLogRaces implements Runnable {
     APPEND_IS_ANSWERED_DESPITE_CLOSE {
         @Override
         public void run() {
-            var host = Schedules.create(() -> new LoggingHost(false));
+            var host = Schedules.atomically(() -> new LoggingHost(false));
             host.writer.wake();
             Schedules.start(host.writer::close);
             host.append(2);
@@ -78,6 +78,11 @@ public enum HostLogRaces implements Runnable {
             List.of("add", "takeChanges", "whole"),
             "io/paxos/internal/simulation/host/SimulatedHostStorage",
             List.of("list"));
+
+    @Override
+    public Object newSample() throws IOException {
+        return new LoggingHost(false);
+    }
 
     /** A host whose only replica has joined the log durably. Its first append waits for the writer. */
     private static final class LoggingHost implements HostLog.Platform {

@@ -26,11 +26,11 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** Races of callers with a {@link ClientLoop} that has no connections. No tick hides a lost wake-up. */
-public enum ClientRaces implements Runnable {
+public enum ClientRaces implements Schedules.SampledRace {
     CALL_DURING_AN_ITERATION_IS_ANSWERED {
         @Override
         public void run() {
-            var client = Schedules.create(RacingClient::new);
+            var client = Schedules.atomically(RacingClient::new);
             client.submitExpiredCall();
             client.runAgainst(client::submitExpiredCall);
         }
@@ -39,7 +39,7 @@ public enum ClientRaces implements Runnable {
     CALL_DURING_A_SOCKET_READ_IS_ANSWERED {
         @Override
         public void run() {
-            var client = Schedules.create(RacingClient::new);
+            var client = Schedules.atomically(RacingClient::new);
             client.enqueue(client.loop::onReadComplete);
             client.runAgainst(client::submitExpiredCall);
         }
@@ -48,7 +48,7 @@ public enum ClientRaces implements Runnable {
     COMMAND_IS_ANSWERED_DESPITE_CLOSE {
         @Override
         public void run() {
-            var client = Schedules.create(RacingClient::new);
+            var client = Schedules.atomically(RacingClient::new);
             client.close();
             client.runAgainst(client::submitCommand);
         }
@@ -57,7 +57,7 @@ public enum ClientRaces implements Runnable {
     READ_IS_ANSWERED_DESPITE_CLOSE {
         @Override
         public void run() {
-            var client = Schedules.create(RacingClient::new);
+            var client = Schedules.atomically(RacingClient::new);
             client.submitCommand();
             client.close();
             client.runAgainst(client::submitRead);
@@ -67,7 +67,7 @@ public enum ClientRaces implements Runnable {
     TRANSACTION_STEP_RUNS_DESPITE_CLOSE {
         @Override
         public void run() {
-            var client = Schedules.create(RacingClient::new);
+            var client = Schedules.atomically(RacingClient::new);
             var step = new Schedules.Runs();
             client.close();
             // Without a delay, the step is queued in the same way as the start of a transaction.
@@ -84,6 +84,11 @@ public enum ClientRaces implements Runnable {
             List.of("denials"),
             "io/paxos/transport/netty/internal/client/PendingRead",
             List.of("failureOf"));
+
+    @Override
+    public Object newSample() {
+        return new RacingClient();
+    }
 
     /** A client with capacity for one command of one byte, and for one read. */
     private static final class RacingClient {
