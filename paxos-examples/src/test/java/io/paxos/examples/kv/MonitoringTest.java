@@ -34,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Watches three servers as an operator does: over HTTP and JMX, with {@code status}, and with a real Prometheus. */
 class MonitoringTest {
@@ -219,11 +221,27 @@ class MonitoringTest {
             startAll();
             awaitResult(port, "sum(paxos_ready) == 3 and sum(paxos_leader) == 1 and sum(paxos_member_reachable) == 9");
             awaitResult(port, "histogram_quantile(0.99, paxos_journal_force_seconds_bucket) > 0");
+            assertDashboardHasData(port);
             cluster.stop(2);
             awaitResult(port, "count(ALERTS{alertname='PaxosMemberUnreachable', member='n3'}) == 2");
             awaitResult(port, "count(ALERTS{alertname='PaxosNodeDown'}) == 1");
         } finally {
             KvCluster.kill(prometheus);
+        }
+    }
+
+    /** A rate needs writes between two scrapes. The comparison drops a result that is not a number. */
+    private void assertDashboardHasData(int port) {
+        JsonNode panels = new JsonMapper()
+                .readTree(ALERTS.resolveSibling("dashboard.json"))
+                .get("panels");
+        List<String> queries = panels.findValuesAsString("expr");
+        assertEquals(15, queries.size());
+        for (String template : queries) {
+            String query = template.replace("$cluster", "paxos-kv").replace("$__rate_interval", "1m") + " >= 0";
+            KvCluster.await(
+                    "data for " + query,
+                    () -> RespProbe.ask(cluster.port(0), "SET key value").startsWith("+OK") && hasResult(port, query));
         }
     }
 
@@ -314,8 +332,12 @@ class MonitoringTest {
     }
 
     private static void awaitResult(int port, String query) {
+        KvCluster.await("result for " + query, () -> hasResult(port, query));
+    }
+
+    private static boolean hasResult(int port, String query) {
         String path = "/api/v1/query?query=" + URLEncoder.encode(query, UTF_8);
-        KvCluster.await("result for " + query, () -> HttpAnswer.get(port, path).is(200, "\"value\""));
+        return HttpAnswer.get(port, path).is(200, "\"value\"");
     }
 
     /** Finds a program of the Prometheus package, or skips the test. */
