@@ -25,7 +25,10 @@ class ReleaseCostTest {
     private static final int BYTES = 16;
     private static final int BATCH = 1_024;
     private static final int ROUNDS = 4;
-    private static final int PAIRS = 2;
+
+    /** With fewer, one noisy run without releases could hide a difference. */
+    private static final int PAIRS = 6;
+
     private static final int BLOCKS_MAX = 25;
     private static final String LOOK = "CommandValidator, ReleaseGate and CommandApplier";
 
@@ -81,7 +84,8 @@ class ReleaseCostTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void commandOfTheFirstReleaseAddsNoWork(int automaticReleaseMax, @TempDir Path root) throws IOException {
+    void commandOfTheFirstReleaseAddsNoAllocationTrafficOrCheck(int automaticReleaseMax, @TempDir Path root)
+            throws IOException {
         try (var plain = new SocketCluster(root.resolve("plain"));
                 var released = new SocketCluster(root.resolve("released"), FirstRelease::new, automaticReleaseMax)) {
             compare("remote command of release 1", released, plain, ReleaseCostTest::submitRemotely);
