@@ -25,6 +25,7 @@ public final class CommandSetup {
 
     /** Configures a command, and the subcommands that it already has. */
     public static CommandLine applyTo(CommandLine root) {
+        // With two equal method references for a picocli interface, JDK 17 crashes when it writes a class archive.
         register(root, boolean.class, CommandSetup::checkedSwitch);
         register(root, Boolean.class, CommandSetup::checkedSwitch);
         root.registerConverter(Path.class, CommandSetup::checkedPath);

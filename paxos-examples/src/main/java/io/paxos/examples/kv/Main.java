@@ -127,7 +127,6 @@ public final class Main implements Runnable {
             return false;
         });
         mentionArgumentFiles(root);
-        // With two equal method references for a picocli interface, JDK 17 crashes when it writes a class archive.
         return CommandSetup.applyTo(root)
                 .setUsageHelpWidth(100)
                 .setExpandAtFiles(false)

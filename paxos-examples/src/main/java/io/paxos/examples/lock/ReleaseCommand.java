@@ -27,10 +27,10 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "TOKEN", description = "The token that 'acquire' printed.")
     private String token = "";
 
-    /** Ignored with a warning. If the flag were rejected, scripts that pass it would fail to release their locks. */
     @Mixin
     private Servers servers = new Servers();
 
+    /** Ignored with a warning. If the flag were rejected, scripts that pass it would fail to release their locks. */
     @Option(names = "--owner", hidden = true)
     private @Nullable String owner;
 
