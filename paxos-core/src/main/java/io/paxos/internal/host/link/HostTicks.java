@@ -173,6 +173,11 @@ public final class HostTicks {
         return longPauseMillis * intervalNanos / meanTickNanos; // A late timer must not lengthen it further.
     }
 
+    /** Returns how long {@link #longPauseMillis} really lasts, although the ticks may be late. */
+    long longPauseRealMillis() {
+        return longPauseMillis;
+    }
+
     /** Returns by how many ticks each check of a replica's watchdog is postponed. */
     long watchdogDelayTicks() {
         return 2 * TimeUnit.MILLISECONDS.toNanos(longPauseMillis) / intervalNanos;

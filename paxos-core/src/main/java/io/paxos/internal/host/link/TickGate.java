@@ -106,9 +106,9 @@ public final class TickGate implements NodeTicks {
     @Override
     public void afterIteration(Driver driver) {
         presence.afterIteration(driver);
-        plannedMillis = sleepMillis > 0 ? sleepMillis : planPause(driver);
-        if (plannedMillis > 0) {
-            close(plannedMillis, sleepMillis > 0, Objects.requireNonNull(load));
+        long millis = sleepMillis > 0 ? sleepMillis : planPause(driver);
+        if (millis > 0) {
+            close(millis, sleepMillis > 0, Objects.requireNonNull(load));
             if (presence.hasInputs()) {
                 open();
             }
@@ -122,6 +122,7 @@ public final class TickGate implements NodeTicks {
             longMillis = Math.min(longMillis, driver.tickPort().tolerablePauseMillis());
         }
         hasLongPause = longMillis > shortMillis;
+        plannedMillis = ticks.longPauseRealMillis();
         return Math.max(shortMillis, longMillis);
     }
 

@@ -53,7 +53,7 @@ public final class ForcedMark {
 
     /** Runs the action at the end of an iteration, when the mark covers the slot. Otherwise runs {@code onTimeout}. */
     public void await(long slot, Runnable action, Runnable onTimeout) {
-        waiters.add(new Waiter(slot, clock.iterationMillis() + WAIT_MILLIS_MAX, action, onTimeout));
+        waiters.add(new Waiter(slot, clock.coreMillis() + WAIT_MILLIS_MAX, action, onTimeout));
     }
 
     /**
@@ -63,7 +63,7 @@ public final class ForcedMark {
     void endIteration(boolean hasSpace, boolean isLogWanted) {
         for (int i = 0; i < waiters.size(); i++) {
             Waiter waiter = waiters.get(i);
-            boolean isLate = clock.iterationMillis() >= waiter.deadlineMillis;
+            boolean isLate = clock.coreMillis() >= waiter.deadlineMillis;
             if (waiter.slot <= forcedSlot || (!isLogWanted && (!hasSpace || isLate))) {
                 waiters.remove(i--);
                 waiter.action.run();

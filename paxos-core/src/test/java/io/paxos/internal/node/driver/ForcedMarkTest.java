@@ -2,6 +2,7 @@
 package io.paxos.internal.node.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
@@ -36,6 +37,16 @@ class ForcedMarkTest {
         mark.onForced(2);
         mark.endIteration(true, false);
         assertEquals(List.of(10L, 20L), reached);
+    }
+
+    @Test
+    void aFrozenProcessEndsNoWait() {
+        clock.advance(0);
+        mark.await(10, Assertions::fail, Assertions::fail);
+        clock.advance(600_000);
+        mark.endIteration(true, true);
+
+        assertTrue(mark.isAwaited());
     }
 
     @Test
