@@ -2,6 +2,7 @@
 package io.paxos.schedules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -99,6 +100,9 @@ public final class Schedules {
         ClassReader reader = Files.exists(file) ? new ClassReader(Files.readAllBytes(file)) : new ClassReader(name);
         var type = new ClassNode();
         reader.accept(new ClassRemapper(type, new SimpleRemapper(Opcodes.ASM9, REPLACEMENTS)), 0);
+        assertTrue(
+                type.methods.stream().map(method -> method.name).toList().containsAll(atomicMethods),
+                name + " lacks one of " + atomicMethods);
         type.methods.stream()
                 .filter(method -> atomicMethods.contains(method.name))
                 .forEach(AtomicMethods::rewrite);

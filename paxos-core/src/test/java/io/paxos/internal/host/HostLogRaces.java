@@ -55,6 +55,7 @@ public enum HostLogRaces implements Schedules.SampledRace {
             host.append(2);
             host.answered.await(2);
             host.assertAnswers("1 forced, 2 failed, ");
+            host.assertUnlocked();
         }
     },
 
@@ -135,6 +136,12 @@ public enum HostLogRaces implements Schedules.SampledRace {
             var entry =
                     HostLogScan.of(disk.afterPowerLoss(false, sector -> false)).entryOf(REPLICA);
             return entry != null && entry.pieces().stream().anyMatch(piece -> piece.offset() == record);
+        }
+
+        void assertUnlocked() {
+            if (Schedules.atomically(() -> disk.isLocked("lock"))) {
+                throw new AssertionError("the closed log keeps its lock");
+            }
         }
 
         void assertAnswers(String pattern) {

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.DefaultEventLoop;
+import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.internal.node.callback.CallbackDispatcher;
@@ -109,6 +110,8 @@ public enum ClientRaces implements Schedules.SampledRace {
         private final Queue<Runnable> tasks = new ArrayDeque<>();
         private final List<CompletableFuture<?>> futures = new ArrayList<>();
         private CompletableFuture<?> closed = new CompletableFuture<>();
+        private @Nullable CompletableFuture<?> read;
+        private @Nullable CompletableFuture<Outcome> command;
         private boolean hasCallerReturned;
 
         /** Submits a call that the next iteration answers. */
@@ -121,12 +124,14 @@ public enum ClientRaces implements Schedules.SampledRace {
             limiter.reserveCommand(1);
             var completion = loop.newCompletion(limiter, 1);
             submit(new Call.Submission(new byte[1], Long.MAX_VALUE, completion), completion.future());
+            command = completion.future();
         }
 
         void submitRead() {
             limiter.reserveRead();
             var future = new CompletableFuture<ReadResult<byte[]>>();
             submit(new PendingRead(ReadLevel.LOCAL, new byte[0], Long.MAX_VALUE, future), future);
+            read = future;
         }
 
         private void submit(Call call, CompletableFuture<?> future) {
@@ -155,6 +160,10 @@ public enum ClientRaces implements Schedules.SampledRace {
                             future.handle((result, thrown) -> thrown).join();
                     assertTrue(failure == null || failure.getMessage().equals("CLOSED: the client is closed"));
                 }
+                assertTrue(read == null || read.isCompletedExceptionally(), "a read succeeds without a node");
+                assertTrue(
+                        command == null || command.join() instanceof Outcome.Refused,
+                        "an unsent command is not refused");
                 assertTrue(limiter.reserveCommand(1) && limiter.reserveRead(), "capacity is lost");
                 assertTrue(!limiter.reserveCommand(0) && !limiter.reserveRead(), "capacity is released twice");
                 return true;
