@@ -15,6 +15,7 @@ import io.paxos.internal.host.link.GroupTable;
 import io.paxos.internal.host.link.HostBeats;
 import io.paxos.internal.host.link.HostLinks;
 import io.paxos.internal.host.link.HostTicks;
+import io.paxos.internal.host.link.SlotWaves;
 import io.paxos.internal.host.link.TickGate;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Lineage;
@@ -72,6 +73,7 @@ public final class HostCore<N extends HostedNode> {
     private final HostLinks links;
     private final HostLimits limits;
     private final HostTicks ticks;
+    private final SlotWaves waves;
     private final HostJournals journals;
     private final MemoryFailures memory;
     private final HostAgent agent;
@@ -121,6 +123,7 @@ public final class HostCore<N extends HostedNode> {
                 new HostLimits(settings.backlogBytesMax(), new WritePermits(settings.stateWritersMax(), clockMillis));
         var beats = new HostBeats(settings.timing(), transport, random.nextLong(1, Long.MAX_VALUE));
         this.ticks = new HostTicks(settings.timing(), settings.crowding(), links, limits, beats);
+        this.waves = new SlotWaves(settings.crowding().waves(), platform);
         var log = new HostLog(
                 storage.logDirectory(), settings.hostLog(), platform, new SplittableRandom(random.nextLong()));
         this.journals = new HostJournals(storage, settings.journal(), log);
@@ -175,7 +178,7 @@ public final class HostCore<N extends HostedNode> {
 
     private HostPlatform.ReplicaParts partsFor(HostPorts.ReplicaStart start) {
         int group = start.group();
-        var gate = new TickGate(ticks, ticks.newPresence(group, () -> targetOf(group)));
+        var gate = new TickGate(ticks, ticks.newPresence(group, () -> targetOf(group)), waves.newGate());
         NodeTime time = NodeTime.ofReplica(commitClock);
         var environment =
                 new NodeEnvironment(nameOf(group), false, "", IDLE_CHECK_MILLIS, gate, limits.newShare(gate), time);

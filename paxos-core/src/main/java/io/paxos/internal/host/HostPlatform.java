@@ -7,6 +7,7 @@ import io.paxos.internal.host.agent.HostAgent;
 import io.paxos.internal.host.agent.HostPorts;
 import io.paxos.internal.host.agent.HostedNode;
 import io.paxos.internal.host.link.HostLinks;
+import io.paxos.internal.host.link.SlotWaves;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementCommand;
 import io.paxos.internal.host.relay.RelayMachine;
@@ -28,7 +29,7 @@ import java.util.random.RandomGenerator;
  *
  * @param <N> the platform's form of a started replica
  */
-public interface HostPlatform<N extends HostedNode> extends HostLinks.Senders, HostLog.Platform {
+public interface HostPlatform<N extends HostedNode> extends HostLinks.Senders, HostLog.Platform, SlotWaves.Alarms {
 
     /** Opens the log of one replica. */
     interface JournalOpener {

@@ -3,6 +3,7 @@ package io.paxos.internal.host;
 
 import io.paxos.hostlog.HostLogOptions;
 import io.paxos.internal.host.agent.AgentSettings;
+import io.paxos.internal.host.link.SlotWaves;
 import io.paxos.internal.host.relay.RelaySettings;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.journal.JournalOptions;
@@ -29,9 +30,10 @@ public record HostSettings(
      * @param uncrowdedReplicasMax the most awake replicas that get every tick and heartbeat. Twice as many elections
      *     may always run at once
      * @param pauseMillisPerReplica by how much each awake replica lengthens the time between the ticks of all
+     * @param waves the load from which the host opens its slots in waves
      */
-    public record Crowding(int uncrowdedReplicasMax, long pauseMillisPerReplica) {
-        public static final Crowding DEFAULT = new Crowding(8, 1);
+    public record Crowding(int uncrowdedReplicasMax, long pauseMillisPerReplica, SlotWaves.WaveThresholds waves) {
+        public static final Crowding DEFAULT = new Crowding(8, 1, new SlotWaves.WaveThresholds(3, 18, 1_000));
     }
 
     public long heartbeatMillis() {

@@ -410,6 +410,10 @@ public final class Replica {
         return voter == null ? 0 : voter.leadershipSlot();
     }
 
+    public SlotPace pace() {
+        return voter == null ? SlotPace.FREE : voter.pace();
+    }
+
     /** Returns what this replica's host reports to the {@link #otherVoters}. */
     public Claim claim() {
         return voter == null ? Claim.NONE : voter.sleep().claim(voter.election());

@@ -451,6 +451,10 @@ final class VotingReplica {
                 replication.progress(nowMillis));
     }
 
+    SlotPace pace() {
+        return proposer.pace();
+    }
+
     long leadershipSlot() {
         return role() == ReplicaStatus.Role.LEADING ? proposer.firstOwnSlot() : 0;
     }

@@ -13,6 +13,7 @@ import io.paxos.internal.host.link.HostLinks;
 import io.paxos.internal.host.link.HostTicks;
 import io.paxos.internal.host.link.TickGate;
 import io.paxos.internal.node.time.NodeTime;
+import io.paxos.internal.node.work.CommandGate;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeLoad;
 import io.paxos.internal.node.work.NodeTicks;
@@ -60,7 +61,7 @@ public final class HostParts {
     }
 
     public NodeEnvironment newReplica(Load load) {
-        TickGate gate = new TickGate(ticks, ticks.newPresence(1, List::of));
+        TickGate gate = new TickGate(ticks, ticks.newPresence(1, List::of), CommandGate.OPEN);
         SharedLimits share = limits.newShare(gate);
         share.join(load);
         return new NodeEnvironment("n1/g1", false, "", 1, gate, share, NodeTime.off());

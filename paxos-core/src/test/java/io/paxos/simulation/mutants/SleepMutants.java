@@ -28,11 +28,21 @@ final class SleepMutants {
                         .in(LINK, "beat.afterChange() <= change && ", ""),
                 Mutant.of("claim-survives-replica", "V8", "a host keeps the claim of a replica that has ended")
                         .in("TickGate", "presence.end();", ""),
-                Mutant.of("freeze-counts-for-the-disk", "V8", "a frozen host stops the replicas that wait for a write")
+                Mutant.of("freeze-counts-for-the-disk", "V6", "a frozen host stops the replicas that wait for a write")
                         .in("TickPort", "parts.disk.unforcedBytes() > 0 ?", "false ?")
                         .caughtBy(
                                 "NodeCoreTest#frozenProcessBetweenRareTicksIsNoStalledDisk",
                                 "a long pause must meet an unforced write on a very crowded host"),
+                Mutant.of("wave-waits-for-dead-group", "V15", "each wave waits for a group that has lost its quorum")
+                        .in("SlotWaves", "boolean isPunctual = unfinishedWave == 0;", "boolean isPunctual = true;")
+                        .caughtBy(
+                                "SlotWavesTest#deadGroupsDelayOnlyOneWave",
+                                "a wave has a timeout, so commands are only slower"),
+                Mutant.of("command-overtakes-wave", "C10", "a large command passes those that wait for a wave")
+                        .in("SlotWaves", "releaseEarly();\n                    return false;", "return false;")
+                        .caughtBy(
+                                "SlotWavesTest#commandThatDoesNotWaitFollowsTheHeldOnes",
+                                "simulated commands are small"),
                 Mutant.of("claim-survives-restart", "V8", "a new process inherits the claims of the old one")
                         .in(LINK, "claims.clear();", "")
                         .caughtBy(

@@ -284,6 +284,11 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
     }
 
     @Override
+    public void runAfter(long nanos, Runnable action) {
+        threads.runAfter(nanos, action);
+    }
+
+    @Override
     public void wakeLogWriter() {
         logWriter.wake();
     }

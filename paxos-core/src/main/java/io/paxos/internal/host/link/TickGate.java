@@ -3,6 +3,7 @@ package io.paxos.internal.host.link;
 
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.internal.node.work.CommandGate;
 import io.paxos.internal.node.work.NodeLoad;
 import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.protocol.Timing;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class TickGate implements NodeTicks {
     private final HostTicks ticks;
     private final ReplicaPresence presence;
+    private final CommandGate commands;
 
     /** The first tick that the core needs; 0 while the gate is open. */
     private volatile long dueTick;
@@ -48,7 +50,8 @@ public final class TickGate implements NodeTicks {
     private long sleepMillis;
     private long plannedMillis;
 
-    public TickGate(HostTicks ticks, ReplicaPresence presence) {
+    public TickGate(HostTicks ticks, ReplicaPresence presence, CommandGate commands) {
+        this.commands = commands;
         this.ticks = ticks;
         this.presence = presence;
         presence.wakeWith(this::open);
@@ -64,6 +67,11 @@ public final class TickGate implements NodeTicks {
     synchronized void add(HostTicks.Timer timer) {
         timers.add(timer);
         set(dueTick, isAsleep);
+    }
+
+    @Override
+    public CommandGate commands() {
+        return commands;
     }
 
     @Override
@@ -165,6 +173,7 @@ public final class TickGate implements NodeTicks {
     @Override
     public void end() {
         presence.end();
+        commands.onEnded();
         synchronized (this) {
             hasEnded = true;
             set(0, false);

@@ -12,7 +12,9 @@ import io.paxos.internal.node.runtime.StopSignal;
 import io.paxos.internal.node.runtime.TaskRunner;
 import io.paxos.internal.node.runtime.ThreadSource;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -47,6 +49,7 @@ public final class SharedThreads implements ThreadSource {
     private final WorkerPool journals;
     private final WorkerPool workers;
     private final Thread timer;
+    private final ScheduledThreadPoolExecutor alarms;
     private final CallbackDispatcher callbacks;
     private volatile boolean isClosed;
     private volatile Runnable tickListener = () -> {};
@@ -63,6 +66,11 @@ public final class SharedThreads implements ThreadSource {
         this.journals = new WorkerPool("paxos-" + host + "-journals", WORKERS);
         this.workers = new WorkerPool("paxos-" + host + "-workers", WORKERS);
         this.timer = new LibraryThread(this::runTimer, "paxos-" + host + "-timer");
+        this.alarms = new ScheduledThreadPoolExecutor(1, body -> new LibraryThread(body, "paxos-" + host + "-waves"));
+        alarms.setKeepAliveTime(1, TimeUnit.SECONDS);
+        alarms.allowCoreThreadTimeOut(true);
+        alarms.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        alarms.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         this.callbacks = new CallbackDispatcher("paxos-" + host + "-groups", null, onFailure);
     }
 
@@ -74,6 +82,21 @@ public final class SharedThreads implements ThreadSource {
     /** Sets a short action that the timer runs in each tick. */
     public void setTickListener(Runnable listener) {
         tickListener = listener;
+    }
+
+    /** Runs a short action with the cores, after a time that may be far below a tick. */
+    public void runAfter(long nanos, Runnable action) {
+        runOrFail(() -> {
+            var unused = alarms.schedule(() -> runOrFail(() -> cores.execute(action)), nanos, TimeUnit.NANOSECONDS);
+        });
+    }
+
+    private void runOrFail(Runnable step) {
+        try {
+            step.run();
+        } catch (Throwable thrown) {
+            onFailure.accept(thrown);
+        }
     }
 
     public void start() {
@@ -154,6 +177,7 @@ public final class SharedThreads implements ThreadSource {
         callbacks.close();
         cores.close();
         appliers.close();
+        alarms.shutdown();
         journals.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
         workers.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
     }

@@ -4,6 +4,7 @@ package io.paxos.internal.node.driver;
 import io.paxos.internal.protocol.ElectionNeed;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.HostView;
+import io.paxos.internal.protocol.SlotPace;
 import io.paxos.message.Claim;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
@@ -107,6 +108,10 @@ public final class TickPort {
 
     public Claim claim() {
         return parts.core.isStopped() ? Claim.NONE : parts.replica.claim();
+    }
+
+    public SlotPace pace() {
+        return parts.replica.pace();
     }
 
     public Incarnation incarnation() {

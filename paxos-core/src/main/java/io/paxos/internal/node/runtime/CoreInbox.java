@@ -148,6 +148,16 @@ public final class CoreInbox implements Transport.Receiver, ReportInbox {
         ticks.onInput();
     }
 
+    /** See {@link io.paxos.internal.node.work.CommandGate#tryHold}. */
+    public boolean tryHold(DriverInput input, int commands, long bytes) {
+        try {
+            return ticks.commands().tryHold(input, commands, bytes, this);
+        } catch (Throwable thrown) {
+            stop.fail("queueing commands", thrown); // Those of other callers may be lost.
+            return true;
+        }
+    }
+
     NodeTicks ticks() {
         return ticks;
     }

@@ -333,10 +333,12 @@ public final class NodeRuntime {
         }
         OpenSubmissions.Ticket ticket = submissions.open(submission.completion());
         DriverInput input = driver -> driver.submit(submission.with(ticket));
-        if (wakesCore) {
-            inbox.put(input);
-        } else {
-            inbox.putWithoutWakeup(input);
+        if (!inbox.tryHold(input, 1, submission.payload().length)) {
+            if (wakesCore) {
+                inbox.put(input);
+            } else {
+                inbox.putWithoutWakeup(input);
+            }
         }
         shutdown.completeIfMissed(ticket);
         return null;

@@ -23,6 +23,7 @@ public final class NodeCore {
     private final TaskApplier applier;
     private final int commandBytesMax;
     private boolean wasBrief;
+    private CommandGate commands = CommandGate.OPEN;
 
     /**
      * @param plan the members and quorums that are configured for the cluster's first start
@@ -73,6 +74,7 @@ public final class NodeCore {
 
     /** Shares the clock, and lets a node without a host deliver its own messages. Call it before the first turn. */
     public void enter(NodeEnvironment environment) {
+        commands = environment.ticks().commands();
         driver.useTime(environment.time(), applier.state().rules()::pauseCommand);
         applier.state().useClock(environment.time().clock());
         driver.agreement().connect(applier.state()::agreedRelease, environment.limits()::shareAgreedRelease);
@@ -103,6 +105,7 @@ public final class NodeCore {
             driver.afterInput();
         }
         wasBrief = !driver.endIteration();
+        commands.afterIteration(driver.tickPort().pace());
         return true;
     }
 

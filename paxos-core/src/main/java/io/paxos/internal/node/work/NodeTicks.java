@@ -26,6 +26,10 @@ public interface NodeTicks {
      */
     default void begin(DriverOptions options, NodeLoad load, long originNanos) {}
 
+    default CommandGate commands() {
+        return CommandGate.OPEN;
+    }
+
     /** Reports that an input was queued. */
     default void onInput() {}
 

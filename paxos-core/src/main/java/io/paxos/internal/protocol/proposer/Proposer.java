@@ -11,6 +11,7 @@ import io.paxos.internal.protocol.MemberProgress;
 import io.paxos.internal.protocol.Memberships;
 import io.paxos.internal.protocol.PeerClaims;
 import io.paxos.internal.protocol.SharedState;
+import io.paxos.internal.protocol.SlotPace;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.internal.protocol.acceptor.Acceptor;
 import io.paxos.internal.protocol.learner.CatchUp;
@@ -613,6 +614,10 @@ public final class Proposer {
     /** Returns the slot that blocked the last phase 1 because too many members lost their votes in it, or 0. */
     public long undecidableSlot() {
         return undecidableSlot > learner.knownChosen() ? undecidableSlot : 0;
+    }
+
+    public SlotPace pace() {
+        return state == State.LEADING && !draining ? window.pace() : SlotPace.FREE;
     }
 
     public int openSlots() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.proposer;
 
+import io.paxos.internal.protocol.SlotPace;
 import java.util.NavigableMap;
 
 /**
@@ -30,6 +31,9 @@ final class SlotPacer {
 
     /** From this size on, the fixed cost of a slot no longer dominates. */
     private static final int SMALL_BATCH_BYTES = 64 << 10;
+
+    /** If even the shortest slot takes this long, the quorum is in another region. */
+    private static final long DISTANT_MICROS = 10_000;
 
     private static final int AVERAGED_SLOTS = 8;
 
@@ -83,6 +87,16 @@ final class SlotPacer {
         }
         long oldestMillis = nowMillis - open.firstEntry().getValue().openedMillis;
         return (open.size() - half) * slotMillis <= half * oldestMillis;
+    }
+
+    SlotPace pace(int openSlots, long queuedBytes) {
+        if (!isQueueing() || shortestMicros >= DISTANT_MICROS) {
+            return SlotPace.FREE;
+        }
+        if (openSlots == 0) {
+            return SlotPace.IDLE;
+        }
+        return queuedBytes == 0 ? SlotPace.OPEN : SlotPace.BACKLOGGED;
     }
 
     /** Returns the size at which the next batch ends. In the second half of the window, batches are full. */

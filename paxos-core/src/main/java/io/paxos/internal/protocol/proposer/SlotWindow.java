@@ -9,6 +9,7 @@ import io.paxos.internal.protocol.Memberships;
 import io.paxos.internal.protocol.PeerClaims;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.SharedState;
+import io.paxos.internal.protocol.SlotPace;
 import io.paxos.internal.protocol.acceptor.Acceptor;
 import io.paxos.internal.protocol.learner.Learner;
 import io.paxos.internal.protocol.learner.LearnerReplication;
@@ -337,6 +338,10 @@ final class SlotWindow {
 
     void setHostCrowded(boolean isCrowded) {
         pacer.setHostCrowded(isCrowded);
+    }
+
+    SlotPace pace() {
+        return pacer.pace(inFlight.size(), pending.bytes());
     }
 
     int openSlots() {

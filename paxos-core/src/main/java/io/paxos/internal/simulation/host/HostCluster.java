@@ -7,6 +7,7 @@ import io.paxos.internal.host.HostSettings;
 import io.paxos.internal.host.agent.AgentSettings;
 import io.paxos.internal.host.agent.PlacementMachine;
 import io.paxos.internal.host.agent.PlacementMembers;
+import io.paxos.internal.host.link.SlotWaves;
 import io.paxos.internal.host.placement.PlacementCodec;
 import io.paxos.internal.host.placement.PlacementCommand;
 import io.paxos.internal.host.placement.PlacementPlanner;
@@ -179,7 +180,7 @@ public final class HostCluster {
     /** Lets a few groups behave like hundreds, or like thousands. */
     private static HostSettings.Crowding drawCrowding(SplittableRandom random) {
         return random.nextInt(3) == 0
-                ? new HostSettings.Crowding(0, random.nextBoolean() ? 1 : 500)
+                ? new HostSettings.Crowding(0, random.nextBoolean() ? 1 : 500, new SlotWaves.WaveThresholds(0, 1, 0))
                 : HostSettings.Crowding.DEFAULT;
     }
 

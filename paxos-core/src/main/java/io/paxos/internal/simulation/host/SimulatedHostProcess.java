@@ -215,6 +215,11 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
     }
 
     @Override
+    public void runAfter(long nanos, Runnable action) {
+        cluster.scheduler().after(nanos / 1_000, action);
+    }
+
+    @Override
     public void wakeLogWriter() {
         logWriter.wake();
     }

@@ -429,8 +429,15 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         OnceCompletion pending = new OnceCompletion(this, completion);
         pendingCommands.add(pending);
         int required = cluster.upgrades().requiredRelease(payload);
-        enqueue(target -> target.submit(new SubmittedCommand(payload, timeoutMillis, required, pending)));
+        var submission = new SubmittedCommand(payload, timeoutMillis, required, pending);
+        enqueueCommands(target -> target.submit(submission), 1, payload.length);
         return true;
+    }
+
+    private void enqueueCommands(DriverInput input, int commands, long bytes) {
+        if (!ticks().commands().tryHold(input, commands, bytes, this::enqueue)) {
+            enqueue(input);
+        }
     }
 
     /** Looks up a command whose outcome was unknown. The lookup completes once, even if the process ends. */
@@ -468,7 +475,8 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
 
     public void submitForClients(List<Command> commands) {
         if (!dead) {
-            enqueue(target -> target.submitForClients(commands));
+            long bytes = commands.stream().mapToLong(Command::encodedLength).sum();
+            enqueueCommands(target -> target.submitForClients(commands), commands.size(), bytes);
         }
     }
 

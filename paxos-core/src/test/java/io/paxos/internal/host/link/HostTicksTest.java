@@ -90,6 +90,7 @@ class HostTicksTest {
             host.ticks.tick(tick * 8_000_000, Runnable::run);
         }
         assertEquals(50, host.ticks.longPauseMillis());
+        assertEquals(200, host.ticks.longPauseRealMillis());
     }
 
     @Test

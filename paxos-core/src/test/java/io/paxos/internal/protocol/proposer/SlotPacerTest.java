@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.protocol.Given;
+import io.paxos.internal.protocol.SlotPace;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Proposal;
@@ -25,6 +26,14 @@ class SlotPacerTest {
     private static OpenSlot opened(long slot, long millis) {
         Ballot ballot = new Ballot(1, Given.A);
         return new OpenSlot(new Proposal(slot, ballot, Batch.noOp(0).encode()), millis);
+    }
+
+    private void measureSlots(boolean isCrowded, long shortestMillis, long recentMillis) {
+        pacer.start(64);
+        pacer.setHostCrowded(isCrowded);
+        for (long slot = 1; slot < 30; slot++) {
+            pacer.onChosen(opened(slot, 0), slot == 1 ? shortestMillis : recentMillis);
+        }
     }
 
     private void openAllButOne(int windowSlots, long slotMillis) {
@@ -49,6 +58,20 @@ class SlotPacerTest {
         assertTrue(pacer.mayOpen(open, SlotPacer.PIPELINED_BATCH_BYTES, NOW_MILLIS));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "1, 1, 1, 1, FREE",
+        "30, 90, 1, 1, FREE",
+        "1, 8, 0, 0, IDLE",
+        "1, 8, 1, 0, OPEN",
+        "1, 8, 1, 1, BACKLOGGED"
+    })
+    void onlyALeaderWithANearQuorumAndQueuesJoinsWaves(
+            long shortestMillis, long recentMillis, int openSlots, long queuedBytes, SlotPace pace) {
+        measureSlots(true, shortestMillis, recentMillis);
+        assertEquals(pace, pacer.pace(openSlots, queuedBytes));
+    }
+
     @Test
     void aNewBallotForgetsTheMeasurement() {
         openAllButOne(64, 100);
@@ -60,11 +83,7 @@ class SlotPacerTest {
     @CsvSource({"true, 1, 8, 1, false", "false, 1, 8, 1, true", "true, 30, 37, 1, true", "true, 1, 8, 65536, true"})
     void aSmallBatchWaitsForTheOpenSlotOnlyWhileACrowdedHostQueues(
             boolean isCrowded, long shortestMillis, long recentMillis, long bytes, boolean opens) {
-        pacer.start(64);
-        pacer.setHostCrowded(isCrowded);
-        for (long slot = 1; slot < 30; slot++) {
-            pacer.onChosen(opened(slot, 0), slot == 1 ? shortestMillis : recentMillis);
-        }
+        measureSlots(isCrowded, shortestMillis, recentMillis);
         assertTrue(pacer.mayOpen(open, bytes, NOW_MILLIS));
 
         open.put(30L, opened(30, NOW_MILLIS));

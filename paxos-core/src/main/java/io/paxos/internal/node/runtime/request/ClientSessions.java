@@ -13,6 +13,7 @@ import io.paxos.internal.node.runtime.StopSignal;
 import io.paxos.internal.node.runtime.report.CommandMeter;
 import io.paxos.internal.node.runtime.report.SessionMeter;
 import io.paxos.internal.node.runtime.report.Watchers;
+import io.paxos.internal.node.work.DriverInput;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.model.Command;
@@ -129,10 +130,13 @@ public final class ClientSessions {
             return false;
         }
         recordSubmission(commands);
-        inbox.putAndRun(driver -> {
+        DriverInput input = driver -> {
             waitingBytes.addAndGet(-size);
             driver.submitForClients(commands);
-        });
+        };
+        if (!inbox.tryHold(input, commands.size(), size)) {
+            inbox.putAndRun(input);
+        }
         return true;
     }
 
