@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host;
 
+import io.paxos.internal.base.admission.CommandRules;
 import io.paxos.internal.node.work.NodeLoad;
 import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.node.work.SharedLimits;
@@ -193,10 +194,13 @@ public final class HostLimits {
             if (!refusesCommands()) {
                 return false;
             }
+            if (message instanceof Message.Forward forward) {
+                return forward.commands().stream().noneMatch(CommandRules::isEssential);
+            }
             boolean hasValues = message instanceof Message.Accept
                     || message instanceof Message.CatchUpPage
                     || message instanceof Message.ChosenValues;
-            return message instanceof Message.Forward || (hasValues && refusesValues);
+            return hasValues && refusesValues;
         }
 
         @Override

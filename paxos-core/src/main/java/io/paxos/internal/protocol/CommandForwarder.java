@@ -153,19 +153,11 @@ final class CommandForwarder {
 
     /** A node that cannot reach the witness does not vouch. The writes that travel with its start or repair pass. */
     private boolean passesWitnessGate(List<Command> ofSession) {
-        if (ofSession.stream().anyMatch(each -> treatmentOf(each) == AtFullWitness.PASSES)) {
+        if (ofSession.stream().anyMatch(CommandRules::isEssential)) {
             return true;
         }
-        return ofSession.stream().noneMatch(each -> treatmentOf(each) == AtFullWitness.REFUSED)
+        return ofSession.stream()
+                        .noneMatch(each -> CommandRules.of(each.kind()).atFullWitness() == AtFullWitness.REFUSED)
                 && ofSession.stream().allMatch(each -> shared.witnessGate.admit(each.kind(), each.payload().length));
-    }
-
-    /** A node opens its session once for each start, and is not ready before that. */
-    private static AtFullWitness treatmentOf(Command command) {
-        boolean startsNode =
-                command.kind() == Command.Kind.SESSION_OPEN && command.session().owner() != 0;
-        return startsNode
-                ? AtFullWitness.PASSES
-                : CommandRules.of(command.kind()).atFullWitness();
     }
 }

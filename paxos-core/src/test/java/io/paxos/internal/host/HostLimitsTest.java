@@ -2,12 +2,16 @@
 package io.paxos.internal.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.SharedLimits;
 import io.paxos.internal.node.work.SoleVoter;
 import io.paxos.message.Message;
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -41,6 +45,20 @@ class HostLimitsTest {
         assertEquals(List.of(true, false), refusalsWith(busy, 0, 201));
         assertEquals(List.of(false, false), refusals(modest));
         assertEquals(List.of(false, false), refusalsWith(busy, 0, 200));
+    }
+
+    @Test
+    void anOverloadedLeaderStillLetsAFollowerStart() {
+        SharedLimits leader = host.newReplica(load).limits();
+        assertEquals(List.of(true, false), refusalsWith(leader, 0, 1_000));
+
+        assertFalse(leader.refuses(forward(Command.Kind.SESSION_OPEN, new SessionId(2, 22))));
+        assertTrue(leader.refuses(forward(Command.Kind.SESSION_OPEN, new SessionId(0, 77))));
+        assertTrue(leader.refuses(forward(Command.Kind.COMMAND, new SessionId(2, 22))));
+    }
+
+    private static Message forward(Command.Kind kind, SessionId session) {
+        return new Message.Forward(1, List.of(new Command(kind, session, 1, 1, 0, new byte[0])));
     }
 
     @Test

@@ -70,6 +70,16 @@ public record CommandRules(Sender sender, Content content, AtFullWitness atFullW
         };
     }
 
+    /**
+     * Returns whether the command starts a node, or carries out an operator's order. Such commands are rare, and no
+     * load may starve them. A node opens its session once for each start, and is not ready before that.
+     */
+    public static boolean isEssential(Command command) {
+        boolean startsNode =
+                command.kind() == Command.Kind.SESSION_OPEN && command.session().owner() != 0;
+        return startsNode || of(command.kind()).atFullWitness() == AtFullWitness.PASSES;
+    }
+
     public boolean mayComeFrom(Sender actual) {
         return actual.compareTo(sender) >= 0;
     }
