@@ -8,7 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.paxos.FailedCommand.Policy;
+import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.failure.FailureFile;
 import io.paxos.message.Skip;
 import io.paxos.model.ClusterId;
@@ -28,12 +33,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /** The way past a command that throws, with real threads and files. The simulator covers its schedules. */
 class FailedCommandTest {
@@ -136,6 +145,43 @@ class FailedCommandTest {
             for (PaxosNode each : cluster.nodes()) {
                 assertEquals(List.of("a", "a", "b", "b", "c", "c"), readLog(each));
             }
+        }
+    }
+
+    @Test
+    void aWaitingNodeRefusesEvenLocalReads() {
+        try (var cluster = start(1, Policy.WAIT, MEMORY::faulty)) {
+            var unused = send(cluster.node(1), "bad");
+            awaitFailure(cluster, cluster.nodes());
+
+            var read = cluster.node(1).query(ReadLevel.LOCAL, Codec.STRING.encode("count"), TIMEOUT);
+            String reason = assertThrows(ExecutionException.class, () -> read.get(10, TimeUnit.SECONDS))
+                    .getMessage();
+            assertTrue(reason.contains(FailureRecovery.READ_REFUSAL.detail()), reason);
+        }
+    }
+
+    @Test
+    void theAuditLogRecordsASkip() {
+        var audit = (Logger) LoggerFactory.getLogger("io.paxos.audit");
+        Level level = audit.getLevel();
+        var lines = new ListAppender<ILoggingEvent>();
+        lines.list = new CopyOnWriteArrayList<>();
+        lines.start();
+        audit.addAppender(lines);
+        audit.setLevel(Level.INFO);
+        try (var cluster = start(1, Policy.WAIT, MEMORY::faulty)) {
+            var unused = send(cluster.node(1), "bad");
+            FailedCommand failed = awaitFailure(cluster, cluster.nodes());
+            cluster.node(1).skipCommand(failed.position(), failed.checksum()).join();
+
+            String line = "n1: the command at position " + failed.position() + " is skipped";
+            cluster.await(line, () -> lines.list.stream()
+                    .map(ILoggingEvent::getFormattedMessage)
+                    .anyMatch(line::equals));
+        } finally {
+            audit.detachAppender(lines);
+            audit.setLevel(level);
         }
     }
 

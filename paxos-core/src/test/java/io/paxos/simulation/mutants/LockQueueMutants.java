@@ -81,6 +81,25 @@ final class LockQueueMutants {
                 Mutant.of("queue-without-bound", "V15", "the lock queue grows without a limit")
                         .in("WaitingParts", "if (queue.isFull()) {", "if (false) {")
                         .caughtBy(TEST + "aFullQueueRefusesOnlyThePartsThatMustWait", "that test needs no seed"),
+                Mutant.of("queue-without-byte-bound", "V1", "large parts fill the memory from the lock queue")
+                        .in("LockQueue", "limits.waiterBytesMax()", "Long.MAX_VALUE")
+                        .caughtBy(TEST + "aFullQueueRefusesOnlyThePartsThatMustWait", "that test needs no seed"),
+                Mutant.of("waiter-takes-effect", "M11", "a deciding part is applied although it is reported as waiting")
+                        .in(
+                                "WaitingParts",
+                                "if (decides) {",
+                                "if (decides) { if (meetsLock(part, nowMillis)) {"
+                                        + " participant.checkAndApply(commands, hashSlots, entry, machine); }")
+                        .caughtBy(TEST + "aWaiterThatIsRefusedHasNoEffect", "that test needs no seed"),
+                Mutant.of(
+                                "later-id-closes-waiter",
+                                "M11",
+                                "a waiter gets the reply of a later part that has ended first")
+                        .in(
+                                "FinalReplies",
+                                "of(coordinator).get(transaction)",
+                                "of(coordinator).tailMap(transaction).values().stream().findFirst().orElse(null)")
+                        .caughtBy(TEST + "aLaterPartThatEndsFirstDoesNotEndAWaiter", "that test needs no seed"),
                 Mutant.of("waiter-ignores-cut", "M11", "a waiter locks a key that a split has taken")
                         .in("Participant", "if (ofRange != null) {", "if (false) {")
                         .caughtBy(

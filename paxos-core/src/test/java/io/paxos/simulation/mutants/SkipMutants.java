@@ -21,6 +21,12 @@ final class SkipMutants {
                         .caughtBy(
                                 "StoreReplayTest#replayRepeatsASkipThatOnlyTheStoreKnows",
                                 "the copy must fall between the command and its skip"),
+                Mutant.of("skip-ignores-checksum", "C1", "an operator skips a command that they have not seen")
+                        .in("SkipProposer", " || !next.checksum().equalsIgnoreCase(failure.checksumText())", "")
+                        .caughtBy(RULES + "aRequestWithAnotherChecksumIsRefused", SCRIPTED),
+                Mutant.of("skip-breaks-silently", "C1", "a skip breaks a transaction without a warning")
+                        .in("Incident", "failure.call().kind() == FailedCall.Kind.PART", "false")
+                        .caughtBy(RULES + "aTransactionIsNeverBrokenWithoutForce", SCRIPTED),
                 Mutant.of("replay-hides-divergence", "C1", "a store has applied a command, but its replay skips it")
                         .in("SkipTable", "isReplayed ? recorded : known", "known")
                         .caughtBy("StoreReplayTest#aReplayDoesNotSkipACommandThatTheStoreHasApplied", SCRIPTED),

@@ -71,8 +71,9 @@ public record CommandRules(Sender sender, Content content, AtFullWitness atFullW
     }
 
     /**
-     * Returns whether the command starts a node, or carries out an operator's order. Such commands are rare, and no
-     * load may starve them. A node opens its session once for each start, and is not ready before that.
+     * Returns whether the command starts a node, or carries out an operator's order. Such commands are rare, so a
+     * batch with one passes a limit on the load. A node opens its session once for each start, and is not ready
+     * before that.
      */
     public static boolean isEssential(Command command) {
         boolean startsNode =

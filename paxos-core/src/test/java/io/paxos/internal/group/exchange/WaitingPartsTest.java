@@ -361,6 +361,27 @@ final class WaitingPartsTest {
     }
 
     @Test
+    void aWaiterThatIsRefusedHasNoEffect() {
+        transfer("1 a");
+        assertEquals(Status.QUEUED, request(5, Step.DECIDE, "1 b"));
+        advanceTo(1_000);
+
+        assertEquals(Status.CONFLICT, request(5, Step.DECIDE, "1 b"));
+        assertEquals(List.of(), group.applied);
+    }
+
+    @Test
+    void aLaterPartThatEndsFirstDoesNotEndAWaiter() {
+        Position holder = transfer("1 a");
+        assertEquals(Status.QUEUED, request(5, Step.DECIDE, "1 b"));
+        assertEquals(Status.COMMITTED, request(6, Step.DECIDE, "2 c"));
+        commit(holder);
+
+        assertEquals(Status.COMMITTED, request(5, Step.DECIDE, "1 b"));
+        assertEquals(List.of("2 c", "1 a", "1 b"), group.applied);
+    }
+
+    @Test
     void aFullQueueRefusesOnlyThePartsThatMustWait() {
         group.tables = new ExchangeTables(
                 0, new ExchangeLimits(9, 999, 2, 9, 999, 9, 9, 999, 9, 999, 99, 99, 999, 999, 9, 2, 100, 9));

@@ -156,13 +156,32 @@ class SkipRulesTest {
 
     @Test
     void aRefundIsNeverDroppedWithoutForce() {
-        var call = new FailedCall(CALL, FailedCall.Kind.REFUND, List.of(), "x.Odd");
-        var refund = new Incident(new ApplyFailure(call, 1, sent(5, 0), true, true));
+        assertEquals(
+                List.of("the command is the refund of a refused message, which is then lost"),
+                risksOf(FailedCall.Kind.REFUND));
+    }
+
+    @Test
+    void aTransactionIsNeverBrokenWithoutForce() {
+        assertEquals(
+                List.of("the command is part of a committed transaction, whose outcome becomes Broken"),
+                risksOf(FailedCall.Kind.PART));
+    }
+
+    private static List<String> risksOf(FailedCall.Kind kind) {
+        var call = new FailedCall(CALL, kind, List.of(), "x.Odd");
+        var ofKind = new Incident(new ApplyFailure(call, 1, sent(5, 0), true, true));
         Batch notices = new Batch(0, 0, 0, List.of(notice(FAILED, A, 1), notice(FAILED, B, 1)));
-        refund.read(new Proposal(41, new Ballot(1, A), notices.encode()));
+        ofKind.read(new Proposal(41, new Ballot(1, A), notices.encode()));
+        return ofKind.risks(MEMBERS);
+    }
+
+    @Test
+    void aRequestWithAnotherChecksumIsRefused() {
+        manual.add(new SkipRequest(CALL.position(), "00000002", true, 1_000, outcomes::add), failure, 0);
 
         assertEquals(
-                List.of("the command is the refund of a refused message, which is then lost"), refund.risks(MEMBERS));
+                List.of(Result.REFUSED), outcomes.stream().map(Outcome::result).toList());
     }
 
     @Test

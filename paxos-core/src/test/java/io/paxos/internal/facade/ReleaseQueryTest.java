@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.facade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.ReadResult;
+import io.paxos.ReplicatedGroups;
+import io.paxos.ReplicatedLog;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Uses stubs, because real groups differ in their releases only for a moment. */
+class ReleaseQueryTest {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 64, 65, 100})
+    void groupsReportTheirLowestRelease(int laggingGroup) {
+        ReplicatedGroups groups = stub(ReplicatedGroups.class, group -> logAt(group.equals(laggingGroup) ? 2 : 3));
+        List<Integer> numbers = IntStream.rangeClosed(1, 100).boxed().toList();
+
+        assertEquals(2, ReleaseQuery.lowestOf(groups, numbers).join());
+    }
+
+    private static ReplicatedLog logAt(int release) {
+        var answer = new ReadResult<>(ReleaseQuery.answerOf(release), 1, Optional.empty());
+        return stub(ReplicatedLog.class, level -> CompletableFuture.completedFuture(answer));
+    }
+
+    private static <T> T stub(Class<T> type, Function<Object, Object> byFirstArgument) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) -> byFirstArgument.apply(arguments[0])));
+    }
+}
