@@ -123,7 +123,7 @@ record SimulatedReadPort(HostCluster hosts, SimulatedHostProcess caller, Splitta
             fail.run();
             return;
         }
-        hosts.scheduler().after(1_000 * waitMillis, fail::run);
+        hosts.scheduler().after(1_000 * waitMillis, fail);
         var reader = new ReadTask.Reader() {
             private @Nullable LongFunction<Reply<T>> result;
 
