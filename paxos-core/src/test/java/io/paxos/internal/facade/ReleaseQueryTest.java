@@ -27,8 +27,9 @@ class ReleaseQueryTest {
     }
 
     private static ReplicatedLog logAt(int release) {
-        var answer = new ReadResult<>(ReleaseQuery.answerOf(release), 1, Optional.empty());
-        return stub(ReplicatedLog.class, level -> CompletableFuture.completedFuture(answer));
+        Object answer = CompletableFuture.completedFuture(
+                new ReadResult<>(ReleaseQuery.answerOf(release), 1, Optional.empty()));
+        return stub(ReplicatedLog.class, level -> answer);
     }
 
     private static <T> T stub(Class<T> type, Function<Object, Object> byFirstArgument) {
