@@ -166,7 +166,7 @@ public final class MembershipScene {
     void whenever(Predicate<TraceEvent> condition, Runnable action) {
         tap.listener = event -> {
             if (condition.test(event)) {
-                scene.scheduler.after(0, action::run);
+                scene.scheduler.after(0, action);
             }
         };
     }
