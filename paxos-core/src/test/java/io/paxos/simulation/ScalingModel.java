@@ -111,8 +111,7 @@ public final class ScalingModel {
                     () -> scheduler.at(
                             link.serve(scheduler.nowMicros(), bytes / LINK_BYTES_PER_MICRO),
                             () -> scheduler.at(
-                                    receiver.processors.serve(scheduler.nowMicros(), costs.frameMicros),
-                                    delivery::run)));
+                                    receiver.processors.serve(scheduler.nowMicros(), costs.frameMicros), delivery)));
         }
     }
 
