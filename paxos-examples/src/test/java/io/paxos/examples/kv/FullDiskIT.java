@@ -73,9 +73,11 @@ class FullDiskIT {
         assertEquals("no", cluster.info(LEADER, "ready"));
         assertTrue(HttpAnswer.get(adminPort, "/ready").is(503, "disk full"));
         assertEquals(200, HttpAnswer.get(adminPort, "/live").code());
+        // On a busy machine, the large values can also make the disk slow.
         String error = ".* ERROR " + id(LEADER) + ": disk full: journal directory "
                 + home.resolve(id(LEADER)) + ": cannot reserve space or files for the log: "
-                + "No space left on device\\. This node does not vote until the disk has free space";
+                + "No space left on device(; disk slow: [^;]+)?"
+                + "\\. This node does not vote until the disk has free space";
         List<String> said = cluster.logText(LEADER)
                 .lines()
                 .filter(line -> line.contains("disk full"))
