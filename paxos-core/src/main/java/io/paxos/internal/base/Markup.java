@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.base;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes HTML that is also well-formed XML. It escapes text and attributes, and replaces characters that parsers
@@ -18,6 +23,15 @@ public final class Markup {
         Markup out = new Markup().raw("<!DOCTYPE html>\n");
         out.open("html", "xmlns", "http://www.w3.org/1999/xhtml", "lang", "en");
         return out.open("head").leaf("meta", "charset", "utf-8");
+    }
+
+    /** Reads and closes a style sheet or a script. The caller opens it, because only its own module has access. */
+    public static String readResource(@Nullable InputStream resource, String name) {
+        try (InputStream in = Checks.checkPresent(resource, "resource " + name + " is missing from the jar")) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException failed) {
+            throw new UncheckedIOException("resource " + name + " cannot be read", failed);
+        }
     }
 
     /** Opens an element. {@code attributes} alternates names and values. A {@code double} becomes a {@link #number}. */

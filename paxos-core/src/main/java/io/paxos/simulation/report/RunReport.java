@@ -7,7 +7,6 @@ import io.paxos.simulation.SimulationResult;
 import io.paxos.simulation.property.Judges;
 import io.paxos.storage.WorkingDirectory;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -264,13 +263,6 @@ public final class RunReport {
     }
 
     static String resource(String name) {
-        try (InputStream in = RunReport.class.getResourceAsStream(name)) {
-            if (in == null) {
-                throw new IllegalStateException("resource " + name + " is missing from the jar");
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException("resource " + name + " cannot be read", e);
-        }
+        return Markup.readResource(RunReport.class.getResourceAsStream(name), name);
     }
 }

@@ -14,6 +14,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -151,20 +152,19 @@ final class BenchFlags {
         rejectIfBoth("--kills", kills != null, "--in-process", inProcess != null);
         rejectIfBoth("--kills", kills != null, "--rate", !rates.isEmpty());
         rejectIfBoth("--prefill", !prefills.isEmpty(), "--snapshot-every", snapshotEvery != null && snapshotEvery > 0);
-        if (kills != null && nodes < KILL_NODES_MIN) {
-            throw new BadFlagException("--kills: with --nodes " + nodes + " no quorum survives a kill; at least "
-                    + KILL_NODES_MIN + " are needed");
-        }
-        if (kills != null && !protocol.survivesOneFailure(nodes)) {
-            throw new BadFlagException(
+        if (kills != null) {
+            checkFlag(
+                    nodes >= KILL_NODES_MIN,
+                    "--kills: with --nodes " + nodes + " no quorum survives a kill; at least " + KILL_NODES_MIN
+                            + " are needed");
+            checkFlag(
+                    protocol.survivesOneFailure(nodes),
                     "--kills: no quorum survives a kill; both sizes of --quorums must be below " + nodes);
         }
     }
 
     private static void rejectIfBoth(String one, boolean hasOne, String other, boolean hasOther) {
-        if (hasOne && hasOther) {
-            throw new BadFlagException(one + " and " + other + ": use only one of them");
-        }
+        checkFlag(!(hasOne && hasOther), one + " and " + other + ": use only one of them");
     }
 
     private void requireWithinByteLimit(List<Integer> concurrencies, List<Integer> bytes) {
@@ -183,15 +183,10 @@ final class BenchFlags {
         if (inProcess == null) {
             return LoadPlace.CLIENT;
         }
-        for (LoadPlace place : List.of(LoadPlace.LEADER, LoadPlace.FOLLOWER)) {
-            if (place.label().equals(inProcess)) {
-                if (place == LoadPlace.FOLLOWER && nodes == 1) {
-                    throw new BadFlagException("--in-process: 'follower', but --nodes 1 has none");
-                }
-                return place;
-            }
-        }
-        throw new BadFlagException("--in-process: '" + inProcess + "' is none of leader, follower");
+        checkFlag(
+                inProcess.matches("leader|follower"), "--in-process: '" + inProcess + "' is none of leader, follower");
+        checkFlag(inProcess.equals("leader") || nodes > 1, "--in-process: 'follower', but --nodes 1 has none");
+        return inProcess.equals("leader") ? LoadPlace.LEADER : LoadPlace.FOLLOWER;
     }
 
     private List<Boolean> memberTls() {
@@ -202,9 +197,7 @@ final class BenchFlags {
                     case "both" -> List.of(false, true);
                     default -> throw new BadFlagException("--member-tls: '" + memberTls + "' is none of off, on, both");
                 };
-        if (tlsPerCluster.contains(true) && nodes == 1) {
-            throw new BadFlagException("--member-tls needs at least two nodes");
-        }
+        checkFlag(nodes > 1 || !tlsPerCluster.contains(true), "--member-tls needs at least two nodes");
         return tlsPerCluster;
     }
 
@@ -220,11 +213,8 @@ final class BenchFlags {
     }
 
     private long snapshotEveryBytes() {
-        if (snapshotEvery != null) {
-            OptionRange.require("--snapshot-every", snapshotEvery, 0, SNAPSHOT_EVERY_BYTES_MAX);
-            return snapshotEvery;
-        }
-        return prefills.isEmpty() ? 64L << 20 : 0;
+        OptionRange.requireIfSet("--snapshot-every", snapshotEvery, 0, SNAPSHOT_EVERY_BYTES_MAX);
+        return Objects.requireNonNullElse(snapshotEvery, prefills.isEmpty() ? 64L << 20 : 0L);
     }
 
     private static String fileTimestamp() {
@@ -233,11 +223,8 @@ final class BenchFlags {
     }
 
     private static int checkOrDefault(String flag, @Nullable Integer value, int max, int fallback) {
-        if (value == null) {
-            return fallback;
-        }
-        OptionRange.require(flag, value, 1, max);
-        return value;
+        OptionRange.requireIfSet(flag, value, 1, max);
+        return value == null ? fallback : value;
     }
 
     private static void requireEachInRange(String flag, List<? extends Number> values, long max) {

@@ -54,15 +54,6 @@ record BenchOptions(
         @Nullable Path data,
         Path outputPrefix) {
 
-    BenchOptions {
-        outstanding = List.copyOf(outstanding);
-        sizes = List.copyOf(sizes);
-        rates = List.copyOf(rates);
-        prefills = List.copyOf(prefills);
-        tunings = List.copyOf(tunings);
-        jvmOptions = List.copyOf(jvmOptions);
-    }
-
     int clustersPerRound() {
         return memberTls.size() * tunings.size();
     }

@@ -170,15 +170,13 @@ final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Waits until all nodes have applied the same commands, and returns their number.
+     * Waits until all nodes have applied the same commands, and returns a line that reports it.
      *
      * @throws IOException after a timeout, or if the nodes' digests differ
      */
-    long awaitConvergence() throws IOException {
+    String awaitConvergence() throws IOException {
         List<NodeProcess.Status> statuses = new ArrayList<>();
-        for (long pollsLeft = TimeUnit.SECONDS.toMillis(CONVERGENCE_TIMEOUT_SECONDS) / POLL_MILLIS;
-                pollsLeft > 0;
-                pollsLeft--) {
+        for (long pollsLeft = 1_000 * CONVERGENCE_TIMEOUT_SECONDS / POLL_MILLIS; pollsLeft > 0; pollsLeft--) {
             statuses.clear();
             for (NodeProcess node : nodes) {
                 statuses.add(node.status());
@@ -187,7 +185,7 @@ final class Cluster implements AutoCloseable {
             if (statuses.stream().allMatch(each -> each.appliedCommands() == first.appliedCommands())) {
                 boolean areEqual = statuses.stream().allMatch(each -> each.digest() == first.digest());
                 checkIo(areEqual, "the nodes applied different commands: " + statuses);
-                return first.appliedCommands();
+                return "all nodes have applied the same " + first.appliedCommands() + " commands in the same order";
             }
             pause();
         }

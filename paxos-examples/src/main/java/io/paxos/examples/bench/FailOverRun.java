@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import static io.paxos.examples.bench.report.Figure.grouped;
+import static io.paxos.examples.bench.report.Figure.plain;
+
 import io.paxos.examples.bench.load.ClosedLoop;
 import io.paxos.examples.bench.load.LoadCounters;
 import io.paxos.examples.bench.load.LoadPlace;
@@ -8,13 +11,11 @@ import io.paxos.examples.bench.load.LoadSpec;
 import io.paxos.examples.bench.load.Loop;
 import io.paxos.examples.bench.load.RemoteTarget;
 import io.paxos.examples.bench.load.Target;
-import io.paxos.examples.bench.report.Figure;
 import io.paxos.examples.bench.report.Medians;
 import io.paxos.examples.bench.report.TsvFile;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -59,8 +60,7 @@ record FailOverRun(BenchOptions options, Leftovers leftovers, Progress progress,
                     loop.stop();
                 }
             }
-            progress.printLine(
-                    "all nodes have applied the same " + cluster.awaitConvergence() + " commands in the same order");
+            progress.printLine(cluster.awaitConvergence());
         }
         return kills;
     }
@@ -87,28 +87,20 @@ record FailOverRun(BenchOptions options, Leftovers leftovers, Progress progress,
         victim.awaitExit();
         victim.start();
         String successor = cluster.node(cluster.awaitLeader()).id();
-        FailOver failOver = new FailOver(number, victim.id(), successor, millis);
-        tsv.writeRow(row(failOver));
-        progress.printLine("kill " + number + ": " + victim.id() + " led, then " + successor + "; first answer after "
-                + Figure.formatNumber(millis, 0, false) + " ms");
-        return failOver;
-    }
 
-    private static List<String> row(FailOver kill) {
-        return List.of(
-                "" + kill.number(),
-                kill.killedLeader(),
-                kill.successor(),
-                Figure.formatNumber(kill.outageMillis(), 1, false));
+        tsv.writeRow(List.of("" + number, victim.id(), successor, plain(millis, 1)));
+        progress.printLine("kill " + number + ": " + victim.id() + " led, then " + successor + "; first answer after "
+                + plain(millis, 0) + " ms");
+        return new FailOver(number, victim.id(), successor, millis);
     }
 
     /** Returns the median and the worst failover time as text. */
     static List<String> summary(List<FailOver> kills) {
-        double[] millis = kills.stream().mapToDouble(FailOver::outageMillis).toArray();
-        double worst = Arrays.stream(millis).max().orElse(Double.NaN);
+        double median = Medians.of(kills, FailOver::outageMillis);
+        double worst = kills.stream().mapToDouble(FailOver::outageMillis).max().orElse(Double.NaN);
         return List.of("fail-over, " + kills.size() + (kills.size() == 1 ? " kill" : " kills")
                 + ": from kill -9 of the leader to the first answer, median "
-                + Figure.formatNumber(Medians.of(millis), 0, true) + " ms, worst " + Figure.formatNumber(worst, 0, true)
+                + grouped(median, 0) + " ms, worst " + grouped(worst, 0)
                 + " ms");
     }
 

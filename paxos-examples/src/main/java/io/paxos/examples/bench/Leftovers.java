@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.storage.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,9 +44,7 @@ final class Leftovers implements AutoCloseable {
     }
 
     synchronized void add(NodeProcess process) {
-        if (interrupted) {
-            throw new IllegalStateException("interrupted");
-        }
+        checkState(!interrupted, "interrupted");
         processes.add(process);
     }
 

@@ -2,7 +2,6 @@
 package io.paxos.examples.bench;
 
 import io.paxos.examples.bench.load.LoadSpec;
-import io.paxos.examples.bench.load.OpenLoop;
 import io.paxos.examples.bench.load.Operation;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -86,21 +85,14 @@ public record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List
 
     /** Returns the most operations that any load keeps in flight. */
     int inFlightMax() {
-        int max = WARM_UP_OUTSTANDING;
-        for (LoadSpec load : loads) {
-            max = Math.max(max, load.isOpenLoop() ? OpenLoop.inFlightMax(load.sizeBytes()) : load.outstanding());
-        }
-        return max;
+        return loads.stream().mapToInt(LoadSpec::inFlightMax).reduce(WARM_UP_OUTSTANDING, Math::max);
     }
 
     /** Returns the most bytes that any load keeps in flight, including the library's overhead. */
     int inFlightBytesMax() {
-        long max = 0;
-        for (LoadSpec load : loads) {
-            long count = load.isOpenLoop() ? OpenLoop.inFlightMax(load.sizeBytes()) : load.outstanding();
-            max = Math.max(max, count * (load.sizeBytes() + COMMAND_OVERHEAD_BYTES));
-        }
-        return Math.toIntExact(max);
+        return Math.toIntExact(loads.stream()
+                .mapToLong(load -> load.inFlightMax() * (load.sizeBytes() + COMMAND_OVERHEAD_BYTES))
+                .reduce(0, Math::max));
     }
 
     /** Returns the maximum duration, without the time for prefills. */

@@ -37,8 +37,7 @@ record PlanRun(
             new WarmUp(source, progress).run(plan, prefix);
             List<Measurement> measurements = measureLoads(round, settings, prefix, cluster, source);
             progress.begin(prefix + "comparing the nodes");
-            progress.printLine(prefix + "all nodes have applied the same " + cluster.awaitConvergence()
-                    + " commands in the same order");
+            progress.printLine(prefix + cluster.awaitConvergence());
             return measurements;
         }
     }

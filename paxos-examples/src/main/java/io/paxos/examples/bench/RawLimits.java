@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.examples.cli.DaemonThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,10 +62,6 @@ public record RawLimits(
 
     public double roundTripMicros() {
         return percentileMicros(roundTrips, 50);
-    }
-
-    public double forceMicros() {
-        return percentileMicros(forces, 50);
     }
 
     public double concurrentForceMicros() {
@@ -126,9 +124,7 @@ public record RawLimits(
             }
             buffer.clear();
             while (buffer.hasRemaining()) {
-                if (channel.read(buffer) < 0) {
-                    throw new IOException("the loopback connection that measures round trips was closed");
-                }
+                checkIo(channel.read(buffer) >= 0, "the loopback connection that measures round trips was closed");
             }
             long now = System.nanoTime();
             histogram.recordValue(Math.min(LATENCY_NANOS_MAX, now - before));

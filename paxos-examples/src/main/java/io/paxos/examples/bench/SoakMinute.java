@@ -23,10 +23,4 @@ public record SoakMinute(
         long failures,
         int leader,
         List<Double> heapBytes,
-        List<Double> residentBytes) {
-
-    public SoakMinute {
-        heapBytes = List.copyOf(heapBytes);
-        residentBytes = List.copyOf(residentBytes);
-    }
-}
+        List<Double> residentBytes) {}

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import static io.paxos.examples.bench.report.Figure.grouped;
+import static io.paxos.examples.bench.report.Figure.plain;
+
 import io.paxos.examples.bench.load.LoadResult;
 import io.paxos.examples.bench.load.LoadSpec;
 import io.paxos.examples.bench.report.Figure;
@@ -34,8 +37,7 @@ record SoakRun(BenchOptions options, Leftovers leftovers, Progress progress, Tsv
                 LoadSource.Measured measured = source.measure(spec, title, progress);
                 results.add(recordMinute(minute, measured.result(), cluster));
             }
-            progress.printLine(
-                    "all nodes have applied the same " + cluster.awaitConvergence() + " commands in the same order");
+            progress.printLine(cluster.awaitConvergence());
         }
         return List.copyOf(results);
     }
@@ -73,23 +75,23 @@ record SoakRun(BenchOptions options, Leftovers leftovers, Progress progress, Tsv
     static List<String> row(SoakMinute sample) {
         List<String> row = new ArrayList<>(List.of(
                 "" + sample.minute(),
-                Figure.formatNumber(sample.perSecond(), 0, false),
-                Figure.formatNumber(sample.p50Micros(), 1, false),
-                Figure.formatNumber(sample.p99Micros(), 1, false),
+                plain(sample.perSecond(), 0),
+                plain(sample.p50Micros(), 1),
+                plain(sample.p99Micros(), 1),
                 "" + sample.failures(),
                 "n" + (sample.leader() + 1)));
         for (int i = 0; i < sample.heapBytes().size(); i++) {
-            row.add(Figure.formatNumber(sample.heapBytes().get(i), 0, false));
-            row.add(Figure.formatNumber(sample.residentBytes().get(i), 0, false));
+            row.add(plain(sample.heapBytes().get(i), 0));
+            row.add(plain(sample.residentBytes().get(i), 0));
         }
         return row;
     }
 
     private static String line(SoakMinute sample) {
         StringBuilder line = new StringBuilder("minute " + sample.minute() + ": "
-                + Figure.formatNumber(sample.perSecond(), 0, true) + " ops/s, p50 "
-                + Figure.formatNumber(sample.p50Micros(), 0, true)
-                + " us, p99 " + Figure.formatNumber(sample.p99Micros(), 0, true) + " us; heap in use / RSS in MiB:");
+                + grouped(sample.perSecond(), 0) + " ops/s, p50 "
+                + grouped(sample.p50Micros(), 0)
+                + " us, p99 " + grouped(sample.p99Micros(), 0) + " us; heap in use / RSS in MiB:");
         for (int i = 0; i < sample.heapBytes().size(); i++) {
             line.append(i == 0 ? " n" : ", n").append(i + 1).append(i == sample.leader() ? " (leads) " : " ");
             line.append(mib(sample.heapBytes().get(i))).append(" / ");
@@ -99,7 +101,7 @@ record SoakRun(BenchOptions options, Leftovers leftovers, Progress progress, Tsv
     }
 
     private static String mib(double bytes) {
-        return Figure.formatNumber(bytes / Figure.MIB, 1, false);
+        return plain(bytes / Figure.MIB, 1);
     }
 
     /** Compares the first third of the run with the last third, by median throughput and each node's median memory. */
@@ -123,15 +125,11 @@ record SoakRun(BenchOptions options, Leftovers leftovers, Progress progress, Tsv
     private static String describeChange(
             List<SoakMinute> all, ToDoubleFunction<SoakMinute> figure, double divisor, String unitName) {
         int third = Math.max(1, all.size() / 3);
-        double first = median(all.subList(0, third), figure) / divisor;
-        double last = median(all.subList(all.size() - third, all.size()), figure) / divisor;
+        double first = Medians.of(all.subList(0, third), figure) / divisor;
+        double last = Medians.of(all.subList(all.size() - third, all.size()), figure) / divisor;
         int digits = divisor == 1 ? 0 : 1;
-        String percent = Figure.formatNumber((last - first) / first * PERCENT, 1, false);
-        return Figure.formatNumber(first, digits, true) + " -> " + Figure.formatNumber(last, digits, true) + " "
-                + unitName + " (" + (percent.startsWith("-") ? "" : "+") + percent + " %)";
-    }
-
-    private static double median(List<SoakMinute> minutes, ToDoubleFunction<SoakMinute> figure) {
-        return Medians.of(minutes.stream().mapToDouble(figure).toArray());
+        String percent = plain((last - first) / first * PERCENT, 1);
+        return grouped(first, digits) + " -> " + grouped(last, digits) + " " + unitName + " ("
+                + (percent.startsWith("-") ? "" : "+") + percent + " %)";
     }
 }

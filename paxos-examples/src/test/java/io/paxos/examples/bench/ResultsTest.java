@@ -16,6 +16,7 @@ import io.paxos.examples.bench.report.Medians;
 import io.paxos.examples.bench.report.ResultPage;
 import io.paxos.examples.bench.report.ResultTable;
 import io.paxos.examples.bench.report.ResultTsv;
+import io.paxos.examples.bench.report.Rounds;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -172,7 +173,7 @@ class ResultsTest {
         assertEquals(
                 List.of("write 256 B 64 outstanding: with 10,000,123 commands in the log 97.0 % of the throughput with"
                         + " 1,000"),
-                ResultTable.describeLogGrowth(Medians.groups(List.of(few, other, many))));
+                ResultTable.describeLogGrowth(Rounds.of(List.of(few, other, many))));
     }
 
     @Test
@@ -191,10 +192,10 @@ class ResultsTest {
 
     @Test
     void mediansLeaveOutWhatIsNoNumber() {
-        assertEquals(2, Medians.of(3, 1, 2));
-        assertEquals(1.5, Medians.of(1, Double.NaN, 2));
-        assertTrue(Double.isNaN(Medians.of(Double.NaN)));
-        assertTrue(Double.isNaN(Medians.of()));
+        assertEquals(2, Medians.of(List.<Double>of(3.0, 1.0, 2.0), each -> each));
+        assertEquals(1.5, Medians.of(List.<Double>of(1.0, Double.NaN, 2.0), each -> each));
+        assertTrue(Double.isNaN(Medians.of(List.<Double>of(Double.NaN), each -> each)));
+        assertTrue(Double.isNaN(Medians.of(List.<Double>of(), each -> each)));
     }
 
     @Test
@@ -261,6 +262,6 @@ class ResultsTest {
         String output = outputs.iterator().next();
         assertTrue(output.contains("write+tls"), output);
         assertTrue(output.contains("TLS has 75.0 % of the plain throughput; p50 300 us instead of 200 us"), output);
-        assertEquals(List.of(), ResultTable.describeLogGrowth(Medians.groups(all)));
+        assertEquals(List.of(), ResultTable.describeLogGrowth(Rounds.of(all)));
     }
 }

@@ -18,10 +18,8 @@ public final class ClosedLoop implements Loop {
 
     private static final long RETRY_MILLIS = 2;
 
-    private final Target target;
     private final LoadCounters counters;
     private final Commands commands;
-    private final Operation operation;
     private final int outstanding;
     private final AtomicInteger activeCallers = new AtomicInteger();
     private final ScheduledExecutorService timer =
@@ -29,11 +27,9 @@ public final class ClosedLoop implements Loop {
     private volatile boolean stopped;
 
     public ClosedLoop(Target target, LoadSpec spec, LoadCounters counters) {
-        this.target = target;
         this.counters = counters;
-        this.operation = spec.operation();
         this.outstanding = spec.outstanding();
-        this.commands = new Commands(spec.sizeBytes());
+        this.commands = new Commands(target, spec);
     }
 
     @Override
@@ -80,12 +76,7 @@ public final class ClosedLoop implements Loop {
                 return;
             }
             sentNanos = System.nanoTime();
-            if (operation == Operation.READ) {
-                target.read(this);
-            } else {
-                commands.writeSerialNumber(command);
-                target.write(command, this);
-            }
+            commands.send(command, this);
         }
 
         @Override

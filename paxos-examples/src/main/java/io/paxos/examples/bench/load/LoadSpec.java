@@ -42,6 +42,11 @@ public record LoadSpec(
         return ratePerSecond > 0;
     }
 
+    /** Returns the maximum number of operations in flight. */
+    public int inFlightMax() {
+        return isOpenLoop() ? OpenLoop.inFlightMax(sizeBytes) : outstanding;
+    }
+
     /** Returns a copy with another measured time and no settling time. */
     public LoadSpec withSpan(long millis) {
         return new LoadSpec(operation, sizeBytes, outstanding, ratePerSecond, 0, millis);

@@ -19,9 +19,7 @@ public final class OpenLoop implements Loop {
 
     private static final int IN_FLIGHT_BYTES_MAX = LoadPlan.IN_FLIGHT_BYTES_MAX;
 
-    private final Target target;
     private final LoadCounters counters;
-    private final Operation operation;
     private final Commands commands;
     private final long ratePerSecond;
     private final int inFlightMax;
@@ -30,11 +28,9 @@ public final class OpenLoop implements Loop {
     private volatile boolean stopped;
 
     OpenLoop(Target target, LoadSpec spec, LoadCounters counters) {
-        this.target = target;
         this.counters = counters;
-        this.operation = spec.operation();
         this.ratePerSecond = spec.ratePerSecond();
-        this.commands = new Commands(spec.sizeBytes());
+        this.commands = new Commands(target, spec);
         this.inFlightMax = inFlightMax(spec.sizeBytes());
         this.permits = new Semaphore(inFlightMax);
     }
@@ -72,7 +68,7 @@ public final class OpenLoop implements Loop {
                     LockSupport.parkNanos(waitNanos);
                 }
                 permits.acquire();
-                sendOne(command, sendTime);
+                commands.send(command, failure -> onCompletion(sendTime, failure));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -83,16 +79,6 @@ public final class OpenLoop implements Loop {
     static long sendOffsetNanos(long number, long ratePerSecond) {
         long nanosPerSecond = TimeUnit.SECONDS.toNanos(1);
         return number / ratePerSecond * nanosPerSecond + number % ratePerSecond * nanosPerSecond / ratePerSecond;
-    }
-
-    private void sendOne(byte[] command, long sendTime) {
-        Target.Completion completion = failure -> onCompletion(sendTime, failure);
-        if (operation == Operation.READ) {
-            target.read(completion);
-        } else {
-            commands.writeSerialNumber(command);
-            target.write(command, completion);
-        }
     }
 
     private void onCompletion(long sendTime, @Nullable Object failure) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench.report;
 
+import static io.paxos.examples.bench.report.Figure.plain;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -74,7 +76,7 @@ public record Axis(double min, double max, boolean isLog) {
     }
 
     private static String withoutTrailingZeros(double value) {
-        return Figure.formatNumber(value, 2, false).replaceAll("\\.?0+$", "");
+        return plain(value, 2).replaceAll("\\.?0+$", "");
     }
 
     /** Rounds up to 1, 2 or 5 times a power of ten. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench.report;
 
+import static io.paxos.examples.bench.report.Figure.grouped;
 import static io.paxos.internal.base.Checks.checkArgument;
 import static io.paxos.internal.base.Markup.point;
 
@@ -77,14 +78,12 @@ final class Bars {
             double width = Double.isNaN(bar.parts[i]) ? 0 : bar.parts[i] * scale;
             if (width > 0) {
                 out.open("g", "class", "c" + i);
-                out.element(
-                        "title",
-                        bar.name + ", " + partNames.get(i) + ": " + Figure.formatNumber(bar.parts[i], 1, true));
+                out.element("title", bar.name + ", " + partNames.get(i) + ": " + grouped(bar.parts[i], 1));
                 out.leaf("rect", "class", "bar", "x", x, "y", y, "width", width, "height", BAR_HEIGHT);
                 out.close();
             }
             x += width;
         }
-        out.element("text", Figure.formatNumber(bar.total, 1, true), "x", x + 6, "y", y + BAR_HEIGHT - 2);
+        out.element("text", grouped(bar.total, 1), "x", x + 6, "y", y + BAR_HEIGHT - 2);
     }
 }

@@ -22,21 +22,27 @@ public record Figure(String title, String key, ToDoubleFunction<Measurement> ext
     static final String NONE = "-";
 
     /** Formats a value with the given number of decimals, independently of the locale. */
-    public static String formatNumber(double value, int digits, boolean grouped) {
-        if (Double.isNaN(value) || Double.isInfinite(value)) {
-            return NONE;
-        }
-        return String.format(Locale.ROOT, "%" + (grouped ? "," : "") + "." + digits + "f", value);
+    public static String plain(double value, int digits) {
+        return format("%." + digits + "f", value);
+    }
+
+    /** Like {@link #plain}, with a comma between thousands. */
+    public static String grouped(double value, int digits) {
+        return format("%,." + digits + "f", value);
+    }
+
+    private static String format(String pattern, double value) {
+        return Double.isFinite(value) ? String.format(Locale.ROOT, pattern, value) : NONE;
     }
 
     /** Formats a value for the table, with grouping and fewer decimals for large values. */
     String formatForTable(double value) {
         int decimals = Math.abs(value) >= 1_000 ? 0 : Math.abs(value) >= 100 ? Math.min(1, digits) : digits;
-        return formatNumber(value, decimals, true);
+        return grouped(value, decimals);
     }
 
     /** Formats a value for the TSV. */
     String formatForTsv(double value) {
-        return formatNumber(value, digits + 1, false);
+        return plain(value, digits + 1);
     }
 }

@@ -20,6 +20,9 @@ final class Figures {
             cpu("client", "client_cpu_us", m -> m.costs().clientMicros());
     static final Figure ALL_CPU = cpu("all", "all_cpu_us", m -> m.costs().totalMicros());
 
+    static final Figure LIMIT_RATIO =
+            new Figure("x limit", "p50_over_limit", Measurement::latencyToLimitRatio, 2, true);
+
     static final List<Figure> ALL = List.of(
             RATE,
             P50,
@@ -33,7 +36,7 @@ final class Figures {
             new Figure("written x", "device_write_x", m -> m.costs().deviceFactor(), 2, true),
             new Figure("", "process_write_x", m -> m.costs().processFactor(), 2, false),
             new Figure("RSS", "leader_rss_mib", m -> m.costs().leaderResidentBytes() / Figure.MIB, 0, true),
-            new Figure("x limit", "p50_over_limit", Measurement::latencyToLimitRatio, 2, true),
+            LIMIT_RATIO,
             new Figure("per force", "ops_per_raw_force", Measurement::commandsPerRawForce, 2, true),
             new Figure("", "limit_us", Measurement::limitMicros, 1, false),
             new Figure("", "other_cpu_pct", m -> m.costs().otherCpuPercent(), 0, false),
@@ -43,6 +46,8 @@ final class Figures {
             new Figure("", "leader_changed", m -> m.leaderChanged() ? 1 : 0, 0, false),
             new Figure("", "member_tls", m -> m.memberTls() ? 1 : 0, 0, false),
             new Figure("", "defaults", m -> m.tuning() == Tuning.DEFAULTS ? 1 : 0, 0, false));
+
+    static final List<Figure> IN_TABLE = ALL.stream().filter(Figure::inTable).toList();
 
     private Figures() {}
 

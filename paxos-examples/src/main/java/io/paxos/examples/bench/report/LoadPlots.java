@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench.report;
 
+import static io.paxos.examples.bench.report.Figure.grouped;
+
 import io.paxos.examples.bench.Measurement;
 import io.paxos.examples.bench.RawLimits;
 import io.paxos.examples.bench.load.LoadSpec;
@@ -12,18 +14,11 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /** Plots throughput and latency by load, latency by percentile, and CPU time by process. */
-final class LoadPlots {
+record LoadPlots(List<Rounds> groups) {
 
     private static final double[] PERCENTILES = {
         0, 25, 50, 75, 90, 95, 97.5, 99, 99.5, 99.75, 99.9, 99.95, 99.975, 99.99, 99.995, 99.999
     };
-
-    private final List<List<Measurement>> groups;
-
-    /** @param groups each holds the rounds of one load */
-    LoadPlots(List<List<Measurement>> groups) {
-        this.groups = List.copyOf(groups);
-    }
 
     void draw(Markup out) {
         chartByLoad("Operations per second", Figures.RATE).draw(out);
@@ -35,10 +30,10 @@ final class LoadPlots {
     }
 
     /** Groups the loads that differ only in concurrency or rate. */
-    private Map<String, List<List<Measurement>>> groupIntoSeries() {
-        Map<String, List<List<Measurement>>> series = new LinkedHashMap<>();
-        for (List<Measurement> group : groups) {
-            Measurement first = group.get(0);
+    private Map<String, List<Rounds>> groupIntoSeries() {
+        Map<String, List<Rounds>> series = new LinkedHashMap<>();
+        for (Rounds group : groups) {
+            Measurement first = group.first();
             String name = first.operationLabel() + " " + first.spec().sizeBytes() + " B"
                     + (first.prefill() > 0 ? ", " + Axis.label((double) first.prefill()) + " in the log" : "");
             series.computeIfAbsent(name, unused -> new ArrayList<>()).add(group);
@@ -47,17 +42,17 @@ final class LoadPlots {
     }
 
     private Chart chartByLoad(String title, Figure figure) {
-        boolean isOpen = groups.get(0).get(0).spec().isOpenLoop();
+        boolean isOpen = groups.get(0).first().spec().isOpenLoop();
         Chart chart = new Chart(title, isOpen ? "requested operations per second" : "operations in flight", true, true);
         groupIntoSeries().forEach((name, loads) -> {
             List<Chart.Point> points = new ArrayList<>();
-            for (List<Measurement> group : loads) {
-                LoadSpec spec = group.get(0).spec();
-                double value = Medians.of(group, figure.extractor());
+            for (Rounds group : loads) {
+                LoadSpec spec = group.first().spec();
+                double value = group.median(figure);
                 points.add(new Chart.Point(
                         isOpen ? spec.ratePerSecond() : spec.outstanding(),
                         value,
-                        group.get(0).title() + ": " + figure.formatForTable(value)));
+                        group.first().title() + ": " + figure.formatForTable(value)));
             }
             points.sort((one, other) -> Double.compare(one.x(), other.x()));
             chart.add(new Chart.Line(name, points, true));
@@ -65,23 +60,22 @@ final class LoadPlots {
         return chart;
     }
 
-    private static Chart percentileChart(String name, List<List<Measurement>> loads) {
+    private static Chart percentileChart(String name, List<Rounds> loads) {
         Chart chart = new Chart("Latency of " + name + ", µs", "N, where 1 in N operations is slower", true, true);
-        for (List<Measurement> group : loads) {
-            Histogram all = group.get(0).result().latencies().copy();
-            for (Measurement each : group.subList(1, group.size())) {
-                all.add(each.result().latencies());
-            }
+        for (Rounds group : loads) {
+            Histogram all = group.first().result().latencies().copy();
+            group.measurements().stream()
+                    .skip(1)
+                    .forEach(each -> all.add(each.result().latencies()));
             List<Chart.Point> points = new ArrayList<>();
             for (double percentile : PERCENTILES) {
                 double oneIn = 100 / (100 - percentile);
                 if (oneIn <= all.getTotalCount()) {
                     double micros = RawLimits.percentileMicros(all, percentile);
-                    points.add(
-                            new Chart.Point(oneIn, micros, percentile + " %: " + Figure.formatNumber(micros, 0, true)));
+                    points.add(new Chart.Point(oneIn, micros, percentile + " %: " + grouped(micros, 0)));
                 }
             }
-            chart.add(new Chart.Line(group.get(0).spec().loadLabel(), points, false));
+            chart.add(new Chart.Line(group.first().spec().loadLabel(), points, false));
         }
         return chart;
     }
@@ -89,14 +83,14 @@ final class LoadPlots {
     private Bars cpuBars() {
         Bars bars = new Bars(
                 "CPU share by process, % (total in µs per operation)", List.of("leader", "followers", "client"));
-        for (List<Measurement> group : groups) {
-            LoadSpec spec = group.get(0).spec();
-            double leader = Medians.of(group, Figures.LEADER_CPU.extractor());
-            double client = Medians.of(group, Figures.CLIENT_CPU.extractor());
-            double all = Medians.of(group, Figures.ALL_CPU.extractor());
+        for (Rounds group : groups) {
+            LoadSpec spec = group.first().spec();
+            double leader = group.median(Figures.LEADER_CPU);
+            double client = group.median(Figures.CLIENT_CPU);
+            double all = group.median(Figures.ALL_CPU);
             double followers = Math.max(0, all - leader - (Double.isNaN(client) ? 0 : client));
             bars.add(
-                    group.get(0).operationLabel() + " " + spec.sizeBytes() + " B, " + spec.loadLabel(),
+                    group.first().operationLabel() + " " + spec.sizeBytes() + " B, " + spec.loadLabel(),
                     all,
                     100 * leader / all,
                     100 * followers / all,

@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench.report;
 
+import static io.paxos.examples.bench.report.Figure.grouped;
+
 import io.paxos.examples.bench.FailOver;
 import io.paxos.examples.bench.Measurement;
 import io.paxos.examples.bench.RawLimits;
 import io.paxos.examples.bench.SoakMinute;
-import io.paxos.examples.bench.load.LoadSpec;
 import io.paxos.internal.base.Markup;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,7 +28,7 @@ public final class ResultPage {
 
     /** Sets the content to the results of loads. */
     public void setLoadResults(List<Measurement> all, int nodes) {
-        List<List<Measurement>> groups = Medians.groups(all);
+        List<Rounds> groups = Rounds.of(all);
         content = out -> {
             writeTable(out, groups);
             writeList(out, ResultTable.describeLatencyRatios(groups, nodes));
@@ -88,7 +85,7 @@ public final class ResultPage {
         List<Chart.Point> points = new ArrayList<>();
         for (SoakMinute each : all) {
             double value = figure.applyAsDouble(each);
-            String title = "minute " + each.minute() + ": " + Figure.formatNumber(value, 1, true);
+            String title = "minute " + each.minute() + ": " + grouped(value, 1);
             points.add(new Chart.Point(each.minute(), value, title));
         }
         return new Chart.Line(name, points, all.size() < 60);
@@ -97,12 +94,9 @@ public final class ResultPage {
     public String html() {
         Markup out = Markup.page();
         out.leaf("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
-        out.element("title", "paxos-kv bench")
-                .open("style")
-                .raw(style())
-                .close()
-                .close()
-                .newLine();
+        String style = Markup.readResource(ResultPage.class.getResourceAsStream("bench.css"), "bench.css");
+        out.element("title", "paxos-kv bench");
+        out.open("style").raw(style).close().close().newLine();
         out.open("body").element("h1", "paxos-kv bench").newLine();
         writeList(out, facts);
         content.accept(out);
@@ -132,11 +126,11 @@ public final class ResultPage {
         return text.replaceAll("\\bus\\b", "µs");
     }
 
-    private static void writeTable(Markup out, List<List<Measurement>> groups) {
-        List<Figure> figures = Figures.ALL.stream().filter(Figure::inTable).toList();
+    private static void writeTable(Markup out, List<Rounds> groups) {
+
         out.open("div", "class", "wide").open("table").open("thead").open("tr");
         List.of("operation", "B", "load").forEach(name -> out.element("th", name));
-        for (Figure figure : figures) {
+        for (Figure figure : Figures.IN_TABLE) {
             String unit = ResultTable.unit(figure);
             out.open("th").text(figure.title());
             if (!unit.isEmpty()) {
@@ -145,26 +139,12 @@ public final class ResultPage {
             out.close();
         }
         out.close().close().open("tbody").newLine();
-        for (List<Measurement> group : groups) {
-            LoadSpec spec = group.get(0).spec();
-            out.open("tr").element("th", group.get(0).operationLabel());
-            out.element("td", "" + spec.sizeBytes()).element("td", spec.loadLabel());
-            for (Figure figure : figures) {
-                out.element("td", figure.formatForTable(Medians.of(group, figure.extractor())));
-            }
+        for (Rounds group : groups) {
+            List<String> cells = group.cells();
+            out.open("tr").element("th", cells.get(0));
+            cells.stream().skip(1).forEach(cell -> out.element("td", cell));
             out.close().newLine();
         }
         out.close().close().close().newLine();
-    }
-
-    private static String style() {
-        try (InputStream in = ResultPage.class.getResourceAsStream("bench.css")) {
-            if (in == null) {
-                throw new IllegalStateException("bench.css is missing from the jar");
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException("bench.css cannot be read", e);
-        }
     }
 }

@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench.report;
 
+import static io.paxos.examples.bench.report.Figure.grouped;
+import static io.paxos.examples.bench.report.Figure.plain;
+
 import io.paxos.examples.bench.Measurement;
 import io.paxos.examples.bench.PathLimit;
 import io.paxos.examples.bench.RawLimits;
-import io.paxos.examples.bench.load.LoadSpec;
 import io.paxos.internal.base.TextTable;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.HdrHistogram.Histogram;
 
 /** Formats results for the terminal: one line per load, with the medians of all rounds. */
 public final class ResultTable {
@@ -17,31 +23,23 @@ public final class ResultTable {
     private ResultTable() {}
 
     public static List<String> lines(List<Measurement> all, int nodes, RawLimits raw) {
-        List<List<String>> table = new ArrayList<>();
-        List<Figure> figures = Figures.ALL.stream().filter(Figure::inTable).toList();
-        List<String> units = new ArrayList<>(List.of("", "", ""));
         List<String> titles = new ArrayList<>(List.of("op", "size", "load"));
-        for (Figure figure : figures) {
-            units.add(unit(figure));
+        List<String> units = new ArrayList<>(List.of("", "", ""));
+        for (Figure figure : Figures.IN_TABLE) {
             titles.add(figure.title());
+            units.add(unit(figure));
         }
         boolean prefilled = all.stream().anyMatch(each -> each.prefill() > 0);
         if (prefilled) {
             titles.add("in log");
             units.add("");
         }
-        table.add(titles);
-        table.add(units);
-        List<List<Measurement>> groups = Medians.groups(all);
-        for (List<Measurement> group : groups) {
-            LoadSpec spec = group.get(0).spec();
-            List<String> row =
-                    new ArrayList<>(List.of(group.get(0).operationLabel(), "" + spec.sizeBytes(), spec.loadLabel()));
-            for (Figure figure : figures) {
-                row.add(figure.formatForTable(Medians.of(group, figure.extractor())));
-            }
+        List<List<String>> table = new ArrayList<>(List.of(titles, units));
+        List<Rounds> groups = Rounds.of(all);
+        for (Rounds group : groups) {
+            List<String> row = group.cells();
             if (prefilled) {
-                row.add(formatInteger(Medians.of(group, Measurement::appliedBefore)));
+                row.add(commandsInLog(group));
             }
             table.add(row);
         }
@@ -63,83 +61,80 @@ public final class ResultTable {
     public static List<String> describeLimits(RawLimits raw) {
         return List.of(
                 "raw limits, of this run, at the median (p99):",
-                "  TCP round trip of 256 B   " + formatMicros(raw.roundTripMicros()) + " us ("
-                        + formatMicros(RawLimits.percentileMicros(raw.roundTrips(), 99)) + ")",
-                "  force of 256 B            " + formatMicros(raw.forceMicros()) + " us ("
-                        + formatMicros(RawLimits.percentileMicros(raw.forces(), 99)) + "), "
-                        + formatInteger(raw.forcesPerSecond())
+                "  TCP round trip of 256 B   " + describe(raw.roundTrips()),
+                "  force of 256 B            " + describe(raw.forces()) + ", " + grouped(raw.forcesPerSecond(), 0)
                         + "/s",
-                "  " + raw.files() + " files at once           " + formatMicros(raw.concurrentForceMicros()) + " us ("
-                        + formatMicros(RawLimits.percentileMicros(raw.concurrentForces(), 99)) + "), "
-                        + formatInteger(raw.concurrentForcesPerSecond()) + "/s each",
-                "  CRC32C of 4 KiB           " + Figure.formatNumber(raw.crcBytesPerSecond() / 1e9, 1, false)
-                        + " GB/s");
+                "  " + raw.files() + " files at once           " + describe(raw.concurrentForces()) + ", "
+                        + grouped(raw.concurrentForcesPerSecond(), 0) + "/s each",
+                "  CRC32C of 4 KiB           " + plain(raw.crcBytesPerSecond() / 1e9, 1) + " GB/s");
+    }
+
+    private static String describe(Histogram latencies) {
+        return formatMicros(RawLimits.percentileMicros(latencies, 50)) + " us ("
+                + formatMicros(RawLimits.percentileMicros(latencies, 99)) + ")";
     }
 
     private static String formatMicros(double value) {
-        return Figure.formatNumber(value, value < 100 ? 1 : 0, false);
+        return plain(value, value < 100 ? 1 : 0);
     }
 
-    private static String formatInteger(double value) {
-        return Figure.formatNumber(value, 0, true);
+    private static String commandsInLog(Rounds group) {
+        return grouped(Medians.of(group.measurements(), Measurement::appliedBefore), 0);
+    }
+
+    private static String throughputPercent(Rounds part, Rounds whole) {
+        return plain(100 * (part.median(Figures.RATE) / whole.median(Figures.RATE)), 1);
     }
 
     /** For each load with one operation in flight, compares the median latency with its {@link PathLimit}. */
-    static List<String> describeLatencyRatios(List<List<Measurement>> groups, int nodes) {
+    static List<String> describeLatencyRatios(List<Rounds> groups, int nodes) {
         List<String> lines = new ArrayList<>();
-        for (List<Measurement> group : groups) {
-            Measurement first = group.get(0);
-            double multiple = Medians.of(group, Measurement::latencyToLimitRatio);
+        for (Rounds group : groups) {
+            Measurement first = group.first();
+            double multiple = group.median(Figures.LIMIT_RATIO);
             if (!Double.isNaN(multiple)) {
                 String formula = PathLimit.of(first.spec().operation(), first.place(), nodes)
                         .formula(nodes);
                 lines.add(first.title() + ": p50 "
-                        + formatMicros(Medians.of(group, Figures.P50.extractor())) + " us = "
-                        + Figure.formatNumber(multiple, 2, false) + " x (" + formula + " = "
-                        + formatMicros(Medians.of(group, Measurement::limitMicros)) + " us)");
+                        + formatMicros(group.median(Figures.P50)) + " us = "
+                        + plain(multiple, 2) + " x (" + formula + " = "
+                        + formatMicros(Medians.of(group.measurements(), Measurement::limitMicros)) + " us)");
             }
         }
         return lines;
     }
 
     /** If a load ran at several log lengths, compares its throughput at the shortest and the longest one. */
-    public static List<String> describeLogGrowth(List<List<Measurement>> groups) {
+    public static List<String> describeLogGrowth(List<Rounds> groups) {
+        Map<String, List<Rounds>> byTitle = groups.stream()
+                .collect(
+                        Collectors.groupingBy(group -> group.first().title(), LinkedHashMap::new, Collectors.toList()));
         List<String> lines = new ArrayList<>();
-        for (int i = 0; i < groups.size(); i++) {
-            for (int j = groups.size() - 1; j > i; j--) {
-                Measurement shortestLog = groups.get(i).get(0);
-                Measurement longestLog = groups.get(j).get(0);
-                boolean isFirst = groups.subList(0, i).stream()
-                        .noneMatch(each -> each.get(0).title().equals(shortestLog.title()));
-                if (isFirst && shortestLog.title().equals(longestLog.title())) {
-                    double ratio = Medians.of(groups.get(j), Figures.RATE.extractor())
-                            / Medians.of(groups.get(i), Figures.RATE.extractor());
-                    lines.add(shortestLog.title() + ": with "
-                            + formatInteger(Medians.of(groups.get(j), Measurement::appliedBefore))
-                            + " commands in the log "
-                            + Figure.formatNumber(100 * ratio, 1, false) + " % of the throughput with "
-                            + formatInteger(Medians.of(groups.get(i), Measurement::appliedBefore)));
-                    break;
-                }
+        byTitle.forEach((title, logs) -> {
+            if (logs.size() > 1) {
+                Rounds shortest = logs.get(0);
+                Rounds longest = logs.get(logs.size() - 1);
+                lines.add(title + ": with " + commandsInLog(longest) + " commands in the log "
+                        + throughputPercent(longest, shortest) + " % of the throughput with "
+                        + commandsInLog(shortest));
             }
-        }
+        });
         return lines;
     }
 
     /** Compares each load under member TLS or the defaults with the same load in the previous group. */
-    static List<String> describeVariants(List<List<Measurement>> groups) {
+    static List<String> describeVariants(List<Rounds> groups) {
         List<String> lines = new ArrayList<>();
         for (int i = 1; i < groups.size(); i++) {
-            List<Measurement> base = groups.get(i - 1);
-            List<Measurement> variant = groups.get(i);
-            if (base.get(0).loadIndex() == variant.get(0).loadIndex()) {
-                boolean addsTls = base.get(0).memberTls() != variant.get(0).memberTls();
-                double ratio =
-                        Medians.of(variant, Figures.RATE.extractor()) / Medians.of(base, Figures.RATE.extractor());
-                lines.add(base.get(0).title() + (addsTls ? ": TLS has " : ": the defaults have ")
-                        + Figure.formatNumber(100 * ratio, 1, false) + " % of the " + (addsTls ? "plain" : "tuned")
-                        + " throughput; p50 " + formatMicros(Medians.of(variant, Figures.P50.extractor()))
-                        + " us instead of " + formatMicros(Medians.of(base, Figures.P50.extractor())) + " us");
+            Rounds base = groups.get(i - 1);
+            Rounds variant = groups.get(i);
+            if (base.first().loadIndex() == variant.first().loadIndex()) {
+                boolean addsTls = base.first().memberTls() != variant.first().memberTls();
+
+                lines.add(base.first().title() + (addsTls ? ": TLS has " : ": the defaults have ")
+                        + throughputPercent(variant, base) + " % of the " + (addsTls ? "plain" : "tuned")
+                        + " throughput; p50 " + formatMicros(variant.median(Figures.P50))
+                        + " us instead of " + formatMicros(base.median(Figures.P50)) + " us");
             }
         }
         return lines;

@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.paxos.Metric;
+import io.paxos.internal.base.Markup;
 import io.paxos.transport.netty.admin.ActivityHistory.SeenLeader;
 import io.paxos.transport.netty.internal.report.InfoFields;
 import io.paxos.transport.netty.internal.report.LibraryVersion;
 import io.paxos.transport.netty.internal.report.Voters;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -18,13 +14,13 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /** Writes the status page from the fields of a node. The page has no scripts and loads no other files. */
 record StatusPage(InfoFields info, ActivityHistory history, AdminSettings settings) {
-    private static final String STYLE = readStyle();
+    private static final String STYLE =
+            Markup.readResource(StatusPage.class.getResourceAsStream("status.css"), "status.css");
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
@@ -268,13 +264,5 @@ record StatusPage(InfoFields info, ActivityHistory history, AdminSettings settin
                 .replace("<", "&lt;")
                 .replace(">", "&gt;")
                 .replace("\"", "&quot;");
-    }
-
-    private static String readStyle() {
-        try (InputStream in = StatusPage.class.getResourceAsStream("status.css")) {
-            return new String(Objects.requireNonNull(in, "status.css").readAllBytes(), UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }
