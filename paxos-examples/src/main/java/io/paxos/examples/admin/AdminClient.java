@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
 import static io.paxos.examples.cli.BadFlagException.readFlags;
 import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paxos.examples.cli.BadFlagException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -33,9 +33,7 @@ public record AdminClient(ServerAddress server, int timeoutMillis) {
     public record AdminReply(boolean isSuccess, String text) {
         /** Returns the text, or throws it without its code. */
         String requireSuccess() throws IOException {
-            if (!isSuccess) {
-                throw new IOException(text.replaceFirst("^([A-Z]++ )++", ""));
-            }
+            checkIo(isSuccess, text.replaceFirst("^([A-Z]++ )++", ""));
             return text;
         }
     }
@@ -44,9 +42,9 @@ public record AdminClient(ServerAddress server, int timeoutMillis) {
     static AdminClient of(String server, int timeoutMillis) {
         List<ServerAddress> addresses =
                 server.isEmpty() ? List.of() : readFlags(() -> ServerAddress.parseList("--server", server));
-        if (addresses.size() != 1 || !addresses.get(0).isHttp()) {
-            throw new BadFlagException("--server: name one admin port, as http://HOST:PORT");
-        }
+        checkFlag(
+                addresses.size() == 1 && addresses.get(0).isHttp(),
+                "--server: name one admin port, as http://HOST:PORT");
         return new AdminClient(addresses.get(0), timeoutMillis);
     }
 

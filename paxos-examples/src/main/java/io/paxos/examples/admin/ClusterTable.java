@@ -40,16 +40,14 @@ final class ClusterTable {
                 .filter(InfoAnswer::isAnswered)
                 .map(InfoAnswer::info)
                 .toList();
-        this.newest = nodes.stream()
-                .max(Comparator.comparingLong(
-                        node -> node.number("membership_version").orElse(0)))
-                .orElse(new InfoFields(Map.of()));
-        this.layout = nodes.stream()
-                .filter(node -> node.has("layout_revision"))
-                .max(Comparator.comparingLong(
-                        node -> node.number("layout_revision").orElse(0)))
-                .orElse(new InfoFields(Map.of()));
+        this.newest = highest("membership_version", nodes.stream());
+        this.layout = highest("layout_revision", nodes.stream().filter(node -> node.has("layout_revision")));
         this.groups = new GroupProblems(nodes);
+    }
+
+    private static InfoFields highest(String field, Stream<InfoFields> nodes) {
+        return nodes.max(Comparator.comparingLong(node -> node.number(field).orElse(0)))
+                .orElse(new InfoFields(Map.of()));
     }
 
     int exitCode() {

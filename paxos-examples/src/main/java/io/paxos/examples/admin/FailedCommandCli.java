@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
 import static io.paxos.examples.cli.BadFlagException.readFlags;
 import static io.paxos.internal.base.Checks.checkIo;
 
@@ -41,6 +42,8 @@ import picocli.CommandLine.ScopeType;
 public final class FailedCommandCli extends Subcommand {
     private static final int TIMEOUT_MILLIS = 60_000;
 
+    private static final int GROUP_MAX = 9_999_999;
+
     @Option(names = "--server", scope = ScopeType.INHERIT, paramLabel = "URL", descriptionKey = "failed-command.server")
     private String server = "";
 
@@ -56,16 +59,12 @@ public final class FailedCommandCli extends Subcommand {
             @Option(names = "--out", paramLabel = "FILE") @Nullable Path out,
             @Mixin HelpOption help)
             throws IOException {
-        checkGroup();
-        if (server.isEmpty() == (data == null)) {
-            throw new BadFlagException("name either --server or --data");
-        }
+        OptionRange.requireIfSet("--group", group, 1, GROUP_MAX);
+        checkFlag(server.isEmpty() != (data == null), "name either --server or --data");
         String text = data != null
                 ? read(data)
                 : post("/failed-command", groupWords()).requireSuccess();
-        if (out != null && group == null && text.startsWith("group: ")) {
-            throw new BadFlagException("--out needs --group on a host");
-        }
+        checkFlag(out == null || group != null || !text.startsWith("group: "), "--out needs --group on a host");
         out().println(text);
         List<byte[]> commands = out == null ? List.of() : FailedCommandText.commandsIn(text);
         for (int i = 0; i < commands.size(); i++) {
@@ -108,7 +107,7 @@ public final class FailedCommandCli extends Subcommand {
             @Option(names = "--force") boolean force,
             @Mixin HelpOption help)
             throws IOException {
-        checkGroup();
+        OptionRange.requireIfSet("--group", group, 1, GROUP_MAX);
         if (!position.matches("[0-9]{1,18}:[0-9]{1,9}") || !checksum.matches("\\p{XDigit}{8}")) {
             throw new BadFlagException("expected a position and a checksum, such as 5:0 0ba972b8");
         }
@@ -128,10 +127,6 @@ public final class FailedCommandCli extends Subcommand {
         }
         out().println(reply.requireSuccess());
         return 0;
-    }
-
-    private void checkGroup() {
-        OptionRange.require("--group", group == null ? 1 : group, 1, 9_999_999);
     }
 
     private String groupWords() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import java.io.File;
@@ -63,9 +65,8 @@ public final class GroupCommand implements Runnable {
             @Option(names = "--cancel") boolean cancels,
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {
-        if ((group == null) == (count == null)) {
-            throw new BadFlagException("name either a group or --to, as in 'split 7' or 'split --to 64'");
-        }
+        checkFlag(
+                (group == null) != (count == null), "name either a group or --to, as in 'split 7' or 'split --to 64'");
         if ((boundary == null ? 0 : 1) + (count == null ? 0 : 1) + (cancels ? 1 : 0) > 1) {
             throw new BadFlagException("--at, --to and --cancel exclude each other");
         }
@@ -88,9 +89,7 @@ public final class GroupCommand implements Runnable {
             @Option(names = "--force") boolean force,
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {
-        if (source.isEmpty()) {
-            throw new BadFlagException("--from: the path is empty");
-        }
+        checkFlag(!source.isEmpty(), "--from: the path is empty");
         String path = new File(source).getAbsolutePath();
         List<String> words = new ArrayList<>(List.of("restore", group, LayoutRequest.encode(path)));
         if (force) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import java.io.IOException;
@@ -67,9 +69,7 @@ public final class HostCommand implements Runnable {
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {
         if (successor == null) {
-            if (zone != null) {
-                throw new BadFlagException("--zone needs a new host; change a zone with host add");
-            }
+            checkFlag(zone == null, "--zone needs a new host; change a zone with host add");
             return change(List.of("replace", host), null, wait);
         }
         if (address == null) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
 import static io.paxos.examples.cli.BadFlagException.readFlags;
 import static io.paxos.internal.base.Checks.checkIo;
 
@@ -93,9 +94,7 @@ final class LayoutOptions {
     /** Checks the arguments, stores the goal and follows it. Returns the exit code. */
     int change(List<String> arguments, Function<List<String>, LayoutRequest> parser, WaitOption wait)
             throws IOException, InterruptedException {
-        if (wait.seconds != null && wait.seconds < 0) {
-            throw new BadFlagException("--wait: " + wait.seconds + " is negative");
-        }
+        checkFlag(wait.seconds == null || wait.seconds >= 0, "--wait: " + wait.seconds + " is negative");
         List<String> words = arguments.stream()
                 .map(word -> word.strip().replaceAll("\\s*,\\s*", ","))
                 .toList();

@@ -41,9 +41,7 @@ public final class SecretOption {
     static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             String text = SecretText.decode(in.readNBytes(FILE_BYTES_MAX));
-            if (text.indexOf(0) >= 0) {
-                throw new IllegalArgumentException(file + " is not UTF-8; save the file as UTF-8");
-            }
+            checkArgument(text.indexOf(0) < 0, file + " is not UTF-8; save the file as UTF-8");
             return text;
         } catch (IOException unreadable) {
             throw new IllegalArgumentException("cannot read the secret from " + file + ": " + unreadable, unreadable);

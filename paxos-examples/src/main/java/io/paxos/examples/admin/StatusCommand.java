@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
 import static io.paxos.examples.cli.BadFlagException.readFlags;
+import static io.paxos.internal.base.Checks.checkIo;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.login.LoginOptions;
@@ -60,17 +61,16 @@ public final class StatusCommand extends Subcommand implements Callable<Integer>
         OptionRange.require("--timeout-millis", timeoutMillis, 1, TIMEOUT_MILLIS_MAX);
         ClusterTable table = new ClusterTable(askAll(addresses(), readFlags(login::read)));
         table.lines().forEach(out()::println);
-        if (table.mixesClusters()) {
-            throw new IOException("these nodes belong to different clusters; check the addresses and the reasons");
-        }
+        checkIo(
+                !table.mixesClusters(),
+                "these nodes belong to different clusters; check the addresses and the reasons");
         return table.exitCode();
     }
 
     private List<ServerAddress> addresses() {
         List<ServerAddress> addresses = readFlags(() -> ServerAddress.parseList("addresses", String.join(",", nodes)));
-        if (addresses.size() > NODES_MAX) {
-            throw new BadFlagException(addresses.size() + " addresses are more than the allowed " + NODES_MAX);
-        }
+        checkFlag(
+                addresses.size() <= NODES_MAX, addresses.size() + " addresses are more than the allowed " + NODES_MAX);
         return addresses;
     }
 

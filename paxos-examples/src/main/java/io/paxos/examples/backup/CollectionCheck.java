@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.BackupInfo;
 import io.paxos.internal.host.backup.BackupCollection;
 import io.paxos.internal.host.backup.BackupCollection.GroupBackup;
@@ -71,9 +73,7 @@ record CollectionCheck(Path directory, BackupConsole console) {
         if (!unusable.isEmpty()) {
             problems.add("has unusable files of " + BackupCollection.describe(unusable) + "; delete or replace those");
         }
-        if (!missing.isEmpty() || !unusable.isEmpty()) {
-            throw new IOException(problems.toString());
-        }
+        checkIo(missing.isEmpty() && unusable.isEmpty(), problems.toString());
     }
 
     /** Every backup of a group records its time. */

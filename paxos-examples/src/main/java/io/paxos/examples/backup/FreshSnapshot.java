@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.examples.kv.resp.Decimal;
 import io.paxos.journal.JournalInspection;
 import java.io.IOException;
@@ -31,10 +33,10 @@ record FreshSnapshot(SnapshotServerPort server, BackupConsole console) {
         Optional<String> obstacle = server.catchUp();
         if (obstacle.isPresent()) {
             String doubt = server + " cannot confirm that it is up to date";
-            if (!allowsStale) {
-                throw new IOException(doubt + " (" + obstacle.get()
-                        + "); back up another node, or use --allow-stale if the majority is lost");
-            }
+            checkIo(
+                    allowsStale,
+                    doubt + " (" + obstacle.get()
+                            + "); back up another node, or use --allow-stale if the majority is lost");
             console.warning(doubt + "; the backup may lack recent writes");
         }
         long wanted = lastAppliedSlot(server.info());
@@ -68,9 +70,7 @@ record FreshSnapshot(SnapshotServerPort server, BackupConsole console) {
     }
 
     private void request(int earlierRequests) throws IOException {
-        if (earlierRequests == REQUESTS_MAX) {
-            throw new IOException(server + " fails to take a snapshot; see its log");
-        }
+        checkIo(earlierRequests < REQUESTS_MAX, server + " fails to take a snapshot; see its log");
         Optional<String> refusal = server.requestSnapshot();
         if (refusal.isPresent()) {
             throw new IOException(server + " refuses to take a snapshot: " + refusal.get());

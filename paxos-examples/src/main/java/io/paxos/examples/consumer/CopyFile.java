@@ -2,6 +2,7 @@
 package io.paxos.examples.consumer;
 
 import static io.paxos.internal.base.Checks.checkIo;
+import static io.paxos.internal.base.Checks.checkState;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
@@ -104,9 +105,7 @@ public final class CopyFile implements Closeable {
 
     /** Stores the log and the position at which a new copy begins. */
     public void begin(FoundingId log, Position start) throws IOException {
-        if (next != null) {
-            throw new IllegalStateException(path + " has already begun");
-        }
+        checkState(next == null, path + " has already begun");
         logId = log;
         append(List.of(), start);
     }
@@ -117,9 +116,7 @@ public final class CopyFile implements Closeable {
      * @throws IOException also if another process has truncated, extended, renamed or removed the file
      */
     public void append(List<Entry> entries, Position newNext) throws IOException {
-        if (logId == null) {
-            throw new IllegalStateException(path + " has not begun");
-        }
+        checkState(logId != null, path + " has not begun");
         requireUnchanged();
         if (entries.isEmpty() && newNext.equals(next)) {
             return;

@@ -20,15 +20,15 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Copies each entry of the log into a file exactly once, despite crashes of the nodes and of this process. */
-public final class LogCopier {
+/**
+ * Copies each entry of the log into a file exactly once, despite crashes of the nodes and of this process.
+ *
+ * @param name the name of the hold; each copy needs its own
+ * @param awaitsMembers whether to retry a trimmed position while a member that may have it is unreachable
+ */
+public record LogCopier(LogReader reader, String name, CopyFile file, boolean awaitsMembers) {
     private static final Logger LOG = LoggerFactory.getLogger(LogCopier.class);
     private static final long RETRY_MILLIS = 500;
-
-    private final LogReader reader;
-    private final String name;
-    private final CopyFile file;
-    private final boolean awaitsMembers;
 
     /** The consumer's view of the file. The file's lock excludes a second consumer. */
     private final class FilePages implements PageStore {
@@ -51,18 +51,6 @@ public final class LogCopier {
                 throw thrown;
             }
         }
-    }
-
-    /**
-     * Creates a copier whose hold has the given name. Each copy needs its own name.
-     *
-     * @param awaitsMembers whether to retry a trimmed position while a member that may have it is unreachable
-     */
-    public LogCopier(LogReader reader, String name, CopyFile file, boolean awaitsMembers) {
-        this.reader = reader;
-        this.name = name;
-        this.file = file;
-        this.awaitsMembers = awaitsMembers;
     }
 
     /**

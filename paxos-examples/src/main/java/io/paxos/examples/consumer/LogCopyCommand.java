@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.consumer;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+
 import io.paxos.LogOrigin;
 import io.paxos.LogReader;
-import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.kv.LogFamily;
 import io.paxos.examples.kv.ParallelTasks;
@@ -49,9 +50,7 @@ final class LogCopyCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (path.toString().equals("-")) {
-            throw new BadFlagException("FILE: a copy needs a file; 'log tail' prints the log");
-        }
+        checkFlag(!path.toString().equals("-"), "FILE: a copy needs a file; 'log tail' prints the log");
         return servers.run(this::copy);
     }
 

@@ -49,9 +49,7 @@ final class LogServers {
 
     /** Runs the task with a new client, and returns its exit code. */
     int run(ReaderTask task) throws IOException, InterruptedException, OperatorException {
-        if (group != null) {
-            OptionRange.require("--group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
-        }
+        OptionRange.requireIfSet("--group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
         try (PaxosClient client = connect()) {
             return runUnwrapped(task, new LogFamily(client, group, !isOnlyGroup));
         } catch (IllegalArgumentException invalid) {

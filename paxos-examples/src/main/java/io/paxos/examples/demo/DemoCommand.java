@@ -123,7 +123,7 @@ public final class DemoCommand implements Callable<Integer> {
             choosePorts(cluster.voters());
             run(home.path(), prepareNodes(cluster, home.path()));
         } finally {
-            home.deleteIfEmpty();
+            home.created().deleteEmpty();
         }
         return CommandLine.ExitCode.OK;
     }
@@ -178,9 +178,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
         nodes = ids.size();
         int firstPortMax = DemoPorts.PORT_MAX - ids.get(nodes - 1).number() + 1;
-        if (adminPort != null) {
-            OptionRange.require("--admin-port", adminPort, 0, firstPortMax);
-        }
+        OptionRange.requireIfSet("--admin-port", adminPort, 0, firstPortMax);
         OptionRange.require("--base-port", basePort, 1, firstPortMax - PEER_PORT_OFFSET);
         validateFlags(() -> protocol.validate(nodes));
         return ids;

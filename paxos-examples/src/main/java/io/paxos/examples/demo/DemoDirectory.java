@@ -68,9 +68,4 @@ record DemoDirectory(Path path, CreatedDirectories created) {
                     + "; use the original number of nodes, or choose another directory");
         }
     }
-
-    /** Deletes the directories that this demo created, unless they contain anything. */
-    void deleteIfEmpty() {
-        created.deleteEmpty();
-    }
 }

@@ -36,7 +36,7 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
         /** Progress events per printed line. Events arrive twice a second. */
         private static final int CALLS_PER_LINE = 4;
 
-        private final DirectoryInspection inspection;
+        final DirectoryInspection inspection;
         private int calls;
 
         Progress(DirectoryInspection inspection) {

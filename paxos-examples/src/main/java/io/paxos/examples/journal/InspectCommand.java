@@ -38,9 +38,7 @@ final class InspectCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (segment != null) {
-            OptionRange.require("--segment", segment, 1, Long.MAX_VALUE);
-        }
+        OptionRange.requireIfSet("--segment", segment, 1, Long.MAX_VALUE);
         DirectoryInspection directoryInspection =
                 new DirectoryInspection(directory, out(), err(), spec.qualifiedName());
         JournalInspection result = directoryInspection.readJournal(new Listing(directoryInspection));
@@ -59,12 +57,10 @@ final class InspectCommand extends Subcommand implements Callable<Integer> {
     /** Prints records as they are read, so that memory use stays constant. */
     private final class Listing extends DirectoryInspection.Progress {
 
-        private final DirectoryInspection inspection;
         private String currentFile = "";
 
         Listing(DirectoryInspection inspection) {
             super(inspection);
-            this.inspection = inspection;
         }
 
         @Override

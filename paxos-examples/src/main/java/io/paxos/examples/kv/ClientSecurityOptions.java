@@ -48,9 +48,9 @@ final class ClientSecurityOptions {
         checkFlag(!host.isBlank(), "--host: is empty; set an address, such as 127.0.0.1 or 0.0.0.0");
         OptionHost.require("--host", host);
         OptionRange.require("--user-sessions", userSessions, 1, SessionTable.CLIENT_SESSIONS_MAX);
-        if (OptionSwitch.parse(protectedMode).isEmpty()) {
-            throw new BadFlagException("--protected-mode: '" + protectedMode + "' is not yes or no");
-        }
+        checkFlag(
+                OptionSwitch.parse(protectedMode).isPresent(),
+                "--protected-mode: '" + protectedMode + "' is not yes or no");
         checkFlag(
                 (certificate == null) == (key == null),
                 "--client-tls-certificate and --client-tls-key need each other");

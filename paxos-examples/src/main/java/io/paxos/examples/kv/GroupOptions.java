@@ -100,9 +100,7 @@ public final class GroupOptions {
             checkFlag(!listsAllGroups, "--list-all-groups needs --groups");
             return;
         }
-        if (meteredGroupsMax != null) {
-            OptionRange.require("--metered-groups-max", meteredGroupsMax, 0, PlacementSettings.GROUPS_MAX);
-        }
+        OptionRange.requireIfSet("--metered-groups-max", meteredGroupsMax, 0, PlacementSettings.GROUPS_MAX);
         if (!singleLogOptions.isEmpty()) {
             throw new BadFlagException(singleLogOptions.get(0) + " is for one log; omit it with --groups."
                     + " Use --replicas, and 'group move' to choose hosts and leaders");

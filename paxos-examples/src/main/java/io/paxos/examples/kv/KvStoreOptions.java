@@ -54,7 +54,7 @@ public final class KvStoreOptions {
     /** Checks the options, and returns the limit of the store. */
     StoreBound bound(Path data) throws LastingFailure {
         OptionRange.require("--store-cache-bytes", cacheBytes, 8 << 20, BYTES_LIMIT);
-        OptionRange.require("--snapshot-every", snapshotEvery == null ? 0 : snapshotEvery, 0, BYTES_LIMIT);
+        OptionRange.requireIfSet("--snapshot-every", snapshotEvery, 0, BYTES_LIMIT);
         if (bytesMax != null) {
             OptionRange.require("--store-bytes-max", bytesMax, 1, BYTES_LIMIT);
             return new StoreBound(bytesMax);

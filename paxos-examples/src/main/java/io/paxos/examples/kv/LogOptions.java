@@ -35,9 +35,7 @@ final class LogOptions {
         checkFlag(!allowsReads || hasClientPort, "--log-reads: readers connect to --client-port; set it too");
         long bytesMin = retainedBytes == null ? 0 : retainedBytes;
         OptionRange.require("--log-retained-bytes", bytesMin, 0, BYTES_LIMIT);
-        if (retainedBytesMax != null) {
-            OptionRange.require("--log-retained-bytes-max", retainedBytesMax, bytesMin, BYTES_LIMIT);
-        }
+        OptionRange.requireIfSet("--log-retained-bytes-max", retainedBytesMax, bytesMin, BYTES_LIMIT);
         validateFlags(this::parseAge);
     }
 

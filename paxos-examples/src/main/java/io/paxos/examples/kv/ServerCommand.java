@@ -260,9 +260,7 @@ public final class ServerCommand implements Callable<Integer> {
                 SessionOpening.TIMEOUT_MILLIS_MAX);
         OptionRange.require("--timeout-millis", timeoutMillis, 1, 86_400_000);
         OptionRange.require("--value-bytes-max", valueBytesMax, 1, VALUE_BYTES_LIMIT);
-        if (clientBufferBytes != null) {
-            OptionRange.require("--client-buffer-bytes", clientBufferBytes, 1 << 20, 1L << 40);
-        }
+        OptionRange.requireIfSet("--client-buffer-bytes", clientBufferBytes, 1 << 20, 1L << 40);
         snapshots.validate();
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.NodeBuilder;
 import io.paxos.PaxosNode;
 import io.paxos.examples.cli.ClusterOption;
@@ -17,9 +19,7 @@ record LockServer(PaxosNode node, NettyClientEndpoint endpoint) implements AutoC
 
     /** Returns the settings of a node. Its directory is formatted if it is empty or absent. */
     static NodeBuilder nodeOf(String clusterName, NodeId id, ClusterOption cluster, Path directory) {
-        if (!cluster.addresses().containsKey(id)) {
-            throw new IllegalArgumentException("id: " + id + " is not in " + cluster);
-        }
+        checkArgument(cluster.addresses().containsKey(id), "id: " + id + " is not in " + cluster);
         return PaxosNode.builder()
                 .cluster(clusterName)
                 .node(id)

@@ -59,9 +59,7 @@ public final class LoginOptions {
         String name = user != null
                 ? user
                 : environment.getOrDefault(USER_VARIABLE, "").strip();
-        if (!name.isEmpty() && !User.isName(name)) {
-            throw new IllegalArgumentException("--user: this is not the name of a user");
-        }
+        checkArgument(name.isEmpty() || User.isName(name), "--user: this is not the name of a user");
         if (name.isEmpty() && passwordFile != null) {
             throw new IllegalArgumentException("--password-file needs a user; set --user or " + USER_VARIABLE);
         }

@@ -3,6 +3,7 @@ package io.paxos.examples.login;
 
 import static io.paxos.examples.cli.BadFlagException.checkFlag;
 import static io.paxos.examples.cli.BadFlagException.readFlags;
+import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.examples.cli.BadFlagException;
@@ -108,9 +109,9 @@ public final class UserCommand extends Subcommand implements Runnable {
     private static void print(String line, PrintWriter out) throws IOException {
         out.println(line);
         // System.out hides its failures from the writer around it.
-        if (out.checkError() || System.out.checkError()) {
-            throw new IOException("cannot write to standard output; the user was not added");
-        }
+        checkIo(
+                !out.checkError() && !System.out.checkError(),
+                "cannot write to standard output; the user was not added");
     }
 
     /** Writes no line end, because some programs would take it as a part of the password. */

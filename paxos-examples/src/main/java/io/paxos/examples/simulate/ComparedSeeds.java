@@ -9,32 +9,20 @@ import io.paxos.simulation.report.ComparisonReport;
 import io.paxos.storage.PathCheck;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Compares protocols with one seed, or searches many seeds for a violation. */
-final class ComparedSeeds {
-
-    private final ComparisonFlags flags;
-    private final RunOptions run;
-    private final Output output;
-    private final ProtocolComparison comparison;
-    private final List<PaxosVariant> variants;
-    private final Conflicts conflicts;
-    private volatile long passedSeeds;
-
-    ComparedSeeds(ComparisonFlags flags, RunOptions run, Output output) {
-        this.flags = flags;
-        this.run = run;
-        this.output = output;
-        this.comparison = flags.toComparison(run);
-        this.variants = flags.variants(run);
-        this.conflicts = flags.conflicts(variants);
-    }
+record ComparedSeeds(ComparisonFlags flags, RunOptions options, Output output) {
 
     /**
      * Runs {@code count} consecutive seeds. Prints the measurements of the first failing seed, or of the only seed if
      * {@code count} is 1.
      */
     Finding run(long firstSeed, long count) {
+        ProtocolComparison comparison = flags.toComparison(options);
+        List<PaxosVariant> variants = flags.variants(options);
+        Conflicts conflicts = flags.conflicts(variants);
+        AtomicLong passedSeeds = new AtomicLong();
         InterruptSummary summary =
                 new InterruptSummary(output.out(), () -> passedSeeds + " of " + count + " seeds passed");
         try {
@@ -44,12 +32,12 @@ final class ComparedSeeds {
                         .map(variant -> comparison.run(variant, seed, conflicts))
                         .toList();
                 ComparisonReport report =
-                        new ComparisonReport(comparison, results, flags.replayLine(run, comparison, seed));
+                        new ComparisonReport(comparison, results, flags.replayLine(options, comparison, seed));
                 if (count == 1 || !report.isGood()) {
                     print(report, seed);
                     return report.isGood() ? Finding.GOOD : Finding.VIOLATION;
                 }
-                passedSeeds = offset + 1;
+                passedSeeds.incrementAndGet();
             }
             output.out().println("verdict: every property held in " + count + " seeds of " + variants);
             return Finding.GOOD;

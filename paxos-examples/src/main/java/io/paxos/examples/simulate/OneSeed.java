@@ -29,7 +29,7 @@ record OneSeed(RunOptions flags, Simulation<?, ?, ?> simulation, SimulationOptio
 
     Finding run(long seed) {
         Recording recording = output.newRecording();
-        Progress progress = new Progress(options.safetyMillis());
+        Progress progress = new Progress();
         String replay = flags.replayLine(seed, options);
         InterruptSummary summary = new InterruptSummary(
                 output.out(),
@@ -92,13 +92,9 @@ record OneSeed(RunOptions flags, Simulation<?, ?, ?> simulation, SimulationOptio
      * receive the run's events.
      */
     private final class Progress implements Property {
-        private final long safetyMillis;
+
         private volatile long reachedMicros;
         private long reportedNanos = System.nanoTime();
-
-        Progress(long safetyMillis) {
-            this.safetyMillis = safetyMillis;
-        }
 
         @Override
         public Set<TraceEvent.Kind> watches() {
@@ -111,12 +107,8 @@ record OneSeed(RunOptions flags, Simulation<?, ?, ?> simulation, SimulationOptio
             long now = System.nanoTime();
             if (now - reportedNanos > PROGRESS_NANOS) {
                 reportedNanos = now;
-                output.err()
-                        .printf(
-                                Locale.ROOT,
-                                "%.1f s of virtual time (faults end at %.1f s)%n",
-                                event.atMicros() / 1e6,
-                                safetyMillis / 1e3);
+                String format = "%.1f s of virtual time (faults end at %.1f s)%n";
+                output.err().printf(Locale.ROOT, format, event.atMicros() / 1e6, options.safetyMillis() / 1e3);
             }
             return null;
         }

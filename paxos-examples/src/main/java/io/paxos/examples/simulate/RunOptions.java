@@ -116,15 +116,15 @@ final class RunOptions {
     SimulationOptions toOptions(SimulationOptions defaults, Set<FaultClass> drawable) {
         try {
             String[] range = (nodes == null ? defaults.nodesMin() + "-" + defaults.nodesMax() : nodes).split("-", 2);
-            int min = parseNumber("--nodes", range[0], 1, SimulationOptions.NODES_MOST);
-            int max = range.length == 1 ? min : parseNumber("--nodes", range[1], min, SimulationOptions.NODES_MOST);
+            int min = parseNodeCount(range[0], 1);
+            int max = range.length == 1 ? min : parseNodeCount(range[1], min);
             IntStream.rangeClosed(min, max).forEach(protocol::quorums);
             SimulationOptions options =
                     withTiming(defaults).withNodes(min, max).withFaults(faultPlan(max, defaults.faults(), drawable));
             long millis = duration == null ? options.safetyMillis() : parseMillis("--duration", duration);
-            if (millis > DURATION_MILLIS_MAX) {
-                throw new BadFlagException("--duration: " + duration + " is outside the allowed range 0ms..24h");
-            }
+            checkFlag(
+                    millis <= DURATION_MILLIS_MAX,
+                    "--duration: " + duration + " is outside the allowed range 0ms..24h");
             if (checkSteps != null) {
                 OptionRange.require("--check-steps", checkSteps, 1, CHECK_STEPS_MAX);
                 options = options.withCheckStepsMax(checkSteps);
@@ -160,9 +160,7 @@ final class RunOptions {
                     "--rate: " + rate + " for " + millis + " ms are " + count + " operations, more than 1000000");
             return (int) count;
         }
-        if (operations != null) {
-            OptionRange.require("--operations", operations, 1, 1_000_000);
-        }
+        OptionRange.requireIfSet("--operations", operations, 1, 1_000_000);
         return operations == null ? defaultCount : operations;
     }
 
@@ -183,16 +181,11 @@ final class RunOptions {
             plan = parseFaultList(requested);
         }
         if (drop != null) {
-            if (!(drop >= 0 && drop <= 1)) {
-                throw new BadFlagException("--drop: " + drop + " is outside the allowed range 0..1");
-            }
+            checkFlag(drop >= 0 && drop <= 1, "--drop: " + drop + " is outside the allowed range 0..1");
             plan = plan.withLoss((int) Math.round(1_000 * drop));
         }
-        List<Split> splits = new ArrayList<>();
-        for (String each : partitions) {
-            splits.add(parsePartition(each, nodesMax));
-        }
-        return plan.withSplits(splits);
+        return plan.withSplits(
+                partitions.stream().map(each -> parsePartition(each, nodesMax)).toList());
     }
 
     private static FaultPlan parseFaultList(String list) {
@@ -231,10 +224,10 @@ final class RunOptions {
         return readFlags("--partition: ", () -> new Split(from, until, parts));
     }
 
-    private static int parseNumber(String flag, String text, int min, int max) {
-        checkFlag(text.matches("\\d{1,9}"), flag + ": '" + text + "' is not a number");
+    private static int parseNodeCount(String text, int min) {
+        checkFlag(text.matches("\\d{1,9}"), "--nodes: '" + text + "' is not a number");
         int number = Integer.parseInt(text);
-        OptionRange.require(flag, number, min, max);
+        OptionRange.require("--nodes", number, min, SimulationOptions.NODES_MOST);
         return number;
     }
 
@@ -246,7 +239,7 @@ final class RunOptions {
 
     /** Returns a simulation of the chosen workload. */
     Simulation<?, ?, ?> simulation() {
-        Simulation<?, ?, ?> simulation = simulationOf(workload());
+        Simulation<?, ?, ?> simulation = Simulation.of(workload());
         if (hosts) {
             checkFlag(
                     !protocol.hasQuorums() && partitions.isEmpty(),
@@ -258,13 +251,12 @@ final class RunOptions {
         return protocol.hasTiming() ? simulation.withExactTiming() : simulation;
     }
 
-    private static <S, I, O> Simulation<S, I, O> simulationOf(Workload<S, I, O> workload) {
-        return Simulation.of(workload);
-    }
-
     private Workload<?, ?, ?> workload() {
         return switch (workload) {
-            case "kv" -> new KeyValueWorkload(keys());
+            case "kv" -> {
+                OptionRange.requireIfSet("--keys", keys, 1, 1_000);
+                yield new KeyValueWorkload(keys == null ? KEYS_DEFAULT : keys);
+            }
             case "register" -> new RegisterWorkload();
             case "counter" -> new CounterWorkload();
             default -> throw new BadFlagException("--workload: '" + workload + "' is none of kv, register, counter");
@@ -276,13 +268,6 @@ final class RunOptions {
         if (keys != null && !workload.equals("kv")) {
             err.println("paxos-kv simulate: --keys has no effect without --workload kv");
         }
-    }
-
-    private int keys() {
-        if (keys != null) {
-            OptionRange.require("--keys", keys, 1, 1_000);
-        }
-        return keys == null ? KEYS_DEFAULT : keys;
     }
 
     /** Returns the command that runs a seed with these options and the chosen workload. */

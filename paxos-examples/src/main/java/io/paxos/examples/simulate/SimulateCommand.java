@@ -68,7 +68,7 @@ public final class SimulateCommand extends Subcommand implements Callable<Intege
         Output output = new Output(out(), err(), report, events, checkedPart());
         run.warnOfUnusedFlags(output.err());
         try {
-            Finding finding = seeds == null ? runOne(output) : runMany(output);
+            Finding finding = seeds == null ? runOne(output) : runMany(output, seeds);
             return finding.exitCode();
         } catch (UncheckedIOException e) {
             err().println("paxos-kv simulate: " + e.getMessage());
@@ -77,17 +77,17 @@ public final class SimulateCommand extends Subcommand implements Callable<Intege
     }
 
     private Finding runOne(Output output) {
-        rejectWithoutSeeds("--from", from);
-        rejectWithoutSeeds("--threads", threads);
+        checkFlag(from == null, "--from: only with --seeds");
+        checkFlag(threads == null, "--threads: only with --seeds");
         if (comparison.isRequested()) {
             return compare(output, seed == null ? 1 : seed, 1);
         }
         return new OneSeed(run, run.simulation(), run.toOptions(), output).run(seed == null ? 1 : seed);
     }
 
-    private Finding runMany(Output output) throws InterruptedException {
+    private Finding runMany(Output output, long count) throws InterruptedException {
         checkFlag(seed == null, "--seed and --seeds: use only one of them");
-        long count = seeds == null ? 0 : seeds;
+
         OptionRange.require("--seeds", count, 1, Long.MAX_VALUE / 2);
         long firstSeed = from == null ? 1 : from;
         OptionRange.require("--from", firstSeed, Long.MIN_VALUE / 2, Long.MAX_VALUE / 2);
@@ -103,15 +103,10 @@ public final class SimulateCommand extends Subcommand implements Callable<Intege
     private Finding compare(Output output, long firstSeed, long count) {
         for (String flag :
                 List.of("--workload", "--keys", "--check-steps", "--events", "--part", "--threads", "--hosts")) {
-            if (spec.commandLine().getParseResult().hasMatchedOption(flag)) {
-                throw new BadFlagException(flag + ": not with --protocol or --regions");
-            }
+            boolean isGiven = spec.commandLine().getParseResult().hasMatchedOption(flag);
+            checkFlag(!isGiven, flag + ": not with --protocol or --regions");
         }
         return new ComparedSeeds(comparison, run, output).run(firstSeed, count);
-    }
-
-    private void rejectWithoutSeeds(String flag, @Nullable Object value) {
-        checkFlag(value == null, flag + ": only with --seeds");
     }
 
     private RunReport.@Nullable Part checkedPart() {
