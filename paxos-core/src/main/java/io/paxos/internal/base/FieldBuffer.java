@@ -8,6 +8,7 @@ import io.paxos.model.CorruptValueException;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipCodec;
+import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import java.nio.BufferUnderflowException;
@@ -191,6 +192,14 @@ public final class FieldBuffer {
 
     public Position getPosition() {
         return new Position(getLong(), getInt());
+    }
+
+    public FieldBuffer putNode(NodeId node) {
+        return putInt(node.number());
+    }
+
+    public NodeId getNode() {
+        return new NodeId(getInt());
     }
 
     public FieldBuffer putSession(SessionId session) {

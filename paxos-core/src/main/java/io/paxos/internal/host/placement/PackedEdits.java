@@ -4,6 +4,7 @@ package io.paxos.internal.host.placement;
 import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.base.FieldBuffer;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
@@ -27,24 +28,24 @@ final class PackedEdits {
         return nodes;
     }
 
-    static void write(List<Plan.GroupEdit> edits, PlacementWriter out) {
+    static void write(List<Plan.GroupEdit> edits, FieldBuffer out) {
         List<NodeId> nodes = nodesIn(edits);
-        out.list(nodes, out::node).list(edits, edit -> {
+        out.putList(nodes, out::putNode).putList(edits, edit -> {
             int count =
                     (int) AllowedRange.require("hosts of a group", edit.hosts().size(), 0, HOSTS_MAX);
-            out.u32((edit.group() << 8) | (edit.kind().ordinal() << 4) | count);
-            edit.hosts().forEach(host -> out.u8(Collections.binarySearch(nodes, host)));
+            out.putInt((edit.group() << 8) | (edit.kind().ordinal() << 4) | count);
+            edit.hosts().forEach(host -> out.putByte(Collections.binarySearch(nodes, host)));
         });
     }
 
-    static List<Plan.GroupEdit> read(PlacementReader in) {
-        List<NodeId> nodes = in.list(in::node);
+    static List<Plan.GroupEdit> read(FieldBuffer in) {
+        List<NodeId> nodes = in.getList(in::getNode);
         List<Plan.Kind> kinds = List.of(Plan.Kind.values());
-        List<Plan.GroupEdit> edits = in.list(() -> {
-            int head = in.u32();
+        List<Plan.GroupEdit> edits = in.getList(() -> {
+            int head = in.getInt();
             List<NodeId> hosts = new ArrayList<>();
             while (hosts.size() < (head & HOSTS_MAX)) {
-                hosts.add(elementOf(nodes, in.u8()));
+                hosts.add(elementOf(nodes, in.getByte()));
             }
             return new Plan.GroupEdit(head >>> 8, elementOf(kinds, (head >>> 4) & 0xf), hosts);
         });

@@ -2,10 +2,31 @@
 package io.paxos.internal.host.placement;
 
 import static io.paxos.internal.base.Checks.checkArgument;
+import static io.paxos.internal.host.placement.PlacementFields.getAssignment;
+import static io.paxos.internal.host.placement.PlacementFields.getBallot;
+import static io.paxos.internal.host.placement.PlacementFields.getFounding;
+import static io.paxos.internal.host.placement.PlacementFields.getHolds;
+import static io.paxos.internal.host.placement.PlacementFields.getHost;
+import static io.paxos.internal.host.placement.PlacementFields.getLineage;
+import static io.paxos.internal.host.placement.PlacementFields.getLog;
+import static io.paxos.internal.host.placement.PlacementFields.getMap;
+import static io.paxos.internal.host.placement.PlacementFields.getRange;
+import static io.paxos.internal.host.placement.PlacementFields.getServices;
+import static io.paxos.internal.host.placement.PlacementFields.getSettings;
+import static io.paxos.internal.host.placement.PlacementFields.putAssignment;
+import static io.paxos.internal.host.placement.PlacementFields.putBallot;
+import static io.paxos.internal.host.placement.PlacementFields.putFounding;
+import static io.paxos.internal.host.placement.PlacementFields.putHolds;
+import static io.paxos.internal.host.placement.PlacementFields.putHost;
+import static io.paxos.internal.host.placement.PlacementFields.putLineage;
+import static io.paxos.internal.host.placement.PlacementFields.putLog;
+import static io.paxos.internal.host.placement.PlacementFields.putRange;
+import static io.paxos.internal.host.placement.PlacementFields.putServices;
+import static io.paxos.internal.host.placement.PlacementFields.putSettings;
 
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.base.FieldBuffer;
 import io.paxos.model.CorruptValueException;
-import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import io.paxos.model.Incarnation;
 import java.nio.BufferUnderflowException;
@@ -42,174 +63,170 @@ public final class PlacementCodec {
     private PlacementCodec() {}
 
     public static byte[] encode(PlacementCommand command) {
-        PlacementWriter out = new PlacementWriter();
+        FieldBuffer out = FieldBuffer.empty();
         if (command instanceof Plan plan) {
             write(plan, out);
         } else if (command instanceof PlacementCommand.Reports reports) {
-            out.u8(LEVEL).u8(REPORTS).list(reports.reports(), report -> write(report, out));
+            out.putByte(LEVEL).putByte(REPORTS).putList(reports.reports(), report -> write(report, out));
         } else {
-            out.u8(LEVEL_2).u8(ENABLE_EXCHANGE);
+            out.putByte(LEVEL_2).putByte(ENABLE_EXCHANGE);
         }
-        return out.toBytes();
+        return out.toArray();
     }
 
-    private static void write(Plan plan, PlacementWriter out) {
+    private static void write(Plan plan, FieldBuffer out) {
         boolean isLevel2 = plan.needsLevel2();
-        out.u8(isLevel2 ? LEVEL_2 : LEVEL).u8(PLAN).u64(plan.baseVersion()).optional(plan.settings(), out::settings);
-        out.list(plan.hosts(), host -> out.host(host, isLevel2)).list(plan.replacedHosts(), out::node);
+        out.putByte(isLevel2 ? LEVEL_2 : LEVEL).putByte(PLAN).putLong(plan.baseVersion());
+        putSettings(out, plan.settings());
+        out.putList(plan.hosts(), host -> putHost(out, host, isLevel2)).putList(plan.replacedHosts(), out::putNode);
         if (isLevel2) {
             PackedEdits.write(plan.edits(), out);
-            out.flag(plan.isLarge());
-            out.list(
+            out.putBoolean(plan.isLarge());
+            out.putList(
                     plan.splits(),
-                    order -> out.u32(order.parent()).u32(order.child()).u32(order.boundary()));
-            out.optional(plan.groupsWanted(), out::u32);
+                    order -> out.putInt(order.parent()).putInt(order.child()).putInt(order.boundary()));
+            out.putOptional(plan.groupsWanted(), out::putInt);
         } else {
-            out.list(
+            out.putList(
                     plan.edits(),
-                    edit -> out.u32(edit.group()).constant(edit.kind()).list(edit.hosts(), out::node));
+                    edit -> out.putInt(edit.group()).putConstant(edit.kind()).putList(edit.hosts(), out::putNode));
         }
     }
 
-    private static void write(Report report, PlacementWriter out) {
+    private static void write(Report report, FieldBuffer out) {
         if (report instanceof Report.Formatted formatted) {
-            out.u8(FORMATTED).assignment(formatted.assignment());
-            out.u64(formatted.incarnation().bits()).foundingId(formatted.foundingId());
+            putAssignment(out.putByte(FORMATTED), formatted.assignment());
+            out.putLong(formatted.incarnation().bits()).putFounding(formatted.foundingId());
         } else if (report instanceof Report.Settled settled) {
-            out.u8(SETTLED).u32(settled.group()).foundingId(settled.founding()).membership(settled.membership());
+            out.putByte(SETTLED).putInt(settled.group()).putFounding(settled.founding());
+            out.putMembership(settled.membership());
         } else if (report instanceof Report.Leads leads) {
-            out.u8(LEADS).u32(leads.group()).foundingId(leads.founding()).ballot(leads.ballot());
+            out.putByte(LEADS).putInt(leads.group()).putFounding(leads.founding());
+            putBallot(out, leads.ballot());
         } else if (report instanceof Report.Kept kept) {
-            out.u8(KEPT).assignment(kept.assignment());
+            putAssignment(out.putByte(KEPT), kept.assignment());
         } else if (report instanceof Report.Restored restored) {
-            out.u8(RESTORED).assignment(restored.assignment()).founding(restored.founding());
+            putAssignment(out.putByte(RESTORED), restored.assignment());
+            putFounding(out, restored.founding());
         } else if (report instanceof Report.Replaced replaced) {
-            out.u8(REPLACED).node(replaced.host()).u64(replaced.order());
+            out.putByte(REPLACED).putNode(replaced.host()).putLong(replaced.order());
         } else if (report instanceof Report.Holds held) {
-            out.u8(HOLDS)
-                    .assignment(held.assignment())
-                    .u64(held.incarnation().bits())
-                    .holds(held.holds());
+            putAssignment(out.putByte(HOLDS), held.assignment());
+            putHolds(out.putLong(held.incarnation().bits()), held.holds());
         } else if (report instanceof Report.Forked forked) {
-            out.u8(FORKED).assignment(forked.assignment());
-            out.u64(forked.incarnation().bits()).u64(forked.slot());
+            putAssignment(out.putByte(FORKED), forked.assignment());
+            out.putLong(forked.incarnation().bits()).putLong(forked.slot());
         } else if (report instanceof Report.SplitFailed failed) {
-            out.u8(SPLIT_FAILED)
-                    .assignment(failed.assignment())
-                    .text(failed.reason())
-                    .flag(failed.isTransient());
+            putAssignment(out.putByte(SPLIT_FAILED), failed.assignment());
+            out.putText(failed.reason()).putBoolean(failed.isTransient());
         } else {
             Report.Advertised advertised = (Report.Advertised) report;
-            out.u8(ADVERTISED).node(advertised.host()).services(advertised.services());
+            putServices(out.putByte(ADVERTISED).putNode(advertised.host()), advertised.services());
         }
     }
 
     public static PlacementCommand decodeCommand(byte[] bytes) {
         return decode(bytes, (in, isLevel2) -> {
-            int kind = in.u8();
+            int kind = in.getByte();
             if (kind == PLAN) {
                 return readPlan(in, isLevel2);
             }
             if (kind == ENABLE_EXCHANGE && isLevel2) {
                 return new PlacementCommand.EnableExchange();
             }
-            if (kind != REPORTS || isLevel2) {
-                throw new IllegalArgumentException("unknown kind of command");
-            }
-            return new PlacementCommand.Reports(in.list(() -> readReport(in)));
+            checkArgument(kind == REPORTS && !isLevel2, "unknown kind of command");
+            return new PlacementCommand.Reports(in.getList(() -> readReport(in)));
         });
     }
 
-    private static Plan readPlan(PlacementReader in, boolean isLevel2) {
+    private static Plan readPlan(FieldBuffer in, boolean isLevel2) {
         Plan plan = new Plan(
-                in.u64(),
-                in.optional(in::settings),
-                in.list(() -> in.host(isLevel2)),
-                in.list(in::node),
-                isLevel2 ? PackedEdits.read(in) : in.list(() -> readEdit(in)),
-                isLevel2 && in.flag(),
-                isLevel2 ? in.list(() -> new Plan.SplitOrder(in.u32(), in.u32(), in.u32())) : List.of(),
-                isLevel2 ? in.optional(in::u32) : null);
+                in.getLong(),
+                getSettings(in),
+                in.getList(() -> getHost(in, isLevel2)),
+                in.getList(in::getNode),
+                isLevel2 ? PackedEdits.read(in) : in.getList(() -> readEdit(in)),
+                isLevel2 && in.getBoolean(),
+                isLevel2 ? in.getList(() -> new Plan.SplitOrder(in.getInt(), in.getInt(), in.getInt())) : List.of(),
+                isLevel2 ? in.getOptional(in::getInt) : null);
         requireLevel(isLevel2, plan.needsLevel2());
         return plan;
     }
 
-    private static Plan.GroupEdit readEdit(PlacementReader in) {
-        return new Plan.GroupEdit(in.u32(), in.constant(Plan.Kind.values()), in.list(in::node));
+    private static Plan.GroupEdit readEdit(FieldBuffer in) {
+        return new Plan.GroupEdit(in.getInt(), in.getConstant(Plan.Kind.values()), in.getList(in::getNode));
     }
 
-    private static Report readReport(PlacementReader in) {
-        return switch (in.u8()) {
-            case FORMATTED -> new Report.Formatted(in.assignment(), new Incarnation(in.u64()), in.foundingId());
-            case SETTLED -> new Report.Settled(in.u32(), in.foundingId(), in.membership());
-            case LEADS -> new Report.Leads(in.u32(), in.foundingId(), in.ballot());
-            case KEPT -> new Report.Kept(in.assignment());
-            case RESTORED -> new Report.Restored(in.assignment(), in.founding());
-            case REPLACED -> new Report.Replaced(in.node(), in.u64());
-            case ADVERTISED -> new Report.Advertised(in.node(), in.services());
-            case HOLDS -> new Report.Holds(in.assignment(), new Incarnation(in.u64()), in.holds());
-            case FORKED -> new Report.Forked(in.assignment(), new Incarnation(in.u64()), in.u64());
-            case SPLIT_FAILED -> new Report.SplitFailed(in.assignment(), in.text(), in.flag());
+    private static Report readReport(FieldBuffer in) {
+        return switch (in.getByte()) {
+            case FORMATTED -> new Report.Formatted(getAssignment(in), new Incarnation(in.getLong()), in.getFounding());
+            case SETTLED -> new Report.Settled(in.getInt(), in.getFounding(), in.getMembership());
+            case LEADS -> new Report.Leads(in.getInt(), in.getFounding(), getBallot(in));
+            case KEPT -> new Report.Kept(getAssignment(in));
+            case RESTORED -> new Report.Restored(getAssignment(in), getFounding(in));
+            case REPLACED -> new Report.Replaced(in.getNode(), in.getLong());
+            case ADVERTISED -> new Report.Advertised(in.getNode(), getServices(in));
+            case HOLDS -> new Report.Holds(getAssignment(in), new Incarnation(in.getLong()), getHolds(in));
+            case FORKED -> new Report.Forked(getAssignment(in), new Incarnation(in.getLong()), in.getLong());
+            case SPLIT_FAILED -> new Report.SplitFailed(getAssignment(in), in.getText(), in.getBoolean());
             default -> throw new IllegalArgumentException("unknown kind of report");
         };
     }
 
     public static byte[] encode(Placement placement) {
         boolean isLevel2 = placement.needsLevel2();
-        PlacementWriter out = new PlacementWriter().u8(isLevel2 ? LEVEL_2 : LEVEL);
-        out.u64(placement.revision()).u64(placement.planVersion()).optional(placement.settings(), out::settings);
-        out.list(
-                placement.hosts().values(),
-                host -> out.host(host.plan(), isLevel2).u64(host.replaceOrder()).services(host.services()));
-        out.list(placement.groups().values(), group -> {
+        FieldBuffer out = FieldBuffer.empty().putByte(isLevel2 ? LEVEL_2 : LEVEL);
+        out.putLong(placement.revision()).putLong(placement.planVersion());
+        putSettings(out, placement.settings());
+        out.putList(placement.hosts().values(), host -> {
+            putHost(out, host.plan(), isLevel2).putLong(host.replaceOrder());
+            putServices(out, host.services());
+        });
+        out.putList(placement.groups().values(), group -> {
             write(group, out);
             if (isLevel2) {
-                out.lineage(group.lineage());
+                putLineage(out, group.lineage());
             }
         });
-        out.list(placement.formerHosts(), out::node).list(placement.deletedGroups(), out::u32);
+        out.putList(placement.formerHosts(), out::putNode).putList(placement.deletedGroups(), out::putInt);
         if (isLevel2) {
-            out.flag(placement.hasExchange()).u32(placement.groupsWanted());
+            out.putBoolean(placement.hasExchange()).putInt(placement.groupsWanted());
         }
-        return out.toBytes();
+        return out.toArray();
     }
 
-    private static void write(GroupRecord group, PlacementWriter out) {
-        out.u32(group.number())
-                .u32(group.hashSlots().first())
-                .u32(group.hashSlots().count());
-        out.constant(group.phase()).list(group.target(), out::node).flag(group.isPinned());
-        out.optional(group.log(), log -> out.founding(log.founding())
-                .membership(log.settled())
-                .ballot(log.leader())
-                .holdNames(log.abandonedHolds()));
-        out.list(group.replicas().entrySet(), replica -> out.node(replica.getKey())
-                .u64(replica.getValue().assignment())
-                .u64(replica.getValue().incarnation().bits())
-                .holds(replica.getValue().holds()));
+    private static void write(GroupRecord group, FieldBuffer out) {
+        putRange(out.putInt(group.number()), group.hashSlots()).putConstant(group.phase());
+        out.putList(group.target(), out::putNode).putBoolean(group.isPinned());
+        out.putOptional(group.log(), log -> putLog(out, log));
+        out.putList(group.replicas().entrySet(), entry -> {
+            ReplicaRecord replica = entry.getValue();
+            out.putNode(entry.getKey()).putLong(replica.assignment());
+            putHolds(out.putLong(replica.incarnation().bits()), replica.holds());
+        });
     }
 
     public static Placement decodePlacement(byte[] bytes) {
         return decode(bytes, PlacementCodec::readPlacement);
     }
 
-    private static Placement readPlacement(PlacementReader in, boolean isLevel2) {
+    private static Placement readPlacement(FieldBuffer in, boolean isLevel2) {
         var placement = new Placement(
-                in.u64(),
-                in.u64(),
-                in.optional(in::settings),
-                in.map(() -> {
-                    HostRecord host = new HostRecord(in.host(isLevel2), in.u64(), in.services());
+                in.getLong(),
+                in.getLong(),
+                getSettings(in),
+                getMap(in, () -> {
+                    HostRecord host = new HostRecord(getHost(in, isLevel2), in.getLong(), getServices(in));
                     return Map.entry(host.node(), host);
                 }),
-                in.map(() -> {
+                getMap(in, () -> {
                     GroupRecord group = readGroup(in, isLevel2);
                     return Map.entry(group.number(), group);
                 }),
-                new TreeSet<>(in.list(in::node)),
-                new TreeSet<>(in.list(in::u32)),
-                isLevel2 && in.flag(),
-                isLevel2 ? (int) AllowedRange.require("wanted groups", in.u32(), 0, HashSlots.COUNT) : 0);
+                new TreeSet<>(in.getList(in::getNode)),
+                new TreeSet<>(in.getList(in::getInt)),
+                isLevel2 && in.getBoolean(),
+                isLevel2 ? (int) AllowedRange.require("wanted groups", in.getInt(), 0, HashSlots.COUNT) : 0);
         requireLevel(isLevel2, placement.needsLevel2());
         return placement;
     }
@@ -218,22 +235,26 @@ public final class PlacementCodec {
         checkArgument(isLevel2 == needsLevel2, "the content does not match its format level");
     }
 
-    private static GroupRecord readGroup(PlacementReader in, boolean isLevel2) {
+    private static GroupRecord readGroup(FieldBuffer in, boolean isLevel2) {
         return new GroupRecord(
-                in.u32(),
-                new HashSlotRange(in.u32(), in.u32()),
-                in.constant(GroupRecord.Phase.values()),
-                in.list(in::node),
-                in.flag(),
-                in.optional(() -> new GroupRecord.Log(in.founding(), in.membership(), in.ballot(), in.holdNames())),
-                in.map(() -> Map.entry(in.node(), new ReplicaRecord(in.u64(), new Incarnation(in.u64()), in.holds()))),
-                isLevel2 ? in.lineage() : Lineage.NONE);
+                in.getInt(),
+                getRange(in),
+                in.getConstant(GroupRecord.Phase.values()),
+                in.getList(in::getNode),
+                in.getBoolean(),
+                in.getOptional(() -> getLog(in)),
+                getMap(
+                        in,
+                        () -> Map.entry(
+                                in.getNode(),
+                                new ReplicaRecord(in.getLong(), new Incarnation(in.getLong()), getHolds(in)))),
+                isLevel2 ? getLineage(in) : Lineage.NONE);
     }
 
-    private static <T> T decode(byte[] bytes, BiFunction<PlacementReader, Boolean, T> body) {
+    private static <T> T decode(byte[] bytes, BiFunction<FieldBuffer, Boolean, T> body) {
         try {
-            PlacementReader in = new PlacementReader(bytes);
-            int level = in.u8();
+            FieldBuffer in = FieldBuffer.wrap(bytes);
+            int level = in.getByte();
             if (level != LEVEL && level != LEVEL_2) {
                 throw new IllegalArgumentException("format level " + level + " is unknown to this release");
             }
