@@ -4,7 +4,6 @@ package io.paxos.snapshot;
 import io.paxos.model.SnapshotId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -134,14 +133,5 @@ final class RetainedSnapshots {
                 .filter(each -> holdCountsBySlot.containsKey(each.slot()))
                 .findFirst()
                 .orElse(null);
-    }
-
-    @Override
-    public synchronized String toString() {
-        Map<String, Object> parts = new TreeMap<>();
-        parts.put("kept", kept.keySet());
-        parts.put("doubtful", uncertainSlots);
-        parts.put("held", holdCountsBySlot.keySet());
-        return parts.toString();
     }
 }

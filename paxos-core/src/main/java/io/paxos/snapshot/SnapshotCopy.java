@@ -5,7 +5,6 @@ import io.paxos.model.Internal;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.storage.DirectoryTree;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -65,21 +64,14 @@ public final class SnapshotCopy {
      * @param progress receives the number of bytes so far
      */
     public void appendArchive(DirectoryTree tree, String directory, LongConsumer progress) throws IOException {
-        StoreArchive.pack(tree, directory, new DataOutputStream(new OutputStream() {
-            private long total;
-
-            @Override
-            public void write(int b) throws IOException {
-                write(new byte[] {(byte) b}, 0, 1);
-            }
-
-            @Override
-            public void write(byte[] bytes, int from, int length) throws IOException {
-                chunks.appendState(bytes, from, length);
-                total += length;
-                progress.accept(total);
-            }
-        }));
+        ArchiveView archive = ArchiveView.of(tree, directory);
+        long[] total = {0};
+        ArchiveView.Sink sink = (bytes, from, length) -> {
+            chunks.appendState(bytes, from, length);
+            total[0] += length;
+            progress.accept(total[0]);
+        };
+        archive.copyTo(sink, archive.bytes());
     }
 
     /** Appends the replicated tables. They must be the first content. */

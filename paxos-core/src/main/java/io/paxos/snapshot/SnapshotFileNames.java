@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.model.Slots;
 import io.paxos.model.SnapshotId;
 import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +24,10 @@ final class SnapshotFileNames {
     private static final String TEMPORARY_SUFFIX = COMPLETE_SUFFIX + ".new";
     private static final String DAMAGED_SUFFIX = COMPLETE_SUFFIX + ".damaged";
     private static final String PART_SUFFIX = ".part";
-    private static final int LONG_DIGITS = 16;
-    private static final int INT_DIGITS = 8;
+    private static final String LONG = "([0-9a-f]{16})";
+    private static final Pattern COMPLETE = Pattern.compile(PREFIX + LONG + Pattern.quote(COMPLETE_SUFFIX));
+    private static final Pattern PART =
+            Pattern.compile(PREFIX + LONG + "-" + LONG + "-([0-9a-f]{8})" + Pattern.quote(PART_SUFFIX));
 
     private SnapshotFileNames() {}
 
@@ -46,10 +51,8 @@ final class SnapshotFileNames {
 
     /** Returns the slot in the name of a complete snapshot, or -1 for any other name. */
     static long slotOf(String name) {
-        boolean hasExpectedLength = name.length() == PREFIX.length() + LONG_DIGITS + COMPLETE_SUFFIX.length();
-        return hasExpectedLength && name.startsWith(PREFIX) && name.endsWith(COMPLETE_SUFFIX)
-                ? parseHex(name, PREFIX.length(), LONG_DIGITS)
-                : -1;
+        Matcher match = COMPLETE.matcher(name);
+        return match.matches() ? HexFormat.fromHexDigitsToLong(match.group(1)) : -1;
     }
 
     static boolean isTemporary(String name) {
@@ -66,28 +69,13 @@ final class SnapshotFileNames {
 
     /** Returns the id in the name of a partial file, or null for any other name. */
     static @Nullable SnapshotId idOfPart(String name) {
-        int bytesAt = PREFIX.length() + LONG_DIGITS + 1;
-        int checksumAt = bytesAt + LONG_DIGITS + 1;
-        if (!isPart(name) || name.length() != checksumAt + INT_DIGITS + PART_SUFFIX.length()) {
+        Matcher match = PART.matcher(name);
+        if (!match.matches()) {
             return null;
         }
-        long slot = parseHex(name, PREFIX.length(), LONG_DIGITS);
-        long bytes = parseHex(name, bytesAt, LONG_DIGITS);
-        long checksum = parseHex(name, checksumAt, INT_DIGITS);
-        if (slot < 1 || bytes < SnapshotLayout.FILE_BYTES_MIN || checksum < 0) {
-            return null;
-        }
-        try {
-            SnapshotId id = new SnapshotId(slot, bytes, (int) checksum);
-            return part(id).equals(name) ? id : null;
-        } catch (IllegalArgumentException outOfRange) {
-            return null;
-        }
-    }
-
-    private static long parseHex(String name, int from, int digits) {
-        String hex = name.substring(from, from + digits);
-        boolean isHex = hex.chars().allMatch(c -> (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'));
-        return isHex ? Long.parseUnsignedLong(hex, 16) : -1;
+        long slot = HexFormat.fromHexDigitsToLong(match.group(1));
+        long bytes = HexFormat.fromHexDigitsToLong(match.group(2));
+        boolean isInRange = slot >= 1 && slot <= Slots.MAX && bytes >= SnapshotLayout.FILE_BYTES_MIN;
+        return isInRange ? new SnapshotId(slot, bytes, HexFormat.fromHexDigits(match.group(3))) : null;
     }
 }

@@ -234,16 +234,13 @@ public final class SnapshotStore {
         }
         SnapshotFile file =
                 SnapshotFile.create(storage, temporaryName, Math.min(forceEveryBytes, THROTTLE_STEP_BYTES), throttle);
-        SnapshotWriter newWriter = null;
         try {
-            newWriter = new SnapshotWriter(this, file, temporaryName, meta, sessions, throttle);
-            writer = newWriter;
-            return newWriter;
-        } finally {
-            if (newWriter == null) {
-                file.close();
-                deleteLeftover(temporaryName);
-            }
+            writer = new SnapshotWriter(this, file, temporaryName, meta, sessions, throttle);
+            return writer;
+        } catch (Throwable failed) {
+            file.close();
+            deleteLeftover(temporaryName);
+            throw failed;
         }
     }
 
@@ -279,7 +276,7 @@ public final class SnapshotStore {
     synchronized void publish(SnapshotId id, String from, WriteThrottle throttle) throws SnapshotException {
         String name = SnapshotFileNames.complete(id.slot());
         String currentName = from;
-        boolean isPublished = false;
+
         try {
             requireNewer(id.slot(), from);
             try {
@@ -293,11 +290,9 @@ public final class SnapshotStore {
             if (!found.equals(id)) {
                 throw SnapshotException.damaged(storage + "/" + name, -1, "it reads back as " + found + ", not " + id);
             }
-            isPublished = true;
-        } finally {
-            if (!isPublished) {
-                deleteLeftover(currentName);
-            }
+        } catch (Throwable unpublished) {
+            deleteLeftover(currentName);
+            throw unpublished;
         }
         kept.confirm(id);
         deleteUnneeded();
@@ -366,15 +361,12 @@ public final class SnapshotStore {
     /** Like {@link #read(SnapshotId)}, and reports the number of bytes read so far after each chunk. */
     public SnapshotReader read(SnapshotId id, LongConsumer progress) throws SnapshotException {
         SnapshotFile file = openKept(id);
-        SnapshotReader reader = null;
         try {
             SnapshotReader.requireLength(file, id.bytes());
-            reader = new SnapshotReader(file, file::close, id, progress);
-            return reader;
-        } finally {
-            if (reader == null) {
-                file.close();
-            }
+            return new SnapshotReader(file, file::close, id, progress);
+        } catch (Throwable failed) {
+            file.close();
+            throw failed;
         }
     }
 

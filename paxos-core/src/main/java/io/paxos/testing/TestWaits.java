@@ -23,19 +23,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The waits of one test cluster. Each failure is an {@link AssertionError} that describes the cluster. */
-final class TestWaits {
+record TestWaits(Duration timeout, Supplier<String> status) {
     static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(30);
 
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(25);
-
-    private final Duration timeout;
-    private final Supplier<String> status;
-
-    TestWaits(Duration timeout, Supplier<String> status) {
-        this.timeout = timeout;
-        this.status = status;
-    }
 
     static Duration requireTimeout(Duration limit) {
         AllowedRange.require("timeout in ms", TimeUnit.MILLISECONDS.convert(limit), 1, TimeUnit.DAYS.toMillis(1));

@@ -23,20 +23,12 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A backup of a running node. It includes every command that was acknowledged before {@link #begin}. */
-public final class NodeBackup {
+public record NodeBackup(LocalNode node, CompletableFuture<ReadResult<@Nullable Void>> confirmation) {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(1);
-
-    private final LocalNode node;
-    private final CompletableFuture<ReadResult<@Nullable Void>> confirmation;
-
-    private NodeBackup(LocalNode node) {
-        this.node = node;
-        this.confirmation = node.catchUp();
-    }
 
     /** Asks a quorum whether the node is up to date, without waiting. */
     public static NodeBackup begin(LocalNode node) {
-        return new NodeBackup(node);
+        return new NodeBackup(node, node.catchUp());
     }
 
     /** Implements {@link PaxosNode#backup}. */

@@ -136,17 +136,11 @@ final class BackupContent implements Closeable {
 
     /** Returns the header of the backup. With log entries, it has the form of a restored snapshot. */
     SnapshotMeta headerFor(JournalInspection.Owner owner, long epochMillis) throws IOException {
-        Founding founding = owner.founding();
-        if (founding == null) {
-            throw new IOException(storage + " holds no data, because its node never joined a cluster");
-        }
+        Founding founding = BackupWriter.requireFounding(owner, storage);
         SnapshotMeta state = snapshot == null
                 ? new SnapshotMeta(founding.id(), founding.membership(), lastSlot(), 0, 0, null, null, 0)
                 : snapshot.meta();
-        if (!state.founding().equals(founding.id())) {
-            throw new IOException("the snapshot of slot " + state.slot() + " in " + storage
-                    + " belongs to another cluster than the log; move it away");
-        }
+        BackupWriter.requireSameCluster(state, founding, storage);
         return new SnapshotMeta(
                 state.founding(),
                 state.membership(),

@@ -39,9 +39,9 @@ public final class BackupTarget {
             throw new IOException(target + " is not a regular file");
         }
         checkIo(Files.isDirectory(parent), parent + " is not a directory");
-        if (Files.isSameFile(parent, nodeDirectory)) {
-            throw new IOException(target + " is in the node's directory; choose a place on another disk");
-        }
+        checkIo(
+                !Files.isSameFile(parent, nodeDirectory),
+                target + " is in the node's directory; choose a place on another disk");
         this.name = target;
         this.directory = parent.toRealPath();
         this.file = directory.resolve(Objects.requireNonNull(located.getFileName()));

@@ -5,6 +5,7 @@ import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.SurvivingLog;
+import io.paxos.model.Founding;
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.DivergenceMarker;
 import io.paxos.snapshot.SnapshotException;
@@ -262,8 +263,23 @@ public final class BackupWriter {
     }
 
     static void requireState(JournalInspection.Owner owner, Storage directory) throws IOException {
-        if (owner.member().isWitness()) {
-            throw new IOException(directory + " belongs to a witness, which has no state; use a full member");
+        checkIo(
+                !owner.member().isWitness(),
+                directory + " belongs to a witness, which has no state; use a full member");
+    }
+
+    static Founding requireFounding(JournalInspection.Owner owner, Storage directory) throws IOException {
+        Founding founding = owner.founding();
+        if (founding == null) {
+            throw new IOException(directory + " holds no data, because its node never joined a cluster");
+        }
+        return founding;
+    }
+
+    static void requireSameCluster(SnapshotMeta snapshot, Founding founding, Storage directory) throws IOException {
+        if (!snapshot.founding().equals(founding.id())) {
+            throw new IOException("the snapshot of slot " + snapshot.slot() + " in " + directory
+                    + " belongs to another cluster than the log; move it away");
         }
     }
 }

@@ -135,7 +135,7 @@ public final class RestoreWriter {
                 break; // only a snapshot that the node has not installed yet can be newer than its store and log
             }
             try (SnapshotSource snapshot = SnapshotSource.open(source, SnapshotSource.fileOf(slot))) {
-                requireFounding(snapshot, oldFounding, source);
+                BackupWriter.requireSameCluster(snapshot.meta(), oldFounding, source);
                 return write(oldFounding.membership(), OldState.of(snapshot), log, progress);
             } catch (SnapshotException failed) {
                 if (failed.kind() != SnapshotException.Kind.DAMAGED) {
@@ -162,7 +162,7 @@ public final class RestoreWriter {
         }
         for (long slot : SnapshotSource.slotsIn(source)) {
             try (SnapshotSource snapshot = SnapshotSource.open(source, SnapshotSource.fileOf(slot))) {
-                requireFounding(snapshot, oldFounding, source);
+                BackupWriter.requireSameCluster(snapshot.meta(), oldFounding, source);
                 snapshot.verify(bytes -> observer.progress(bytes, snapshot.bytes()));
                 return;
             } catch (SnapshotException failed) {
@@ -172,13 +172,6 @@ public final class RestoreWriter {
             }
         }
         requireStartOfLog(new SurvivingLog(source, bytes -> {}), source);
-    }
-
-    private static void requireFounding(SnapshotSource snapshot, Founding founding, Storage source) throws IOException {
-        if (!snapshot.meta().founding().equals(founding.id())) {
-            throw new IOException("the snapshot of slot " + snapshot.meta().slot() + " in " + source
-                    + " belongs to another cluster than the log; move it away");
-        }
     }
 
     private static void requireStartOfLog(SurvivingLog log, Storage source) throws IOException {
@@ -203,11 +196,7 @@ public final class RestoreWriter {
         }
         checkOldName(owner.cluster());
         BackupWriter.requireState(owner, source);
-        Founding founding = owner.founding();
-        if (founding == null) {
-            throw new IOException(source + " holds no data, because its node never joined a cluster");
-        }
-        return founding;
+        return BackupWriter.requireFounding(owner, source);
     }
 
     /**

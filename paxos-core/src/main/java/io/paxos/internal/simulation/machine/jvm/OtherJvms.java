@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.machine.jvm;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.simulation.machine.CheckProgress;
 import io.paxos.internal.simulation.machine.MachineCallException;
 import io.paxos.internal.simulation.machine.ScriptedCommand;
 import io.paxos.internal.simulation.machine.jvm.OtherJvmMain.ReplayJob;
 import io.paxos.internal.simulation.machine.jvm.OtherJvmMain.ReplayResult;
 import io.paxos.internal.simulation.wallclock.ShiftedClock;
+import io.paxos.storage.FileTree;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,7 +22,6 @@ import java.security.CodeSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -33,7 +35,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
-import java.util.stream.Stream;
 
 /** Starts JVMs that run {@link OtherJvmMain}, one at a time. Owns the temporary directory that they share. */
 final class OtherJvms implements AutoCloseable {
@@ -163,9 +164,7 @@ final class OtherJvms implements AutoCloseable {
                 .start();
         try {
             for (int seconds = 1; !process.waitFor(1, TimeUnit.SECONDS); seconds++) {
-                if (seconds == TIMEOUT_SECONDS) {
-                    throw new IOException("the other JVM did not finish within " + TIMEOUT_SECONDS + " s");
-                }
+                checkIo(seconds < TIMEOUT_SECONDS, "the other JVM did not finish within " + TIMEOUT_SECONDS + " s");
                 progress.reportIfDue();
             }
         } finally {
@@ -214,10 +213,6 @@ final class OtherJvms implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        new FileTree(directory).delete("");
     }
 }
