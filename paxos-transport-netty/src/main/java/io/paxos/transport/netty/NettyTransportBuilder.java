@@ -268,9 +268,7 @@ public final class NettyTransportBuilder {
      * @throws IllegalArgumentException if no address is set, a number is out of range, or a TLS file is unusable
      */
     public NettyTransport build() {
-        if (bind == null && peers.isEmpty()) {
-            throw new IllegalArgumentException("bind: missing; set bind, or include this node in the peers");
-        }
+        checkArgument(bind != null || !peers.isEmpty(), "bind: missing; set bind, or include this node in the peers");
         TransportLimits limits = new TransportLimits(
                 frameBytesMax,
                 peerBudgetBytesMax,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.PaxosNode;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.report.FailedCommandText;
@@ -33,9 +35,7 @@ final class FailedCommandRoutes {
             throw new IllegalArgumentException("expected " + usage);
         }
         int group = body.group("group") == null ? 0 : Integer.parseInt(body.group("group"));
-        if (group != 0 && subject instanceof AttachedNode) {
-            throw new IllegalArgumentException("this server has one log, so name no group");
-        }
+        checkArgument(group == 0 || !(subject instanceof AttachedNode), "this server has one log, so name no group");
         return path.equals(SHOW) ? show(subject, group, client).now() : skip(subject, group, body, client);
     }
 

@@ -24,7 +24,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -81,14 +80,7 @@ public final class ClientLoop implements NodeConnection.Owner {
         this.settings = settings;
         this.group = group;
         this.loop = group.next();
-        this.resolver = new ThreadPoolExecutor(
-                RESOLVERS_MAX,
-                RESOLVERS_MAX,
-                2,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                EventLoops.daemonThreadFactory(settings.name() + "-resolve"));
-        resolver.allowCoreThreadTimeOut(true);
+        this.resolver = EventLoops.daemonPool(settings.name() + "-resolve", RESOLVERS_MAX, 2);
         this.completer = new FutureCompleter(settings.name(), settings.executor());
         this.handshakes = new HandshakeExecutor(settings.name());
         this.calls = new CallRouter(settings, links, new HostConnections(settings, links, this::putLink), completer);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.client;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.node.client.RetryBackoff;
 import io.paxos.internal.node.client.RetryBudget;
@@ -62,9 +64,7 @@ public record ClientSettings(
 
     public ClientSettings {
         addresses = List.copyOf(addresses);
-        if (addresses.isEmpty()) {
-            throw new IllegalArgumentException("addresses: none; call address(host, port) for at least one node");
-        }
+        checkArgument(!addresses.isEmpty(), "addresses: none; call address(host, port) for at least one node");
         AllowedRange.require("inFlightCommandsMax", commandsMax, 1, 1_000_000);
         AllowedRange.require("inFlightBytesMax", commandBytesMax, 1, 1 << 30);
         AllowedRange.require("inFlightReadsMax", readsMax, 1, 1_000_000);

@@ -16,6 +16,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +55,13 @@ public final class EventLoops {
             loop.execute(task);
         } catch (RejectedExecutionException shutDown) {
             LOG.debug("{} is shut down and dropped a task", loop);
+        }
+    }
+
+    /** Cancels a timer or task, if there is one, unless it has begun. */
+    public static void cancel(java.util.concurrent.@Nullable Future<?> task) {
+        if (task != null) {
+            task.cancel(false);
         }
     }
 

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.internal.endpoint;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -20,7 +21,6 @@ import io.paxos.transport.netty.internal.wire.ClientMessageKind;
 import io.paxos.transport.netty.internal.wire.OutgoingFrames;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,8 +93,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         context = ctx;
         memory = endpoint.memory()
                 .open(ctx.channel(), new MemoryUse(), endpoint.limits().frameBytesMax());
-        login = new EndpointLogin(endpoint, ctx.channel(), refusal -> refuseClient(ctx, refusal));
-        requests = endpoint.newRequests(this, ctx.channel(), memory);
+        login = new EndpointLogin(endpoint, ctx.channel(), this::refuseClient);
+        requests = endpoint.newRequests(this);
     }
 
     @Override
@@ -106,30 +106,30 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     private void onHandshakeFailed(String why) {
         if (state == State.AWAITING_HELLO) {
-            closeUnidentified(context, why);
+            closeUnidentified(why);
         } else if (state == State.CHECKING_LOGIN) {
-            refuseClient(context, new ClientMessage.Refusal(Reason.CLOSING, "the check of the login took too long"));
+            refuseClient(new ClientMessage.Refusal(Reason.CLOSING, "the check of the login took too long"));
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
-        close(ctx);
+        close();
         handshake.end(ctx.channel());
         endpoint.onConnectionClosed(this);
         login.cancel();
         requests.clear();
     }
 
-    private void close(ChannelHandlerContext ctx) {
+    private void close() {
         state = State.CLOSED;
-        ctx.close();
+        context.close();
     }
 
-    private void closeUnidentified(ChannelHandlerContext ctx, String why) {
+    private void closeUnidentified(String why) {
         warn(RateLimitedLog.Kind.UNIDENTIFIED, "closed a connection from " + remote + ": " + why);
-        close(ctx);
+        close();
     }
 
     /** Closes the connection, because the client has violated the protocol. */
@@ -137,14 +137,14 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         warn(
                 RateLimitedLog.Kind.MISBEHAVING_PEER,
                 "closed the connection of client '" + clientName + "' from " + remote + ": it sent " + violation);
-        refuse(context, Reason.MISBEHAVED, violation);
+        refuse(Reason.MISBEHAVED, violation);
     }
 
-    private void refuse(ChannelHandlerContext ctx, Reason reason, String text) {
+    private void refuse(Reason reason, String text) {
         state = State.CLOSED;
         frames.add(new ClientMessage.Refusal(reason, text));
-        frames.flush(ctx.channel());
-        ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        frames.flush(channel());
+        context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
 
     private void warn(RateLimitedLog.Kind kind, String line) {
@@ -155,26 +155,26 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         Throwable reason = FailureText.unwrap(cause);
         if (state == State.AWAITING_HELLO && reason instanceof SSLException) {
-            closeUnidentified(ctx, "the TLS handshake failed: " + FailureText.of(reason));
+            closeUnidentified("the TLS handshake failed: " + FailureText.of(reason));
         } else if (!(reason instanceof MalformedFrameException)) {
             // Usually the client has reset the connection.
             LOG.debug("{}: the connection from {} failed", endpoint.name(), remote, reason);
-            close(ctx);
+            close();
         } else if (state == State.SERVING) {
             onViolation("a malformed frame, " + reason.getMessage());
         } else if (state == State.AWAITING_HELLO) {
-            closeUnidentified(ctx, "its hello is malformed, " + reason.getMessage());
+            closeUnidentified("its hello is malformed, " + reason.getMessage());
         }
     }
 
     /** Notifies the client that the endpoint is closing, and closes the connection. Any thread may call this. */
     public void sendClosing() {
-        runOnLoop(ctx -> {
+        runOnLoop(() -> {
             if (state == State.SERVING) {
                 requests.beforeClosing();
-                refuse(ctx, Reason.CLOSING, "the endpoint is closing");
+                refuse(Reason.CLOSING, "the endpoint is closing");
             } else {
-                close(ctx);
+                close();
             }
         });
     }
@@ -192,11 +192,11 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         } else if (state == State.AWAITING_HELLO && !handshake.checkMagic(in)) {
             return;
         } else {
-            decodeFrame(ctx, in);
+            decodeFrame(in);
         }
     }
 
-    private void decodeFrame(ChannelHandlerContext ctx, ByteBuf in) {
+    private void decodeFrame(ByteBuf in) {
         if (frameLength == 0) {
             if (in.readableBytes() < ClientCodec.HEADER_BYTES) {
                 return;
@@ -222,43 +222,43 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         } else if (state == State.SERVING) {
             requests.serve(message);
         } else if (message instanceof ClientMessage.Hello hello) {
-            answerHello(ctx, hello);
+            answerHello(hello);
         } else if (!(message instanceof ClientMessage.Login first && login.offer(first))) {
-            closeUnidentified(ctx, "expected a hello, but received " + ClientMessageKind.of(message));
+            closeUnidentified("expected a hello, but received " + ClientMessageKind.of(message));
         }
     }
 
-    private void answerHello(ChannelHandlerContext ctx, ClientMessage.Hello hello) {
+    private void answerHello(ClientMessage.Hello hello) {
         clientName = hello.name();
         version = Math.min(hello.versionMax(), ClientCodec.VERSION_MAX);
         ClientMessage.Refusal mismatch = handshake.refusalIfIncompatible(hello, version);
         if (mismatch != null) {
-            refuseClient(ctx, mismatch);
+            refuseClient(mismatch);
             return;
         }
         state = State.CHECKING_LOGIN;
-        login.check(() -> welcome(ctx, hello));
+        login.check(() -> welcome(hello));
         if (state == State.CHECKING_LOGIN) {
-            ctx.channel().config().setAutoRead(false);
+            channel().config().setAutoRead(false);
         }
     }
 
-    private void welcome(ChannelHandlerContext ctx, ClientMessage.Hello hello) {
+    private void welcome(ClientMessage.Hello hello) {
         if (state != State.CHECKING_LOGIN) {
             return;
         }
-        handshake.end(ctx.channel());
+        handshake.end(channel());
         if (mustRedirect()) {
-            redirect(ctx);
+            redirect();
         } else if (endpoint.hasGroups() && endpoint.gateway().founding().isNone()) {
             // Without the id, the client could mix the routes of two clusters.
-            refuse(ctx, Reason.CLOSING, endpoint.gateway().node() + " has not founded or joined its cluster yet");
+            refuse(Reason.CLOSING, endpoint.gateway().node() + " has not founded or joined its cluster yet");
         } else if (requests.isOutdated()) {
             refuseAsOutdated();
         } else if (!endpoint.admit(this)) {
             String text = "the node has reached connectionsMax, which is "
                     + endpoint.limits().connectionsMax();
-            refuseClient(ctx, new ClientMessage.Refusal(Reason.TOO_MANY_CONNECTIONS, text));
+            refuseClient(new ClientMessage.Refusal(Reason.TOO_MANY_CONNECTIONS, text));
         } else {
             state = State.SERVING;
             requests.onWelcome();
@@ -272,11 +272,11 @@ public final class EndpointConnection extends ByteToMessageDecoder {
                 frames.add(new ClientMessage.LoggedIn(login.right()));
             }
             frames.add(endpoint.newWelcome(version));
-            frames.flush(ctx.channel());
+            frames.flush(channel());
             if (version >= ClientCodec.VERSION_WITH_COMMIT_TIME) {
                 frames.sendTimeOf(endpoint.gateway()::presentMicros);
             }
-            if (!ctx.channel().config().isAutoRead()) {
+            if (!channel().config().isAutoRead()) {
                 updateAutoRead();
             }
         }
@@ -290,21 +290,21 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         return version >= ClientCodec.VERSION_WITH_WATCHES && endpoint.gateway().isRemoved();
     }
 
-    private void redirect(ChannelHandlerContext ctx) {
+    private void redirect() {
         frames.add(
                 0,
                 new ClientMessage.Leader(
                         endpoint.leaderHint(endpoint.gateway().leader().orElse(null))));
-        refuse(ctx, Reason.REMOVED, endpoint.gateway().node() + " was removed from the cluster");
+        refuse(Reason.REMOVED, endpoint.gateway().node() + " was removed from the cluster");
     }
 
-    private void refuseClient(ChannelHandlerContext ctx, ClientMessage.Refusal refusal) {
+    private void refuseClient(ClientMessage.Refusal refusal) {
         if (state == State.CLOSED) {
             return;
         }
         warn(RateLimitedLog.Kind.REFUSED, "refused client '" + clientName + "' from " + remote + ": " + refusal.text());
         boolean isUnknownToClient = refusal.reason() == Reason.LOGIN && version < ClientCodec.VERSION_WITH_LOGIN;
-        refuse(ctx, isUnknownToClient ? Reason.VERSION : refusal.reason(), refusal.text());
+        refuse(isUnknownToClient ? Reason.VERSION : refusal.reason(), refusal.text());
     }
 
     /** Closes the connection of a client that expects neither splits nor declined commands. */
@@ -316,16 +316,28 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         String text = "this cluster " + (lacksTransactions ? "runs transactions or messages" : "splits its groups")
                 + ", which needs protocol version " + ClientCodec.VERSION_WITH_SPLITS
                 + ", but the client has version " + version + "; upgrade the client";
-        refuseClient(context, new ClientMessage.Refusal(Reason.VERSION, text));
+        refuseClient(new ClientMessage.Refusal(Reason.VERSION, text));
     }
 
     /** Lets the guard check the client again. Any thread may call this. */
     void recheckLogin() {
-        runOnLoop(ctx -> login.recheck());
+        runOnLoop(() -> login.recheck());
     }
 
     EndpointLogin login() {
         return login;
+    }
+
+    EndpointContext endpoint() {
+        return endpoint;
+    }
+
+    Channel channel() {
+        return context.channel();
+    }
+
+    MemoryAccount memory() {
+        return memory;
     }
 
     /** Returns the protocol version of this connection. */
@@ -347,34 +359,33 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
-        finishDecoding(ctx);
+        finishDecoding();
         updateAutoRead();
         super.channelReadComplete(ctx);
     }
 
-    private void finishDecoding(ChannelHandlerContext ctx) {
+    private void finishDecoding() {
         requests.onDecoded();
-        frames.flush(ctx.channel());
+        frames.flush(channel());
     }
 
     // ---- flow control -----------------------------------------------------------------------------------------------
 
     /** Pauses or resumes reading, and reports the connection's memory. It decodes the buffered bytes first. */
     void updateAutoRead() {
-        ChannelHandlerContext ctx = context;
         while (state == State.SERVING && decodingPaused && requests.isWithinLimits() && memory.mayProcess()) {
             decodingPaused = false;
             try {
-                channelRead(ctx, Unpooled.EMPTY_BUFFER);
+                channelRead(context, Unpooled.EMPTY_BUFFER);
                 discardSomeReadBytes();
-                finishDecoding(ctx);
+                finishDecoding();
             } catch (Exception failed) {
-                exceptionCaught(ctx, failed);
+                exceptionCaught(context, failed);
             }
         }
         if (state == State.SERVING) {
             boolean mayRead = !decodingPaused && requests.isWithinLimits() && memory.mayRead();
-            ctx.channel().config().setAutoRead(mayRead);
+            channel().config().setAutoRead(mayRead);
             if (memory.isPaused()) {
                 scheduleBusyPong();
             }
@@ -390,21 +401,18 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         if (!busyPongScheduled) {
             busyPongScheduled = true;
             context.executor()
-                    .schedule(
-                            () -> sendBusyPong(context),
-                            EndpointLimits.BUSY_PONG_INTERVAL_MILLIS,
-                            TimeUnit.MILLISECONDS);
+                    .schedule(this::sendBusyPong, EndpointLimits.BUSY_PONG_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void sendBusyPong(ChannelHandlerContext ctx) {
+    private void sendBusyPong() {
         busyPongScheduled = false;
         if (state != State.SERVING || !(requests.isRefused() || memory.isPaused())) {
             return;
         }
-        if (ctx.channel().isWritable()) { // otherwise the unread answers show that the node is alive
+        if (channel().isWritable()) { // otherwise the unread answers show that the node is alive
             frames.add(new ClientMessage.Pong(0, endpoint.gateway().agreedTimeMillis()));
-            frames.flush(ctx.channel());
+            frames.flush(channel());
         }
         scheduleBusyPong();
     }
@@ -441,14 +449,14 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     /** Sends the added messages, outside the handling of requests and updates. */
     void flush() {
-        frames.flush(context.channel());
+        frames.flush(channel());
     }
 
     /** Writes a message. The callback runs once the socket has accepted it, or the connection has failed. */
     void sendNow(int group, ClientMessage message, Runnable onSent) {
         try {
             frames.add(group, message);
-            frames.flush(context.channel());
+            frames.flush(channel());
         } catch (RuntimeException | OutOfMemoryError failed) {
             exceptionCaught(context, failed);
         }
@@ -459,11 +467,11 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         }
     }
 
-    private void runOnLoop(Consumer<ChannelHandlerContext> task) {
-        EventLoops.executeUnlessShutDown(context.channel().eventLoop(), () -> task.accept(context));
+    private void runOnLoop(Runnable task) {
+        EventLoops.executeUnlessShutDown(channel().eventLoop(), task);
     }
 
-    private void sendUpdates(ChannelHandlerContext ctx) {
+    private void sendUpdates() {
         try {
             ResponsePacker answers = new ResponsePacker(
                     frames, version, clientFrameBytesMax, endpoint.gateway().agreedTimeMillis());
@@ -474,7 +482,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             });
             if (state == State.SERVING) {
                 answers.finish();
-                flushAnswers(ctx, hasResults);
+                flushAnswers(hasResults);
             }
             // A replica can apply a split, or decline a command, before the host's layout shows the cause.
             if (answers.hasOmittedSplit() || answers.hasOmittedDecline()) {
@@ -485,15 +493,15 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         }
     }
 
-    private void flushAnswers(ChannelHandlerContext ctx, boolean hasResults) {
+    private void flushAnswers(boolean hasResults) {
         if (mustRedirect()) {
             requests.beforeClosing();
-            redirect(ctx);
+            redirect();
             return;
         }
-        frames.flush(ctx.channel());
+        frames.flush(channel());
         if (frames.unsentBytes() > endpoint.limits().answerBytesMax()) {
-            closeForUnreadAnswers(ctx);
+            closeForUnreadAnswers();
         } else if (hasResults) {
             memory.closeIfExhausted(); // the client gets the results when it attaches its sessions again
         }
@@ -503,19 +511,19 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     /** Closes the connection if the client has stopped reading. Any thread may call this. */
     void closeIfStalled() {
-        runOnLoop(ctx -> {
-            if (stalls.check(ctx.channel(), frames)) {
-                closeForUnreadAnswers(ctx);
+        runOnLoop(() -> {
+            if (stalls.check(channel(), frames)) {
+                closeForUnreadAnswers();
             }
         });
     }
 
-    private void closeForUnreadAnswers(ChannelHandlerContext ctx) {
+    private void closeForUnreadAnswers() {
         warn(
                 RateLimitedLog.Kind.MISBEHAVING_PEER,
                 "closed the connection of client '" + clientName + "' from " + remote + ": it leaves "
                         + frames.unsentBytes() + " bytes of answers unread");
-        close(ctx);
+        close();
     }
 
     private final class MemoryUse implements MemoryAccount.Connection {

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.netty.channel.Channel;
 import io.paxos.ClientGateway;
 import io.paxos.HostGateway;
 import io.paxos.LogReader;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionTable;
 import io.paxos.transport.netty.internal.connect.Address;
-import io.paxos.transport.netty.internal.guard.MemoryAccount;
 import io.paxos.transport.netty.internal.guard.MemoryBudget;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.guard.UnidentifiedConnections;
@@ -93,11 +91,10 @@ public final class EndpointContext {
                 replica::sessionCensus, sessionsMax, SessionTable.CLIENT_SESSIONS_MAX, System::nanoTime);
     }
 
-    ConnectionRequests newRequests(EndpointConnection connection, Channel channel, MemoryAccount account) {
+    ConnectionRequests newRequests(EndpointConnection connection) {
         return host == null
-                ? new EndpointRequests(
-                        this, new NodeChannel(connection, 0, node, null), channel, account, connection::keptBytes)
-                : new HostRequests(this, host, connection, channel, account);
+                ? new EndpointRequests(new NodeChannel(connection, 0, node, null))
+                : new HostRequests(host, connection);
     }
 
     /** Sets the application's filter. Call it before the port opens. */

@@ -70,12 +70,6 @@ final class EndpointFetches {
                     || appliedSlot >= from.slot()
                     || (!wasRead && (from.slot() != appliedSlot + 1 || from.index() > 0));
         }
-
-        void cancelTimer() {
-            if (timer != null) {
-                timer.cancel(false);
-            }
-        }
     }
 
     private final FoundingId logId;
@@ -93,13 +87,13 @@ final class EndpointFetches {
     private State state = State.IDLE;
     private @Nullable Future<?> progressCheck;
 
-    EndpointFetches(ServedLog log, NodeChannel node, Channel channel, MemoryAccount memory) {
+    EndpointFetches(ServedLog log, NodeChannel node) {
         this.logId = node.gateway().founding();
         this.log = log;
         this.budget = log.pages();
         this.node = node;
-        this.channel = channel;
-        this.memory = memory;
+        this.channel = node.connection().channel();
+        this.memory = node.connection().memory();
         this.applied = new AppliedSlotWatch(node.gateway(), channel, this::resume);
     }
 
@@ -217,7 +211,7 @@ final class EndpointFetches {
     }
 
     private void send(OpenFetch fetch, Page page) {
-        fetch.cancelTimer();
+        EventLoops.cancel(fetch.timer);
         if (fetches.isEmpty()) {
             applied.stopSoon();
         }
@@ -232,10 +226,8 @@ final class EndpointFetches {
 
     private void onSent(long bytes) {
         state = State.IDLE;
-        if (progressCheck != null) {
-            progressCheck.cancel(false);
-            progressCheck = null;
-        }
+        EventLoops.cancel(progressCheck);
+        progressCheck = null;
         budget.release(bytes);
         if (!fetches.isEmpty()) {
             runOnLoop(this::resume); // the caller can be in the middle of a flush
@@ -260,7 +252,7 @@ final class EndpointFetches {
 
     /** Drops all fetches, after the connection has closed. A read or write in progress releases its own memory. */
     void clear() {
-        fetches.forEach(OpenFetch::cancelTimer);
+        fetches.forEach(fetch -> EventLoops.cancel(fetch.timer));
         fetches.clear();
         applied.stop();
         budget.cancel(waiter);

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.internal.endpoint;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
+import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.guard.ForeignProtocol;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.wire.ClientCodec;
@@ -52,9 +53,7 @@ final class EndpointHandshake {
     /** Ends the wait, because the hello has arrived or the connection is closed. */
     void end(Channel channel) {
         endpoint.unidentified().remove(channel);
-        if (timeout != null) {
-            timeout.cancel(false);
-        }
+        EventLoops.cancel(timeout);
     }
 
     /** Returns whether the magic number has arrived. Closes the connection if it begins with other bytes. */

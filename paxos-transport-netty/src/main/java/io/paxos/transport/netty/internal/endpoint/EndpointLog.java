@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.netty.channel.Channel;
 import io.paxos.LogReader;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.ClientRight;
-import io.paxos.transport.netty.internal.guard.MemoryAccount;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Fetch;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Hold;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Locate;
@@ -23,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class EndpointLog {
     private final NodeChannel node;
-    private final Channel channel;
-    private final MemoryAccount memory;
 
     /** The number of locates and holds at the node. The node's threads lower it. */
     private final AtomicLong shortRequests = new AtomicLong();
@@ -32,10 +28,8 @@ final class EndpointLog {
     /** Null before the first fetch. */
     private @Nullable EndpointFetches fetches;
 
-    EndpointLog(NodeChannel node, Channel channel, MemoryAccount memory) {
+    EndpointLog(NodeChannel node) {
         this.node = node;
-        this.channel = channel;
-        this.memory = memory;
     }
 
     /** Queues a fetch for the next {@link #resume}, or refuses it. */
@@ -45,7 +39,7 @@ final class EndpointLog {
             return;
         }
         if (fetches == null) {
-            fetches = new EndpointFetches(log, node, channel, memory);
+            fetches = new EndpointFetches(log, node);
         }
         if (!fetches.add(fetch)) {
             refuseAsOverloaded(fetch.id(), "allows " + Fetch.OPEN_MAX + " open fetches per connection");

@@ -155,9 +155,7 @@ final class EndpointLogin {
 
     /** Withdraws a check that has not started, after the connection has closed. */
     void cancel() {
-        if (pendingCheck != null) {
-            pendingCheck.cancel(false);
-        }
+        EventLoops.cancel(pendingCheck);
         if (groups != null) {
             groups.cancel();
         }

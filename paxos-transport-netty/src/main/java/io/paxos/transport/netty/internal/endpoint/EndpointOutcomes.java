@@ -44,10 +44,10 @@ final class EndpointOutcomes {
     private final int openMax;
     private final Set<Waiter> open = new HashSet<>();
 
-    EndpointOutcomes(NodeChannel node, Channel channel, MemoryAccount memory, int openMax) {
+    EndpointOutcomes(NodeChannel node, int openMax) {
         this.node = node;
-        this.channel = channel;
-        this.memory = memory;
+        this.channel = node.connection().channel();
+        this.memory = node.connection().memory();
         this.openMax = openMax;
     }
 

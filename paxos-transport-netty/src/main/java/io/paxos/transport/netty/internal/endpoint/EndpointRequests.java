@@ -4,6 +4,7 @@ package io.paxos.transport.netty.internal.endpoint;
 import io.netty.channel.Channel;
 import io.paxos.ReadRefusal;
 import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.guard.MemoryAccount;
 import io.paxos.transport.netty.internal.wire.ClientCodec;
@@ -12,7 +13,6 @@ import io.paxos.transport.netty.internal.wire.ClientMessageKind;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +24,7 @@ final class EndpointRequests implements ConnectionRequests {
     private final EndpointConnection connection;
     private final NodeChannel node;
     private final Channel channel;
-    private final LongSupplier allKeptBytes;
-    private final MemoryAccount memory;
+
     private final CommandIntake intake;
     private final EndpointSessions sessions;
     private final EndpointReads reads;
@@ -36,39 +35,28 @@ final class EndpointRequests implements ConnectionRequests {
     /** Null unless the protocol version has watches. */
     private @Nullable EndpointWatches watches;
 
-    /** @param allKeptBytes returns the {@link #keptBytes} of the whole connection */
-    EndpointRequests(
-            EndpointContext endpoint,
-            NodeChannel node,
-            Channel channel,
-            MemoryAccount memory,
-            LongSupplier allKeptBytes) {
-        this.endpoint = endpoint;
-        this.connection = node.connection();
+    EndpointRequests(NodeChannel node) {
         this.node = node;
-        this.channel = channel;
-        this.memory = memory;
-        this.allKeptBytes = allKeptBytes;
+        this.connection = node.connection();
+        this.endpoint = connection.endpoint();
+        this.channel = connection.channel();
         this.intake = new CommandIntake(node.gateway());
         this.sessions = new EndpointSessions(endpoint, node, intake);
-        this.reads = new EndpointReads(node.gateway(), memory, node::enqueue);
-        this.log = new EndpointLog(node, channel, memory);
-        this.outcomes =
-                new EndpointOutcomes(node, channel, memory, endpoint.limits().readsMax());
+        this.reads = new EndpointReads(node.gateway(), connection.memory(), node::enqueue);
+        this.log = new EndpointLog(node);
+        this.outcomes = new EndpointOutcomes(node, endpoint.limits().readsMax());
     }
 
     @Override
     public void onWelcome() {
         if (connection.version() >= ClientCodec.VERSION_WITH_WATCHES) {
-            watches = new EndpointWatches(endpoint, node, channel, memory, allKeptBytes);
+            watches = new EndpointWatches(node);
         }
     }
 
     @Override
     public void clear() {
-        if (retryTimer != null) {
-            retryTimer.cancel(false);
-        }
+        EventLoops.cancel(retryTimer);
         sessions.detachAll();
         intake.clear();
         reads.clear();

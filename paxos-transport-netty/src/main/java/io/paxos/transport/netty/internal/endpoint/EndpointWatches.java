@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,12 +41,11 @@ final class EndpointWatches {
     /** The result of one group of queries. The connection passes it back to {@link #onEvaluated}. */
     record Evaluated(EndpointReads.GroupResult group) {}
 
-    private final EndpointContext endpoint;
     private final Channel channel;
     private final MemoryAccount memory;
     private final EndpointReads reads;
     private final NodeChannel node;
-    private final LongSupplier allKeptBytes;
+
     private final Map<Long, WatchedQuery> watches = new LinkedHashMap<>();
 
     /** The watches of the current round that have no result yet. */
@@ -62,18 +60,10 @@ final class EndpointWatches {
     private boolean paused;
     private long roundStartNanos;
 
-    /** @param allKeptBytes returns the memory of the connection's watches in all groups */
-    EndpointWatches(
-            EndpointContext endpoint,
-            NodeChannel node,
-            Channel channel,
-            MemoryAccount memory,
-            LongSupplier allKeptBytes) {
-        this.endpoint = endpoint;
-        this.channel = channel;
-        this.memory = memory;
+    EndpointWatches(NodeChannel node) {
         this.node = node;
-        this.allKeptBytes = allKeptBytes;
+        this.channel = node.connection().channel();
+        this.memory = node.connection().memory();
         this.reads = new EndpointReads(node.gateway(), memory, group -> node.enqueue(new Evaluated(group)));
     }
 
@@ -86,13 +76,13 @@ final class EndpointWatches {
             return;
         }
         int watchesMax = ClientMessage.Subscribe.WATCHES_MAX;
-        int bytesMax = endpoint.limits().frameBytesMax();
+        int bytesMax = node.connection().endpoint().limits().frameBytesMax();
         if (watches.size() >= watchesMax || queryBytes + query.length > bytesMax) {
             String limit = "a connection may watch " + watchesMax + " queries of " + bytesMax + " bytes in total";
             node.enqueue(EndpointReads.refusal(id, ReadRefusal.TOO_LARGE, limit));
             return;
         }
-        if (!memory.mayKeep(allKeptBytes.getAsLong() + query.length)) {
+        if (!memory.mayKeep(node.connection().keptBytes() + query.length)) {
             node.enqueue(EndpointReads.refusal(id, ReadRefusal.OVERLOADED, "the memory for all clients is used up"));
             return;
         }

@@ -146,8 +146,6 @@ final class GroupVerdicts {
 
     /** Withdraws a check that has not started, after the connection has closed. */
     void cancel() {
-        if (pendingCheck != null) {
-            pendingCheck.cancel(false);
-        }
+        EventLoops.cancel(pendingCheck);
     }
 }

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.netty.channel.Channel;
 import io.paxos.ClientGateway;
 import io.paxos.internal.base.jvm.Pass;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.internal.guard.MemoryAccount;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Group;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Join;
@@ -47,9 +45,9 @@ final class HostRequests implements ConnectionRequests {
         private final List<Runnable> stopWatching;
         private boolean hasNewRequests;
 
-        JoinedGroup(NodeChannel node, EndpointRequests requests, FoundingId founding) {
+        JoinedGroup(NodeChannel node, FoundingId founding) {
             this.node = node;
-            this.requests = requests;
+            this.requests = new EndpointRequests(node);
             this.founding = founding;
             this.stopWatching = List.of(
                     node.gateway().watchLeader(this::onLeader),
@@ -61,11 +59,9 @@ final class HostRequests implements ConnectionRequests {
         }
     }
 
-    private final EndpointContext endpoint;
     private final ServedHost host;
     private final EndpointConnection connection;
-    private final Channel channel;
-    private final MemoryAccount memory;
+
     private final RouteRequests routes;
     private final TransactionGate transactions;
     private final Map<Integer, JoinedGroup> groups = new LinkedHashMap<>();
@@ -77,17 +73,10 @@ final class HostRequests implements ConnectionRequests {
     private int currentNumber;
     private @Nullable JoinedGroup current;
 
-    HostRequests(
-            EndpointContext endpoint,
-            ServedHost host,
-            EndpointConnection connection,
-            Channel channel,
-            MemoryAccount memory) {
-        this.endpoint = endpoint;
+    HostRequests(ServedHost host, EndpointConnection connection) {
         this.host = host;
         this.connection = connection;
-        this.channel = channel;
-        this.memory = memory;
+
         this.routes = new RouteRequests(host, connection);
         this.transactions = new TransactionGate(host, connection.login());
     }
@@ -155,14 +144,13 @@ final class HostRequests implements ConnectionRequests {
             if (!connection.login().checkGroup(number, root, () -> resumeJoin(number, founding))) {
                 return;
             }
-            NodeChannel node = new NodeChannel(connection, number, replica, transactions);
-            group = new JoinedGroup(
-                    node, new EndpointRequests(endpoint, node, channel, memory, this::keptBytes), founding);
+            group = new JoinedGroup(new NodeChannel(connection, number, replica, transactions), founding);
             group.requests.onWelcome();
             groups.put(number, group);
             current = groups.get(currentNumber);
         }
         if (!endIfNotServing(group)) {
+            EndpointContext endpoint = connection.endpoint();
             ClientGateway gateway = replica.gateway();
             NodeId leader = gateway.leader().orElse(NodeId.NONE);
             connection.send(
@@ -232,7 +220,7 @@ final class HostRequests implements ConnectionRequests {
     private void packOfGroup(NodeChannel node, Object update, ResponsePacker answers) {
         JoinedGroup group = groups.get(node.group());
         if (group == null || group.node != node || endIfNotServing(group)) {
-            EndpointRequests.discard(update, memory);
+            EndpointRequests.discard(update, connection.memory());
         } else {
             answers.select(node.group(), node.gateway().agreedTimeMillis());
             group.requests.pack(update, answers);
@@ -262,7 +250,7 @@ final class HostRequests implements ConnectionRequests {
     /** Checks only the current group, because a client cannot leave a group that is above a limit. */
     @Override
     public boolean isWithinLimits() {
-        return current == null ? channel.isWritable() : current.requests.isWithinLimits();
+        return current == null ? connection.channel().isWritable() : current.requests.isWithinLimits();
     }
 
     @Override

@@ -8,10 +8,8 @@ import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientFields;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
-import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
 import io.paxos.transport.netty.internal.wire.FramePacker;
 import io.paxos.transport.netty.internal.wire.OutgoingFrames;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -130,8 +128,7 @@ final class ResponsePacker {
             return answer;
         }
         String text = "the answer has " + answer.bytes().length + " bytes, and a frame holds " + bodyBytesMax;
-        return new ReadAnswer(
-                answer.id(), ReadStatus.of(ReadRefusal.TOO_LARGE), 0, -1, text.getBytes(StandardCharsets.US_ASCII));
+        return EndpointReads.refusal(answer.id(), ReadRefusal.TOO_LARGE, text);
     }
 
     /** Packs the collected answers to reads into a frame. */

@@ -13,6 +13,7 @@ import io.paxos.message.FrameCodec;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ConnectionSecurity;
+import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.guard.ForeignProtocol;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
@@ -411,10 +412,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
 
     private void stopWaitingForHello(ChannelHandlerContext ctx) {
         local.unidentified().remove(ctx.channel());
-        Future<?> timeout = helloTimeout;
-        if (timeout != null) {
-            timeout.cancel(false);
-        }
+        EventLoops.cancel(helloTimeout);
     }
 
     @Override
@@ -422,10 +420,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         active = false;
         state = State.CLOSED;
         stopWaitingForHello(ctx);
-        Future<?> timer = receiptTimer;
-        if (timer != null) {
-            timer.cancel(false);
-        }
+        EventLoops.cancel(receiptTimer);
         HandshakeInfo closedPeer = peer;
         if (closedPeer != null) {
             local.registry().onConnectionClosed(closedPeer.self().node(), this);

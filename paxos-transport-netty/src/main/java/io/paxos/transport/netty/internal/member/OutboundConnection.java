@@ -11,6 +11,7 @@ import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.netty.ConnectionSecurity;
+import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import java.util.List;
@@ -160,7 +161,7 @@ public final class OutboundConnection extends ByteToMessageDecoder {
             return;
         }
         state = State.OPEN;
-        cancelTimeout();
+        EventLoops.cancel(timeout);
         long helloNanos = ctx.executor().ticker().nanoTime() - helloSentNanos;
         owner.onWelcome(ctx.channel(), answer, Math.min(connectNanos, helloNanos));
     }
@@ -205,17 +206,10 @@ public final class OutboundConnection extends ByteToMessageDecoder {
         close(ctx, FailureText.of(cause));
     }
 
-    private void cancelTimeout() {
-        Future<?> timer = timeout;
-        if (timer != null) {
-            timer.cancel(false);
-        }
-    }
-
     @Override
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
-        cancelTimeout();
+        EventLoops.cancel(timeout);
         // A rejection of TLS can cause a fallback to plain TCP, but a slow handshake must not. The peer closes the
         // connection in both cases. A close therefore counts as a rejection only if it comes before the hello timeout.
         long ageMillis = TimeUnit.NANOSECONDS.toMillis(ctx.executor().ticker().nanoTime() - createdNanos);

@@ -180,7 +180,7 @@ public final class PeerConnector implements OutboundConnection.Owner {
     void close() {
         EventLoops.executeUnlessShutDown(loop, () -> {
             state = State.CLOSED;
-            cancelRetry();
+            EventLoops.cancel(retryTimer);
             if (channel != null) {
                 channel.close();
             }
@@ -191,7 +191,7 @@ public final class PeerConnector implements OutboundConnection.Owner {
         addresses.beginRound();
         Address first = state == State.WAITING ? addresses.next() : null;
         if (first != null) {
-            cancelRetry();
+            EventLoops.cancel(retryTimer);
             state = State.CONNECTING;
             resolve(first);
         }
@@ -395,12 +395,6 @@ public final class PeerConnector implements OutboundConnection.Owner {
             retryTimer = loop.schedule(this::beginRound, backoff.nextMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException shutDown) {
             LOG.debug("{}: the event loop of {} is shut down", local.nodeName(), peer);
-        }
-    }
-
-    private void cancelRetry() {
-        if (retryTimer != null) {
-            retryTimer.cancel(false);
         }
     }
 }

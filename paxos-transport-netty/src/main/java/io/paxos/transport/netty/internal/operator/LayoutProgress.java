@@ -7,6 +7,7 @@ import io.paxos.HostLayout;
 import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
 import io.paxos.PaxosHost;
+import io.paxos.internal.host.placement.FailedReplicas;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.report.LayoutReport;
 import java.util.Collection;
@@ -97,7 +98,7 @@ record LayoutProgress(
     }
 
     private MemberReply ofFailuresOn(NodeId node) {
-        LayoutReport.Failures failures = report.failuresOn(node);
+        FailedReplicas failures = report.failuresOn(node);
         String directories = failures.lowest().stream()
                 .limit(GROUPS_NAMED_MAX)
                 .map(group -> "groups/" + group + "-*")

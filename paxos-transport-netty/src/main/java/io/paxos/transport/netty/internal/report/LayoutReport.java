@@ -6,6 +6,7 @@ import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
+import io.paxos.internal.host.placement.FailedReplicas;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,21 +34,7 @@ public record LayoutReport(
         Set<NodeId> unreachable,
         Set<NodeId> witnesses,
         Map<Integer, String> failed,
-        Map<NodeId, Failures> reported) {
-
-    /**
-     * The failed replicas of one host.
-     *
-     * @param lowest the first of their groups, in ascending order
-     */
-    public record Failures(int count, List<Integer> lowest) {
-        static final Failures NONE = new Failures(0, List.of());
-
-        /** Returns whether the group is listed, or may be among those that the list omits. */
-        public boolean mayInclude(int group) {
-            return lowest.contains(group) || (count > lowest.size() && group > lowest.get(lowest.size() - 1));
-        }
-    }
+        Map<NodeId, FailedReplicas> reported) {
 
     /** How many groups a host holds, and how many of them it leads. */
     public record HostLoad(int replicas, int leads) {
@@ -78,11 +65,12 @@ public record LayoutReport(
                 .map(HostLayout::node)
                 .filter(layout::isWitness)
                 .collect(Collectors.toUnmodifiableSet());
-        Map<NodeId, Failures> reported = layout.hosts().stream()
+        Map<NodeId, FailedReplicas> reported = layout.hosts().stream()
                 .map(HostLayout::node)
                 .filter(node -> !unreachable.contains(node))
                 .collect(Collectors.toUnmodifiableMap(
-                        node -> node, node -> new Failures(layout.failureCountOn(node), layout.failedGroupsOn(node))));
+                        node -> node,
+                        node -> new FailedReplicas(layout.failureCountOn(node), layout.failedGroupsOn(node))));
         return new LayoutReport(
                 host.node(), layout.revision(), layout.hosts(), groups, unreachable, witnesses, failed, reported);
     }
@@ -118,10 +106,11 @@ public record LayoutReport(
     }
 
     /** Returns the replicas that have failed on the host, and have not run well since. */
-    public Failures failuresOn(NodeId host) {
-        Failures stored = reported.getOrDefault(host, Failures.NONE);
+    public FailedReplicas failuresOn(NodeId host) {
+        FailedReplicas stored = reported.getOrDefault(host, FailedReplicas.NONE);
         return host.equals(self) && failed.size() > stored.count()
-                ? new Failures(failed.size(), failed.keySet().stream().sorted().toList())
+                ? new FailedReplicas(
+                        failed.size(), failed.keySet().stream().sorted().toList())
                 : stored;
     }
 

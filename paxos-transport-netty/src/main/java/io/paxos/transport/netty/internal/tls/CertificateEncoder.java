@@ -18,7 +18,6 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
@@ -95,8 +94,8 @@ public record CertificateEncoder(String issuer, KeyPair issuerKeys) {
         return encode(SEQUENCE, content, ECDSA_WITH_SHA256, encode(BIT_STRING, new byte[] {0}, signature.sign()));
     }
 
-    private static byte[] identifierOf(PublicKey key) throws GeneralSecurityException {
-        return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()), KEY_IDENTIFIER_BYTES);
+    private static byte[] identifierOf(PublicKey key) {
+        return Arrays.copyOf(Sha256.of(key.getEncoded()), KEY_IDENTIFIER_BYTES);
     }
 
     private static byte[] encodeGeneralName(String name) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.GroupHolds;
 import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
+import io.paxos.internal.host.placement.FailedReplicas;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.report.LayoutReport;
@@ -85,7 +86,7 @@ class LayoutProgressTest {
                 old.unreachable(),
                 old.witnesses(),
                 old.failed(),
-                Map.of(N4, new LayoutReport.Failures(count, List.of(lowest))));
+                Map.of(N4, new FailedReplicas(count, List.of(lowest))));
         return new LayoutProgress(report, layout.members(), Map.of(), List.of());
     }
 
