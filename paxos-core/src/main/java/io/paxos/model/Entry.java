@@ -15,7 +15,8 @@ import java.util.List;
  * <p>The state machine sees agreed time advance only with commands. A query can therefore show a lease that has
  * expired in the meantime. Use a command for any decision that depends on expiry.
  *
- * @param position the place in the log. Positions are unique and ordered, so they can serve as fencing tokens
+ * @param position the place in the log. Positions are unique and ordered, so they can serve as fencing tokens. See
+ *     {@link #position()} for the command of a transaction
  * @param agreedTimeMillis the leader's timestamp in milliseconds. It is the same on every replica. It never decreases,
  *     except between hash slots for the command of a transaction. See {@code CheckContext}
  * @param session the session that submitted the command
@@ -46,6 +47,26 @@ public record Entry(
     /** Creates an entry that accepts events, for example to test a state machine without a node. */
     public Entry(Position position, long agreedTimeMillis, SessionId session, byte[] command) {
         this(position, agreedTimeMillis, session, command, new EmittedEvents());
+    }
+
+    /**
+     * Returns the place in the log.
+     *
+     * <p>There is one exception, for a transaction that {@code TypedStateMachine.tryInOrder} has checked. If its
+     * commands would refuse their real positions or session, they keep those of their check. Such a position is unique
+     * and rises only within the hash slots of those commands. Readers of the log get the real one.
+     */
+    @Override
+    public Position position() {
+        EmittedEvents.markOriginShown(events);
+        return position;
+    }
+
+    /** Returns the session that submitted the command. The exception of {@link #position()} applies here too. */
+    @Override
+    public SessionId session() {
+        EmittedEvents.markOriginShown(events);
+        return session;
     }
 
     /** Returns a copy with another commit time, for example to test a state machine. It shares the events. */
@@ -89,7 +110,7 @@ public record Entry(
         if (release < 1) {
             throw new IllegalArgumentException("release: " + release + " is below 1");
         }
-        return new Entry(position, agreedTimeMillis, session, command, EmittedEvents.at(release), commitTime);
+        return new Entry(position(), agreedTimeMillis, session(), command, EmittedEvents.at(release), commitTime);
     }
 
     /**
@@ -138,7 +159,7 @@ public record Entry(
 
     @Override
     public String toString() {
-        return "Entry[position=" + position + ", agreedTimeMillis=" + agreedTimeMillis + ", session=" + session
+        return "Entry[position=" + position() + ", agreedTimeMillis=" + agreedTimeMillis + ", session=" + session
                 + ", command=" + BytesPreview.of(command) + (events.isEmpty() ? "" : ", events=" + events.size())
                 + (commitTime.equals(Instant.EPOCH) ? "" : ", commitTime=" + commitTime) + "]";
     }

@@ -26,7 +26,8 @@ import java.util.concurrent.CompletableFuture;
  *       <td>Waits, and so do the sender's later such commands for that hash slot. If one pipeline meets more than 64
  *       locked hash slots of a group at once, the next row applies</td></tr>
  *   <tr><td>A command for a numbered group, or for a local replica</td>
- *       <td>Waits, and so do the later commands of its host or client for that group</td></tr>
+ *       <td>Waits, and so do the later commands of its host or client for that group. A {@code ReplicatedLog}
+ *       promises the order of the calls, so none may overtake. Use {@code forKey} to let other keys continue</td></tr>
  *   <tr><td>A command, at a lock older than 2 s</td>
  *       <td>Is refused as {@code OVERLOADED}, and the later ones continue</td></tr>
  *   <tr><td>A message or a split</td><td>Waits, and so do later messages from the same group</td></tr>

@@ -48,7 +48,8 @@ public sealed interface TransactionOutcome {
 
     /**
      * The transaction was committed, but a command did not take effect. An operator has restored or deleted its group
-     * or released its locks. Or the command has emitted oversized events, or has refused itself after its check.
+     * or released its locks. Or the command has emitted oversized events, or has refused itself after its check. The
+     * trial of {@code TypedStateMachine.tryInOrder} prevents both, if each command reads only its own hash slots.
      */
     record Broken(String detail) implements TransactionOutcome {}
 

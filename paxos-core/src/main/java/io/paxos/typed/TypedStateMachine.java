@@ -96,12 +96,16 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
      * messages are discarded, and too many of them refuse the command.
      *
      * <p>The entries have the times and the release of {@link io.paxos.CheckContext}, and {@code apply} gets the same.
-     * So success may depend on those. It must not depend on the position or the session, which can change.
+     * So success may depend on those.
      *
-     * <p>A log switches to real times at its first message or transaction while all members are known to run library
-     * 0.5.0 or later. Before that, and outside a node, the commands are tried twice: at agreed time 0, and after 100
-     * years. A refusal at either time counts. At agreed release 1, the leader of a lone log knows only the members
-     * that it has reached since its start.
+     * <p>It may also depend on the position and the session. Those change while a transaction holds its lock. So if a
+     * command has read one, the check runs again at the commit, with the real ones. Only if that check refuses,
+     * {@code apply} gets the positions and the session of the first one. See {@link Entry#position()}.
+     *
+     * <p>A log switches to real entries at its first message or transaction while all members are known to run library
+     * 0.5.0 or later. Before that, and outside a node, the commands are tried twice, at invented positions: at agreed
+     * time 0, and after 100 years. A refusal at either time counts. At agreed release 1, the leader of a lone log knows
+     * only the members that it has reached since its start.
      *
      * @param attempt applies a command, and returns its result only if that is a refusal
      * @param undo restores the state from before the first command

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** What one call of the state machine's check may know about its slot. Records whether the check reads a time. */
+/** What one call of the state machine's check may know about its slot. Records which of that the check reads. */
 public final class CheckInputs {
 
     private static final long CENTURY_MILLIS = Duration.ofDays(36_525).toMillis();
@@ -16,9 +16,10 @@ public final class CheckInputs {
     private final Entry next;
     private final boolean hasRealTrial;
     private boolean hasShownTimes;
+    private boolean hasShownOrigin;
 
     /**
-     * @param next the next entry of the slot, with any command
+     * @param next the entry of the first checked command, with any bytes
      * @param hasRealTrial false where the verdict must be that of release 0.4.0: in its logs, and next to its replicas
      */
     public CheckInputs(Entry next, boolean hasRealTrial) {
@@ -44,6 +45,15 @@ public final class CheckInputs {
         return hasShownTimes;
     }
 
+    /** Returns whether a tried command has read its position or its session. */
+    public boolean hasShownOrigin() {
+        return hasShownOrigin;
+    }
+
+    void onOriginShown() {
+        hasShownOrigin = true;
+    }
+
     /** Returns the first entry of each trial. Release 0.4.0 tries commands at agreed time 0, and after 100 years. */
     public List<Entry> trials() {
         return hasRealTrial ? List.of(showTimes()) : List.of(invented(1L << 40, 0), invented(1L << 41, CENTURY_MILLIS));
@@ -62,7 +72,7 @@ public final class CheckInputs {
     /** Returns an entry of one of the {@link #trials}. Its events and messages reach no reader and no group. */
     public Entry entryOf(Entry first, int index, byte[] command) {
         var position = new Position(first.position().slot(), first.position().index() + index);
-        EmittedEvents events = EmittedEvents.withReleaseOf(next.events());
+        EmittedEvents events = EmittedEvents.ofTrial(next.events(), this);
         return new Entry(position, first.agreedTimeMillis(), first.session(), command, events, first.commitTime());
     }
 }

@@ -96,11 +96,21 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
     }
 
     /** Has its own class, so that a command of release 1 allocates no more. */
-    private static final class AtRelease extends EmittedEvents {
+    private static sealed class AtRelease extends EmittedEvents {
         private final int release;
 
         AtRelease(int release) {
             this.release = release;
+        }
+    }
+
+    /** The events of a command that a check tries. */
+    private static final class OfTrial extends AtRelease {
+        private final CheckInputs check;
+
+        OfTrial(int release, CheckInputs check) {
+            super(release);
+            this.check = check;
         }
     }
 
@@ -121,8 +131,15 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
     }
 
     /** Returns an empty list with the agreed release of another. That does not count as a question for the release. */
-    static EmittedEvents withReleaseOf(List<byte[]> eventsOfEntry) {
-        return at(eventsOfEntry instanceof AtRelease known ? known.release : 1);
+    static EmittedEvents ofTrial(List<byte[]> eventsOfEntry, CheckInputs check) {
+        return new OfTrial(eventsOfEntry instanceof AtRelease known ? known.release : 1, check);
+    }
+
+    /** Records, if the entry is only tried, that its position or session is read. */
+    public static void markOriginShown(List<byte[]> eventsOfEntry) {
+        if (eventsOfEntry instanceof OfTrial trial) {
+            trial.check.onOriginShown();
+        }
     }
 
     /** Returns the agreed release that {@link #at} has stored, and 1 for any other list. */

@@ -22,6 +22,7 @@ import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.message.Skip;
 import io.paxos.model.Command;
 import io.paxos.model.Decline;
+import io.paxos.model.Entry;
 import io.paxos.model.GroupMessage;
 import io.paxos.model.GroupName;
 import io.paxos.model.HashSlots;
@@ -51,6 +52,7 @@ final class ExchangeApplier implements ExchangeMachine {
     private Position carrier = Position.FIRST;
     private int nextEntry;
     private boolean hasCheckReadTimes;
+    private boolean hasCheckReadOrigin;
 
     ExchangeApplier(Application application, GroupTables tables, @Nullable GroupName group, ExchangeLimits limits) {
         this.application = application;
@@ -171,23 +173,31 @@ final class ExchangeApplier implements ExchangeMachine {
     }
 
     @Override
-    public @Nullable String check(List<byte[]> commands) {
+    public @Nullable String check(List<byte[]> commands, int firstEntry) {
         int check = openSlot().nextCheck();
         Skip skip = openSlot().takeSkip(carrier, check);
         if (skip != null) {
             return TransactionReply.shorten(Decline.SKIPPED.describe() + " " + skip.reason());
         }
         return tape.<Optional<String>>answer(
-                        () -> callCheck(check, commands),
+                        () -> checkAndHash(check, commands, firstEntry),
                         (out, refusal) -> out.putOptional(refusal.orElse(null), out::putText),
                         in -> Optional.ofNullable(in.getOptional(in::getText)))
                 .orElse(null);
     }
 
-    private Optional<String> callCheck(int check, List<byte[]> commands) {
-        EmittedEvents events = EmittedEvents.at(openSlot().agreedRelease());
-        var inputs = new CheckInputs(
-                openSlot().peekEntry(session, events), tablesInUse().isUpgraded());
+    private Optional<String> checkAndHash(int check, List<byte[]> commands, int firstEntry) {
+        Optional<String> refusal = callCheck(check, commands, firstEntry, null);
+        // The hash leaves out the replies, because a repeated one can hold the results of an earlier release.
+        openSlot().addToHash(new byte[] {(byte) (refusal.isEmpty() ? 1 : 0)});
+        return refusal.map(TransactionReply::shorten);
+    }
+
+    private Optional<String> callCheck(
+            int check, List<byte[]> commands, int firstEntry, @Nullable LockedInputs locked) {
+        EmittedEvents events = openSlot().newEvents(locked);
+        Entry first = openSlot().entryOf(positionOf(firstEntry), session, new byte[0], events, locked);
+        var inputs = new CheckInputs(first, tablesInUse().isUpgraded());
         Optional<String> refusal;
         try {
             refusal = application.check(commands, inputs);
@@ -198,9 +208,13 @@ final class ExchangeApplier implements ExchangeMachine {
         }
         openSlot().requireSettingIfAsked(events);
         hasCheckReadTimes = inputs.hasShownTimes();
-        // The hash leaves out the replies, because a repeated one can hold the results of an earlier release.
-        openSlot().addToHash(new byte[] {(byte) (refusal.isEmpty() ? 1 : 0)});
-        return refusal.map(TransactionReply::shorten);
+        hasCheckReadOrigin = inputs.hasShownOrigin();
+        return refusal;
+    }
+
+    /** Returns the position that this entry will get. For one that has passed, returns the next position. */
+    private Position positionOf(int entry) {
+        return openSlot().peekPosition(Math.max(0, entry - nextEntry));
     }
 
     @Override
@@ -209,8 +223,36 @@ final class ExchangeApplier implements ExchangeMachine {
             return null;
         }
         boolean keepsTimes = tape.answer(() -> hasCheckReadTimes, FieldBuffer::putBoolean, FieldBuffer::getBoolean);
+        boolean keepsOrigin = tape.answer(() -> hasCheckReadOrigin, FieldBuffer::putBoolean, FieldBuffer::getBoolean);
         return new LockedInputs(
-                openSlot().agreedRelease(), keepsTimes ? openSlot().times() : null);
+                openSlot().agreedRelease(),
+                keepsTimes ? openSlot().times() : null,
+                keepsOrigin ? new LockedInputs.Origin(positionOf(0), session) : null);
+    }
+
+    /**
+     * Replicas can differ in whether a trial reads its position, for example for a log line. So the second check has a
+     * number even if it does not run, and its verdict enters neither the hash nor the tape.
+     */
+    @Override
+    public LockedInputs inputsAtCommit(List<byte[]> commands, int firstEntry, LockedInputs locked) {
+        int check = openSlot().nextCheck();
+        if (openSlot().takeSkip(carrier, check) != null
+                || locked.origin() == null
+                || openSlot().isReplayed()) {
+            return locked;
+        }
+        LockedInputs real = locked.withoutOrigin();
+        return ownsAll(commands) && callCheck(check, commands, firstEntry, real).isPresent() ? locked : real;
+    }
+
+    /** A restored parent can have a lock on keys of its child. It cannot try their commands, and leaves them out. */
+    private boolean ownsAll(List<byte[]> commands) {
+        GroupRange range = tables.range;
+        return range == null
+                || commands.stream()
+                        .flatMap(command -> findHashSlots(List.of(command)).stream())
+                        .allMatch(range.owned()::contains);
     }
 
     @Override

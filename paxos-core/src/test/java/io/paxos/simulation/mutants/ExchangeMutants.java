@@ -21,6 +21,7 @@ final class ExchangeMutants {
                         ofTransactions(),
                         LockQueueMutants.ofDecisions(),
                         LockQueueMutants.ofWaits(),
+                        LockQueueMutants.ofPositions(),
                         LockQueueMutants.ofDeferrals(),
                         ofMessages(),
                         ofProgress())

@@ -7,6 +7,8 @@ import java.util.List;
 final class LockQueueMutants {
 
     private static final String TEST = "WaitingPartsTest#";
+    private static final String POSITIONS = "TrialPositionsTest#";
+    private static final String NO_SEED = "that test needs no seed";
 
     private LockQueueMutants() {}
 
@@ -44,6 +46,33 @@ final class LockQueueMutants {
                         .in("CurrentSlot", "inputs.agreedRelease()", "agreedRelease()")
                         .caughtBy(
                                 "LockedPartTest#aPartKeepsTheReleaseOfItsTrialAfterARise", "that test needs no seed"));
+    }
+
+    static List<Mutant> ofPositions() {
+        return List.of(
+                Mutant.of("trial-at-other-position", "M11", "a trial ignores the unused entries before its part")
+                        .in("ExchangeApplier", "Math.max(0, entry - nextEntry)", "0")
+                        .caughtBy(POSITIONS + "aDecidingPartIsTriedAtItsPositionsAfterARefusedOne", NO_SEED),
+                Mutant.of("message-tried-elsewhere", "M12", "a message is tried at the position of a refused one")
+                        .in("Inbox", "machine.check(command, entry)", "machine.check(command, 0)")
+                        .caughtBy(POSITIONS + "aMessageIsTriedAtItsPositionAfterARefusedOne", NO_SEED),
+                Mutant.of("lock-forgets-origin", "M11", "a part that has read its position fails at its commit")
+                        .in("ExchangeApplier", "inputs.hasShownOrigin()", "false")
+                        .caughtBy(
+                                POSITIONS + "aLockedPartThatWouldFailAtItsCommitKeepsThePositionsOfItsCheck", NO_SEED),
+                Mutant.of("origin-always-kept", "M11", "a part gets old positions although its real ones would do")
+                        .in("ExchangeApplier", ".isPresent() ? locked : real", ".isPresent() ? locked : locked")
+                        .caughtBy(POSITIONS + "aLockedPartThatPassesAgainGetsItsRealPositions", NO_SEED),
+                Mutant.of("second-trial-at-later-time", "M11", "the second trial has other times than apply")
+                        .in("ExchangeApplier", "firstEntry, real)", "firstEntry, null)")
+                        .caughtBy(POSITIONS + "theSecondTrialHasTheTimeOfTheLock", NO_SEED),
+                Mutant.of("origin-shared-by-part", "M11", "all commands of a part get the position of the first")
+                        .in("Participant", "inputs.ofCommand(i)", "inputs")
+                        .caughtBy(
+                                POSITIONS + "aCommandMayRefuseThePositionThatAnEarlierOneOfItsPartHasStored", NO_SEED),
+                Mutant.of("second-trial-in-replay", "M11", "a replay tries a part on a store that is past it")
+                        .in("ExchangeApplier", "openSlot().isReplayed()", "false")
+                        .caughtBy("LockedPartTest#theReplayOfACommitTriesNothing", NO_SEED));
     }
 
     static List<Mutant> ofDeferrals() {

@@ -36,13 +36,20 @@ public interface ExchangeMachine {
     /** Returns the distinct hash slots of the commands, in ascending order. Returns none if a command has no keys. */
     List<Integer> hashSlotsOf(List<byte[]> commands);
 
-    /** Returns why the state machine refuses the commands, or null. */
+    /**
+     * Returns why the state machine refuses the commands, or null.
+     *
+     * @param firstEntry that of {@link #apply}, so that a trial has the same positions; 0 before a lock
+     */
     @Nullable
-    String check(List<byte[]> commands);
+    String check(List<byte[]> commands, int firstEntry);
 
     /** Returns null in version 1, whose locks keep no inputs. */
     @Nullable
     LockedInputs inputsOfLastCheck();
+
+    /** Returns the inputs for a locked part. They keep their origin only if the part fails at its real positions. */
+    LockedInputs inputsAtCommit(List<byte[]> commands, int firstEntry, LockedInputs locked);
 
     /**
      * Applies a command, and adds its messages to the outbox.

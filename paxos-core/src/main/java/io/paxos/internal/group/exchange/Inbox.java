@@ -87,7 +87,7 @@ final class Inbox {
             FailedCall.Kind kind =
                     message.type() == Envelope.Type.REFUND ? FailedCall.Kind.REFUND : FailedCall.Kind.MESSAGE;
             isRefused = !isServed
-                    || (message.type() == Envelope.Type.COMMAND && machine.check(command) != null)
+                    || (message.type() == Envelope.Type.COMMAND && machine.check(command, entry) != null)
                     || machine.apply(entry, message.command(), kind, -1, null).isUndone();
         }
         if (isRefused) {

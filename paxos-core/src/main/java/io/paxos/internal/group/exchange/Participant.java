@@ -117,7 +117,7 @@ final class Participant {
     /** The hash slots must admit a lock. */
     TransactionReply checkAndLock(
             TransactionId id, List<byte[]> commands, List<Integer> hashSlots, ExchangeMachine machine) {
-        TransactionReply refusal = refusalOf(commands, hashSlots, machine);
+        TransactionReply refusal = refusalOf(commands, hashSlots, 0, machine);
         if (refusal != null) {
             return refusal;
         }
@@ -129,7 +129,7 @@ final class Participant {
     /** The hash slots must have no lock. */
     TransactionReply checkAndApply(
             List<byte[]> commands, List<Integer> hashSlots, int firstEntry, ExchangeMachine machine) {
-        TransactionReply refusal = refusalOf(commands, hashSlots, machine);
+        TransactionReply refusal = refusalOf(commands, hashSlots, firstEntry, machine);
         return refusal == null ? apply(commands, firstEntry, machine, null, null) : refusal;
     }
 
@@ -154,12 +154,12 @@ final class Participant {
     }
 
     private static @Nullable TransactionReply refusalOf(
-            List<byte[]> commands, List<Integer> hashSlots, ExchangeMachine machine) {
+            List<byte[]> commands, List<Integer> hashSlots, int firstEntry, ExchangeMachine machine) {
         TransactionReply ofRange = refusalOfRange(commands, hashSlots, machine);
         if (ofRange != null) {
             return ofRange;
         }
-        String refusal = machine.check(commands);
+        String refusal = machine.check(commands, firstEntry);
         return refusal == null ? null : TransactionReply.of(Status.REFUSED, refusal);
     }
 
@@ -181,7 +181,9 @@ final class Participant {
         }
         GroupRange range = machine.range();
         HashSlotRange only = range == null || locks.isWithin(id, range.owned()) ? null : range.owned();
-        TransactionReply reply = apply(commands, firstEntry, machine, only, locks.inputsOf(id));
+        LockedInputs locked = locks.inputsOf(id);
+        LockedInputs inputs = locked == null ? null : machine.inputsAtCommit(commands, firstEntry, locked);
+        TransactionReply reply = apply(commands, firstEntry, machine, only, inputs);
         locks.unlock(id, machine.agreedTimeMillis());
         if (id.coordinator() == ExchangeCommand.OWN_GROUP) {
             return reply;
@@ -209,8 +211,9 @@ final class Participant {
                     && !machine.hashSlotsOf(List.of(commands.get(i))).stream().allMatch(only::contains)) {
                 continue;
             }
+            LockedInputs own = inputs == null ? null : inputs.ofCommand(i);
             ExchangeMachine.Execution execution =
-                    machine.apply(firstEntry + i, commands.get(i), FailedCall.Kind.PART, bytesLeft, inputs);
+                    machine.apply(firstEntry + i, commands.get(i), FailedCall.Kind.PART, bytesLeft, own);
             if (execution.overflow() != null) {
                 failure = "a command has no result: " + execution.overflow().describe();
             } else if (execution.isRefused()) {

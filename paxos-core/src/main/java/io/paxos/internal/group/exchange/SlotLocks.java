@@ -245,15 +245,19 @@ public final class SlotLocks {
     synchronized void writeVersion2To(FieldBuffer out) {
         for (Lock lock : all()) {
             out.putOptional(lock.inputs, inputs -> out.putInt(inputs.agreedRelease())
-                    .putOptional(inputs.times(), times -> out.putLong(times.commitMicros())));
+                    .putOptional(inputs.times(), times -> out.putLong(times.commitMicros()))
+                    .putOptional(inputs.origin(), origin -> out.putPosition(origin.position())
+                            .putSession(origin.session())));
         }
         out.putList(pauses.entrySet(), each -> out.putInt(each.getKey()).putLong(each.getValue()));
     }
 
     synchronized void readVersion2From(FieldBuffer in) {
         for (Lock old : all()) {
-            LockedInputs inputs = in.getOptional(() ->
-                    new LockedInputs(in.getInt(), in.getOptional(() -> new EntryTimes(old.sinceMillis, in.getLong()))));
+            LockedInputs inputs = in.getOptional(() -> new LockedInputs(
+                    in.getInt(),
+                    in.getOptional(() -> new EntryTimes(old.sinceMillis, in.getLong())),
+                    in.getOptional(() -> new LockedInputs.Origin(in.getPosition(), in.getSession()))));
             lock(new Lock(old.owner, old.hashSlots, old.slot, old.sinceMillis, inputs));
         }
         in.getList(() -> Map.entry(in.getInt(), in.getLong()))

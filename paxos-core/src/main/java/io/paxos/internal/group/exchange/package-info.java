@@ -24,6 +24,8 @@
  * <td>{@code ReadGuard}</td><td>A read undoes what an earlier one has seen</td></tr>
  * <tr><td>A part is applied with the release of its check, and the times that the check has read</td>
  * <td>{@code Participant}</td><td>A deadline passes, and the part refuses itself</td></tr>
+ * <tr><td>A part that has read its position or session gets one that a trial has passed</td>
+ * <td>{@code ExchangeApplier}</td><td>The part refuses a later slot</td></tr>
  * <tr><td>A participant's first reply is final</td>
  * <td>{@code WaitingParts}</td><td>A late request commits twice</td></tr>
  * <tr><td>A delivery has all unconfirmed messages for exactly the target's hash slots</td>

@@ -158,13 +158,10 @@ public final class CurrentSlot {
      */
     public byte[] apply(
             Position position, SessionId session, byte[] command, FailedCall.Kind kind, @Nullable LockedInputs inputs) {
-        EmittedEvents emitted = EmittedEvents.at(inputs == null ? agreedRelease() : inputs.agreedRelease());
-        EntryTimes times = inputs == null ? null : inputs.times();
-        long agreedMillis = times == null ? agreedTimeMillis : times.agreedMillis();
-        Instant time = times == null ? commitTime : CommitTimes.toInstant(times.commitMicros());
+        EmittedEvents emitted = newEvents(inputs);
         byte[] result;
         try {
-            result = application.apply(new Entry(position, agreedMillis, session, command, emitted, time));
+            result = application.apply(entryOf(position, session, command, emitted, inputs));
             Objects.requireNonNull(result, "apply() returned null");
         } catch (EventOverflowException ended) {
             endCommand(position, emitted);
@@ -178,9 +175,26 @@ public final class CurrentSlot {
         return result;
     }
 
-    /** Returns an entry without a command at the next position, which it does not assign. */
-    public Entry peekEntry(SessionId session, EmittedEvents events) {
-        return new Entry(new Position(number, nextIndex), agreedTimeMillis, session, new byte[0], events, commitTime);
+    /** Returns the position that follows this many others. Does not assign it. */
+    public Position peekPosition(int skipped) {
+        return new Position(number, nextIndex + skipped);
+    }
+
+    /** @param inputs null for those of this slot */
+    public EmittedEvents newEvents(@Nullable LockedInputs inputs) {
+        return EmittedEvents.at(inputs == null ? agreedRelease() : inputs.agreedRelease());
+    }
+
+    /** Returns what the state machine sees of a command. Any inputs replace those of this slot. */
+    public Entry entryOf(
+            Position position, SessionId session, byte[] command, EmittedEvents events, @Nullable LockedInputs inputs) {
+        EntryTimes times = inputs == null ? null : inputs.times();
+        long agreedMillis = times == null ? agreedTimeMillis : times.agreedMillis();
+        Instant time = times == null ? commitTime : CommitTimes.toInstant(times.commitMicros());
+        LockedInputs.Origin origin = inputs == null ? null : inputs.origin();
+        return origin == null
+                ? new Entry(position, agreedMillis, session, command, events, time)
+                : new Entry(origin.position(), agreedMillis, origin.session(), command, events, time);
     }
 
     public EntryTimes times() {

@@ -56,11 +56,11 @@ public final class KeyCounts {
 
     public Optional<String> check(List<byte[]> payloads, CheckInputs inputs) {
         int[] after = gains.clone();
-        for (byte[] payload : payloads) {
-            KeyedCommand command = Objects.requireNonNull(KeyedCommand.in(payload));
+        for (int index = 0; index < payloads.size(); index++) {
+            KeyedCommand command = Objects.requireNonNull(KeyedCommand.in(payloads.get(index)));
             after[command.key()] += Objects.requireNonNull(command.booking()).amount();
             if (after[command.key()] < -KeyedCommand.FIRST_BALANCE
-                    || isClosedFor(command, inputs)
+                    || isClosedFor(command, index, inputs)
                     || (command.is(Kind.DEPOSIT) && command.number() % REFUSED_DEPOSITS_ONE_IN == 0)) {
                 return Optional.of("key " + command.key() + " refuses");
             }
@@ -68,15 +68,15 @@ public final class KeyCounts {
         return Optional.empty();
     }
 
-    /** Half of the transactions depend on the time. Version 1 of the exchange does not allow that. */
-    private boolean isClosedFor(KeyedCommand command, CheckInputs inputs) {
+    /** Half of the transactions depend on the time, and read their positions. Version 1 of the exchange does not allow that. */
+    private boolean isClosedFor(KeyedCommand command, int index, CheckInputs inputs) {
         if (!(command.is(Kind.CHANGE) || command.is(Kind.READ)) || command.unit() % 2 == 0 || !inputs.hasRealTrial()) {
             return false;
         }
-        Entry times = inputs.showTimes();
-        histories.onChecked(command, times);
+        Entry tried = inputs.entryOf(inputs.showTimes(), index, new byte[0]);
+        histories.onChecked(command, tried);
         return Objects.requireNonNull(command.booking()).amount() < 0
-                && times.agreedTimeMillis() % CLOSED_EVERY_MILLIS == 0;
+                && tried.agreedTimeMillis() % CLOSED_EVERY_MILLIS == 0;
     }
 
     /**

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.bank;
 
-import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.model.ClusterId;
@@ -9,7 +8,9 @@ import io.paxos.model.CommitTimes;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
+import io.paxos.model.SessionId;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -33,7 +34,7 @@ import java.util.stream.IntStream;
  *   <li>{@code ReadsAreNotOld}: a read includes all commands that were acknowledged before it began.
  *   <li>{@code EffectsFollowCauses}: a deposit has a higher commit time than its payment. So has a command than the
  *       results that its host had before.
- *   <li>{@code ChecksStayTrue}: no balance falls below zero, and a command gets the times that its check has read.
+ *   <li>{@code ChecksStayTrue}: no balance falls below zero, and a command gets the inputs that a check has read.
  *   <li>{@code StrictlySerializable}: the {@link SerialOrder} has no cycle.
  *   <li>{@code RestoreKeepsKeys}: a restored key has at least the commands that its source certainly had.
  * </ul>
@@ -43,6 +44,12 @@ public final class KeyHistories {
     private record Applied(
             KeyedCommand command, ClusterId group, Position position, long agreedTimeMillis, long commitMicros) {}
 
+    private record Inputs(Position position, SessionId session, long agreedTimeMillis, Instant commitTime) {
+        static Inputs of(Entry entry) {
+            return new Inputs(entry.position(), entry.session(), entry.agreedTimeMillis(), entry.commitTime());
+        }
+    }
+
     private record AncestorCommand(Applied applied, int countBefore) {}
 
     private final BiConsumer<String, String> violations;
@@ -50,7 +57,7 @@ public final class KeyHistories {
     private final Map<Integer, Integer> countsByCommand = new TreeMap<>();
     private final Map<Integer, Long> timesByCommand = new TreeMap<>();
     private final Map<Integer, Long> causesByCommand = new TreeMap<>();
-    private final Map<Integer, List<EntryTimes>> checksByCommand = new TreeMap<>();
+    private final Map<Integer, List<Inputs>> checksByCommand = new TreeMap<>();
     private final Map<Integer, Long> slotTimesByCommand = new TreeMap<>();
     private final BitSet refused = new BitSet();
     private final BitSet payments = new BitSet();
@@ -131,7 +138,7 @@ public final class KeyHistories {
     void onChecked(KeyedCommand command, Entry entry) {
         checksByCommand
                 .computeIfAbsent(command.number(), none -> new ArrayList<>())
-                .add(timesOf(entry));
+                .add(Inputs.of(entry));
     }
 
     /** Returns the entry as readers get it. It differs only if the command's check has read the time. */
@@ -144,15 +151,11 @@ public final class KeyHistories {
                 .withCommitTime(CommitTimes.toInstant(log.commitMicros()));
     }
 
-    private static EntryTimes timesOf(Entry entry) {
-        return new EntryTimes(entry.agreedTimeMillis(), CommitTimes.toMicros(entry.commitTime()));
-    }
-
     void onApplied(ClusterId group, KeyedCommand command, int countBefore, Entry entry) {
-        List<EntryTimes> checked = checksByCommand.get(command.number());
-        if (checked != null && !checked.contains(timesOf(entry))) {
+        List<Inputs> checked = checksByCommand.get(command.number());
+        if (checked != null && !checked.contains(Inputs.of(entry))) {
             violations.accept(
-                    "ChecksStayTrue", command + " gets " + timesOf(entry) + ", but was checked at " + checked);
+                    "ChecksStayTrue", command + " gets " + Inputs.of(entry) + ", but was checked at " + checked);
         }
         if (command.is(KeyedCommand.Kind.READ)) {
             Integer earlier = countsByCommand.put(command.number(), countBefore);

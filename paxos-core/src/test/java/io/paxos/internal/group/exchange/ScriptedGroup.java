@@ -100,13 +100,19 @@ final class ScriptedGroup implements ExchangeMachine {
     }
 
     @Override
-    public String check(List<byte[]> commands) {
+    public String check(List<byte[]> commands, int firstEntry) {
         return commands.stream().anyMatch(command -> new String(command, UTF_8).endsWith("bad")) ? "it is bad" : null;
     }
 
     @Override
     public LockedInputs inputsOfLastCheck() {
-        return tables.isUpgraded() ? new LockedInputs(2, new EntryTimes(timeMillis, slot)) : null;
+        var origin = new LockedInputs.Origin(new Position(slot, 1), new SessionId(3, 4));
+        return tables.isUpgraded() ? new LockedInputs(2, new EntryTimes(timeMillis, slot), origin) : null;
+    }
+
+    @Override
+    public LockedInputs inputsAtCommit(List<byte[]> commands, int firstEntry, LockedInputs locked) {
+        return locked;
     }
 
     @Override

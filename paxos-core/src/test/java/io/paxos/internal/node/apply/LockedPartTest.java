@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.build.GoldenFile;
+import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.base.EntryTimes;
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.base.LockedInputs;
@@ -19,6 +20,7 @@ import io.paxos.internal.group.exchange.ExchangeLimits;
 import io.paxos.internal.group.exchange.ExchangeTables;
 import io.paxos.internal.group.exchange.SlotLocks;
 import io.paxos.internal.group.exchange.TransactionId;
+import io.paxos.internal.group.exchange.TransactionReply;
 import io.paxos.internal.node.failure.SkipTable;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
@@ -39,6 +41,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The inputs of a part that is checked in one slot, and applied in a later one. */
@@ -131,9 +134,38 @@ class LockedPartTest {
         rules.apply(slot.nextPosition(), request(1, Step.LOCK));
 
         var rebuilt = ExchangeTables.readSection(ByteBuffer.wrap(rules.encodeSections()), ExchangeLimits.STANDARD);
-        var inputs = new LockedInputs(2, new EntryTimes(5, 6));
+        var inputs = new LockedInputs(2, new EntryTimes(5, 6), new LockedInputs.Origin(new Position(4, 1), OWN));
         assertEquals(
                 List.of(new SlotLocks.Lock(new TransactionId(1, Position.FIRST), List.of(7), 4, 5, inputs)),
                 rebuilt.locks().all());
+    }
+
+    @Test
+    void theReplayOfACommitTriesNothing() throws IOException {
+        var application = new Application() {
+            @Override
+            public byte[] apply(Entry entry) {
+                throw new AssertionError("the store includes the command");
+            }
+
+            @Override
+            public Optional<String> check(List<byte[]> commands, CheckInputs inputs) {
+                throw new AssertionError("the store is past the check");
+            }
+        };
+        var rules = new GroupRules(application);
+        var skips = new SkipTable();
+        var slot = new CurrentSlot(application, rules, new EventRecording(skips), skips);
+        slot.begin(4, 5, new ReplicatedTables(), GoldenFile.read("exchange", "tape-v2.hex"));
+        rules.beginSlot(slot);
+        rules.apply(slot.nextPosition(), request(1, Step.LOCK));
+        slot.begin(5, 6, new ReplicatedTables(), new byte[7]); // no message, result, cause or refusal
+        rules.beginSlot(slot);
+
+        byte[] replies = rules.apply(slot.nextPosition(), request(2, Step.COMMIT));
+
+        assertEquals(
+                TransactionReply.Status.RESULTS_GONE,
+                ExchangeCodec.decodeReplies(replies).get(0).status());
     }
 }
