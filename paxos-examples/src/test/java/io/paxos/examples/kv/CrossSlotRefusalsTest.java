@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.redis.OptionParser;
 import io.paxos.examples.kv.store.KeySlots;
@@ -200,6 +201,52 @@ class CrossSlotRefusalsTest {
                 release.release(3);
             }
         }
+    }
+
+    /** All three requests enter the log of group 1 before its replica shows the lock. */
+    @Test
+    void aNewLockDoesNotDelayTheWritesOfOtherHashSlotsThatAreInFlight() throws Exception {
+        List<Semaphore> releases = List.of(new Semaphore(0), new Semaphore(0));
+        try (KvHosts hosts = new KvHosts(home, 1, "--groups=2", "--replicas=1", "--cross-slot")) {
+            hosts.embedAll();
+            String key = hosts.tagOf(1);
+            String free = OptionParser.text(KeySlots.anyKeyIn(new HashSlotRange(HashSlots.of(key) ^ 1, 1)));
+            String transaction = "MSET " + key + " 5 " + hosts.tagOf(2) + " 5";
+            KvCluster.await("a transaction", () -> hosts.ask(1, transaction).equals("+OK"));
+            assertEquals(":1", hosts.ask(1, "INCR " + free));
+            try (RespSocket locking = hosts.connect(1);
+                    RespSocket waiting = hosts.connect(1);
+                    RespSocket other = hosts.connect(1)) {
+                hang(hosts.host(1).group(1).orElseThrow().node(), releases.get(0));
+                hang(hosts.host(1).group(2).orElseThrow().node(), releases.get(1));
+                sendToFirstGroup(hosts, locking, transaction);
+                sendToFirstGroup(hosts, waiting, "INCR " + key);
+                sendToFirstGroup(hosts, other, "INCR " + free);
+
+                releases.get(0).release();
+
+                assertEquals(":2", other.reply());
+                releases.get(1).release();
+                assertStartsWith("+OK :", locking.reply() + " " + waiting.reply());
+            } finally {
+                releases.forEach(Semaphore::release);
+            }
+        }
+    }
+
+    private static void hang(PaxosNode node, Semaphore release) {
+        var unused = node.read(ReadLevel.LOCAL, () -> {
+            release.acquireUninterruptibly();
+            return true;
+        });
+        KvCluster.await("the hang", release::hasQueuedThreads);
+    }
+
+    private static void sendToFirstGroup(KvHosts hosts, RespSocket client, String request) throws IOException {
+        PaxosNode node = hosts.host(1).group(1).orElseThrow().node();
+        long chosen = node.status().knownChosen();
+        client.send(request);
+        KvCluster.await("the slot", () -> node.status().knownChosen() > chosen);
     }
 
     /** Sends a transaction, whose deciding group 2 hangs until each replica gets a permit. */

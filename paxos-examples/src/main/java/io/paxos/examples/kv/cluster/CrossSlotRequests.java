@@ -96,7 +96,7 @@ final class CrossSlotRequests {
     boolean choosesRelay(Action action, int slot, @Nullable KvReplica replica, boolean isAlone) {
         if (isAlone) {
             isRelaying = replica == null
-                    || (action instanceof Action.Submit && replica.hasLocks() && !routes.isCutOff(slot));
+                    || (action instanceof Action.Submit && replica.expectsLocks() && !routes.isCutOff(slot));
         }
         return isRelaying;
     }

@@ -14,10 +14,14 @@ import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.kv.store.StoreBound;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** One start of a group's replica, with the parts that serve its Redis clients. Thread-safe. */
 final class KvReplica implements AutoCloseable {
+
+    /** Writes are relayed for this long after a lock. That costs more processor time, so it must end. */
+    private static final long CALM_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     final PaxosNode node;
     final KvStateMachine machine;
@@ -26,6 +30,7 @@ final class KvReplica implements AutoCloseable {
     private final HostedGroup<KvStateMachine> group;
     private final OnceSessions once;
     private final AtomicLong hostBytes;
+    private volatile long calmFromNanos = System.nanoTime();
     private long countedBytes;
     private boolean isClosed;
 
@@ -57,8 +62,15 @@ final class KvReplica implements AutoCloseable {
         return hostBytes.addAndGet(growth);
     }
 
-    boolean hasLocks() {
-        return group.hasLocks();
+    void onApplied() {
+        if (group.hasLocks()) {
+            calmFromNanos = System.nanoTime() + CALM_NANOS;
+        }
+    }
+
+    /** Returns whether the group has a lock, or had one recently. A write in flight can meet the next one. */
+    boolean expectsLocks() {
+        return group.hasLocks() || System.nanoTime() - calmFromNanos < 0;
     }
 
     boolean serves(int hashSlot) {

@@ -103,6 +103,7 @@ final class KvReplicas implements AutoCloseable {
         var unused = replica.node.observe(new NodeTimings() {
             @Override
             public void applied(long nanos, int commands) {
+                replica.onApplied();
                 replica.countBytes();
                 pollSoon(replica);
             }
