@@ -23,6 +23,7 @@ import io.paxos.transaction.TransactionOutcome;
 import io.paxos.transaction.TransactionOutcome.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -271,6 +272,54 @@ class AcrossGroupsTest {
                             total.join().value(),
                             later.get(2).join())
                     .allMatch(result -> balanceIn(result) >= 0));
+        }
+    }
+
+    /** A {@link ReplicatedLog} promises the order of its calls, so only the commands of a key may overtake. */
+    @Test
+    void aNumberedGroupAndALocalReplicaKeepTheOrderOfAllKeysBehindALock() throws Exception {
+        CountDownLatch isChecking = new CountDownLatch(1);
+        CountDownLatch mayDecide = new CountDownLatch(1);
+        IntFunction<Accounts> machines = group -> new Accounts() {
+            @Override
+            public Optional<String> check(List<byte[]> commands) {
+                if (Arrays.equals(commands.get(0), add(BOB, 10))) {
+                    isChecking.countDown();
+                    awaitUninterruptibly(mayDecide);
+                }
+                return super.check(commands);
+            }
+        };
+        try (var hosts = TestHostCluster.builder(machines).hosts(1).groups(2).start()) {
+            PaxosHost<Accounts> host = hosts.host(1);
+            PaxosNode node = hosts.leader(1).node();
+            host.submit(add(ANN, 10)).join();
+            assertEquals(
+                    List.of(10L, 0L),
+                    balancesIn(transfer(host, ANN, BOB, 0).commit().join()));
+            CompletableFuture<TransactionOutcome> payment =
+                    transfer(host, ANN, BOB, 10).commit(TIMEOUT);
+            isChecking.await();
+
+            List<CompletableFuture<byte[]>> waiting = new ArrayList<>();
+            try {
+                waiting.add(host.submit(add(ANN, 1)));
+                assertEquals(5, balanceIn(host.submit(add(AMY, 5)).join()));
+                for (ReplicatedLog log : List.of(host.log(1), node)) {
+                    long slot = node.status().applied();
+                    waiting.addAll(List.of(log.submit(add(ANN, 1)), log.submit(add(AMY, 1))));
+                    hosts.await(
+                            "the commands reach the log", () -> node.status().applied() > slot);
+                }
+                assertEquals(5, balance(host, AMY));
+                assertFalse(waiting.stream().anyMatch(CompletableFuture::isDone));
+            } finally {
+                mayDecide.countDown();
+            }
+
+            assertTrue(payment.join().isCommitted());
+            waiting.forEach(CompletableFuture::join);
+            assertEquals(List.of(3L, 7L), List.of(balance(host, ANN), balance(host, AMY)));
         }
     }
 

@@ -68,7 +68,7 @@ public final class KeyCounts {
         return Optional.empty();
     }
 
-    /** Half of the transactions depend on the time, and read their positions. Version 1 of the exchange does not allow that. */
+    /** Half of the transactions depend on the time, and read their positions. Version 1 does not allow that. */
     private boolean isClosedFor(KeyedCommand command, int index, CheckInputs inputs) {
         if (!(command.is(Kind.CHANGE) || command.is(Kind.READ)) || command.unit() % 2 == 0 || !inputs.hasRealTrial()) {
             return false;

@@ -16,6 +16,7 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 final class ScriptedCluster {
     static final long TIMEOUT_MILLIS = 1_000;
 
+    private static final long STEP_MILLIS = 10;
     private static final NodeId HOST = new NodeId(1);
 
     private record Timer(long dueMillis, Runnable action) {}
@@ -81,6 +83,17 @@ final class ScriptedCluster {
     void recover(int group) {
         failed.remove(group);
         publish(group);
+    }
+
+    /** Replaces a group with a copy of a backup. Its new slots follow all earlier ones. */
+    void restore(int number, ScriptedGroup backup) {
+        var tables = ExchangeTables.readSection(ByteBuffer.wrap(backup.tables.encodeSection()), backup.tables.limits());
+        long slot = Math.max(group(number).slot, backup.slot) + 1_000;
+        add(number, tables, group(number).range.owned());
+        group(number).slot = slot;
+        group(number).applied.addAll(backup.applied);
+        nowMillis = Math.max(nowMillis, backup.timeMillis);
+        recover(number);
     }
 
     /** Gives the upper half of the parent's hash slots to the child. */
@@ -135,7 +148,12 @@ final class ScriptedCluster {
     }
 
     void runFor(int timeouts) {
-        for (long endMillis = nowMillis + timeouts * TIMEOUT_MILLIS; nowMillis < endMillis; nowMillis += 10) {
+        runSteps(timeouts * TIMEOUT_MILLIS / STEP_MILLIS);
+    }
+
+    /** In one step, each command of a courier reaches its log. */
+    void runSteps(long steps) {
+        for (long endMillis = nowMillis + steps * STEP_MILLIS; nowMillis < endMillis; nowMillis += STEP_MILLIS) {
             List<Timer> due = timers.stream()
                     .filter(timer -> timer.dueMillis <= nowMillis)
                     .toList();
