@@ -180,7 +180,7 @@ public final class CurrentSlot {
         return new Position(number, nextIndex + skipped);
     }
 
-    /** @param inputs null for those of this slot */
+    /** Returns an empty list at the agreed release of the inputs, or without them at that of this slot. */
     public EmittedEvents newEvents(@Nullable LockedInputs inputs) {
         return EmittedEvents.at(inputs == null ? agreedRelease() : inputs.agreedRelease());
     }
