@@ -369,12 +369,7 @@ public final class NodeConnection implements NodeLink {
         leaveReason = null;
         hostAddresses.onFailure(why);
         nextAttemptMillis = nowMillis + (hostAddresses.hasUntried() ? 0 : backoff.nextMillis());
-        frames.clear();
-        Channel old = channel;
-        channel = null;
-        if (old != null) {
-            old.close();
-        }
+        closeChannel();
         if (!outageLogged) {
             outageLogged = true;
             LOG.info("{}: no connection to {}: {}; retrying", settings.name(), address, why);
@@ -394,9 +389,13 @@ public final class NodeConnection implements NodeLink {
 
     public void close() {
         state = State.CLOSED;
+        closeChannel();
+    }
+
+    private void closeChannel() {
+        frames.clear();
         Channel old = channel;
         channel = null;
-        frames.clear();
         if (old != null) {
             old.close();
         }

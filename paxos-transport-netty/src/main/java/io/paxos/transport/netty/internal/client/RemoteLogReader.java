@@ -59,10 +59,8 @@ public final class RemoteLogReader implements LogReader {
 
     @Override
     public CompletableFuture<FoundingId> logId() {
-        LogCall.Identify call =
-                new LogCall.Identify(binding, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
-        submit(call);
-        return call.future();
+        return submit(new LogCall.Identify(binding, deadlineMillis(), new CompletableFuture<>()))
+                .future();
     }
 
     @Override
@@ -72,9 +70,7 @@ public final class RemoteLogReader implements LogReader {
 
     @Override
     public CompletableFuture<LogPage> read(Position from, Duration wait) {
-        LogCall.Read call = newRead(from, wait);
-        submit(call);
-        return call.future();
+        return submit(newRead(from, wait)).future();
     }
 
     private LogCall.Read newRead(Position from, Duration wait) {
@@ -133,10 +129,8 @@ public final class RemoteLogReader implements LogReader {
     }
 
     private CompletableFuture<Position> locate(boolean isEnd) {
-        LogCall.Bound call =
-                new LogCall.Bound(binding, isEnd, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
-        submit(call);
-        return call.future();
+        return submit(new LogCall.Bound(binding, isEnd, deadlineMillis(), new CompletableFuture<>()))
+                .future();
     }
 
     @Override
@@ -150,18 +144,22 @@ public final class RemoteLogReader implements LogReader {
     }
 
     private CompletableFuture<HoldResult> changeHold(String name, @Nullable Position from) {
-        LogCall.HoldChange call = new LogCall.HoldChange(
-                binding, new HoldName(name), from, loop.nowMillis() + timeoutMillis, new CompletableFuture<>());
-        submit(call);
-        return call.future();
+        var call =
+                new LogCall.HoldChange(binding, new HoldName(name), from, deadlineMillis(), new CompletableFuture<>());
+        return submit(call).future();
     }
 
-    private void submit(LogCall call) {
+    private <C extends LogCall> C submit(C call) {
         InFlightLimiter limiter = loop.limiter(target);
         if (loop.isSaturated() || !limiter.reserveRead()) {
             call.future().completeExceptionally(tooManyReads.get());
         } else {
             loop.submit(target, limiter, call);
         }
+        return call;
+    }
+
+    private long deadlineMillis() {
+        return loop.nowMillis() + timeoutMillis;
     }
 }

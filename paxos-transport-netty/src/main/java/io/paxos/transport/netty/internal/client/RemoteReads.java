@@ -10,7 +10,6 @@ import io.paxos.transport.netty.internal.wire.ClientMessage.Await;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -170,7 +169,7 @@ final class RemoteReads {
 
     private ReadAnswer tooLarge(PendingRead read) {
         String text = "query: " + read.query().length + " bytes are outside the allowed range 0.." + longestQuery;
-        return new ReadAnswer(0, ReadStatus.TOO_LARGE, 0, -1, text.getBytes(StandardCharsets.US_ASCII));
+        return PendingRead.refusal(ReadStatus.TOO_LARGE, text);
     }
 
     private int choose(PendingRead read) {
