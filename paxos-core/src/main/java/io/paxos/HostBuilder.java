@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The placement: {@link #replicas}, {@link #zone}, {@link #stateBytesMax}, {@link #leaderWait}
  *   <li>Each group: {@link #eachReplica(Consumer)}, {@link #whileLeading(BiFunction)}
  *   <li>Shared resources: {@link #sharedForce}, {@link #backlogBytesMax}, {@link #incomingReplicasMax},
- *       {@link #snapshotWritersMax}
+ *       {@link #snapshotWritersMax}, {@link #dormantAfter}
  *   <li>Commit time: {@link #commitTime}, {@link #clockErrorMax}
  *   <li>Metrics: {@link #meteredGroupsMax}
  * </ul>
@@ -86,6 +86,7 @@ public final class HostBuilder<M extends StateMachine> {
     OptionalInt meteredGroupsMax = OptionalInt.empty();
     long backlogBytesMax = 256L << 20;
     Duration leaderWait = Duration.ofSeconds(30);
+    Duration dormantAfter = Duration.ofMinutes(10);
 
     HostBuilder(IntFunction<M> stateMachines) {
         this.stateMachines = Objects.requireNonNull(stateMachines, "stateMachines");
@@ -329,6 +330,28 @@ public final class HostBuilder<M extends StateMachine> {
     /** Sets how long a host that was down must be reachable before it leads again, up to 1 day. The default is 30 s. */
     public HostBuilder<M> leaderWait(Duration wait) {
         this.leaderWait = wait;
+        return this;
+    }
+
+    /**
+     * Sets after how long without a command or a read a replica becomes <em>dormant</em>, up to 1 day. The default is
+     * 10 minutes, and zero keeps all replicas running. A dormant replica has no node and no state machine, and a restart
+     * of the host does not read it. The next request starts it, and waits for an election.
+     *
+     * <p>A host with fewer than 32 replicas, or with {@linkplain #whileLeading(BiFunction) leader tasks}, keeps all
+     * running. These replicas keep running too:
+     *
+     * <ul>
+     *   <li>Those that {@link PaxosHost#group} or {@link PaxosHost#groups} has returned.
+     *   <li>Those with a hold, a watch, a learner, a lock, a message or a transaction, and those that move or split.
+     *   <li>Those with a snapshot above 4 MiB, or with over 10,000 later slots.
+     * </ul>
+     *
+     * <p>The host checks the log and the snapshots of one dormant replica every 20 election timeouts. After a change of
+     * {@link StateMachine#release}, it starts all replicas before it is ready.
+     */
+    public HostBuilder<M> dormantAfter(Duration unused) {
+        this.dormantAfter = unused;
         return this;
     }
 

@@ -10,8 +10,16 @@ public interface HostGateway {
     /** The service under which {@link HostLayout#addresses} lists a host's endpoint for {@code PaxosClient}. */
     String CLIENT_SERVICE = "client";
 
-    /** Returns the gateway of the group's running replica, or empty. Each start of a replica has its own. */
+    /**
+     * Returns the gateway of the group's running replica, or empty. Each start of a replica has its own. The call starts
+     * a dormant replica, but does not wait for it.
+     */
     Optional<ClientGateway> group(int number);
+
+    /** Like {@link #group}, but does not count as a use. See {@link HostBuilder#dormantAfter}. */
+    default Optional<ClientGateway> runningGroup(int number) {
+        return group(number);
+    }
 
     /** Runs a quick action when a replica from {@link #group} has ended, or at once if it no longer runs. */
     void runAtEnd(int group, ClientGateway replica, Runnable action);

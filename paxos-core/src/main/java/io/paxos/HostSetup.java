@@ -12,6 +12,7 @@ import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.internal.facade.node.ListenerPair;
 import io.paxos.internal.host.HostSettings;
 import io.paxos.internal.host.agent.AgentSettings;
+import io.paxos.internal.host.agent.DormantReplicas.DormancySettings;
 import io.paxos.internal.host.agent.HostPorts;
 import io.paxos.internal.host.agent.PlacementMembers;
 import io.paxos.internal.host.placement.PlacementPlanner;
@@ -54,6 +55,9 @@ final class HostSetup implements HostConfiguration.Nodes {
     private static final int PLACEMENT_PAGE_BYTES_MAX = 256 << 10;
 
     private static final int PLACEMENT_PAGE_SLOTS_MAX = 256;
+    /** Fewer replicas start within seconds, so their first requests should not pay for dormancy. */
+    private static final int DORMANCY_REPLICAS_MIN = 32;
+
     private static final int CONCURRENT_MAX = 64;
     private static final Duration RELAY_SESSION_TIMEOUT = Duration.ofMinutes(20);
     private static final int RELAY_CHUNK_BYTES_MAX = 64 << 10;
@@ -156,7 +160,15 @@ final class HostSetup implements HostConfiguration.Nodes {
                 builder.snapshotWritersMax,
                 JOURNAL,
                 hostLog,
-                relay);
+                relay,
+                dormancyOf(builder));
+    }
+
+    private static DormancySettings dormancyOf(HostBuilder<?> builder) {
+        Duration unused = AllowedRange.require("dormantAfter", builder.dormantAfter, Duration.ZERO, Duration.ofDays(1));
+        return unused.isZero() || !builder.leaderTasks.isEmpty()
+                ? DormancySettings.OFF
+                : new DormancySettings(unused.toMillis(), DORMANCY_REPLICAS_MIN);
     }
 
     private static int requireConcurrency(String field, int value) {

@@ -49,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  * stores the layout, does not answer within the timeout.
  *
  * <p>A host starts 64 replicas at a time, and first those that clients request. An idle group sleeps. {@link
- * ReadResult#age} grows meanwhile, and the first leased read after a sleep takes a round trip.
+ * ReadResult#age} grows meanwhile, and the first leased read after a sleep takes a round trip. After a longer time,
+ * it becomes {@linkplain HostBuilder#dormantAfter dormant}.
  *
  * @param <M> the type of the state machines
  */
@@ -94,9 +95,12 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     /**
      * Returns the group's replica, or empty if none with a state runs here. {@link #log} reaches every group. If the
      * replica waits for its start, this call lets it start before the others.
+     *
+     * <p>If the replica is {@linkplain HostBuilder#dormantAfter dormant}, the call starts it, and waits until it has a
+     * leader. The replica then never becomes dormant in this process, because the caller may keep the result.
      */
     public Optional<HostedGroup<M>> group(int number) {
-        return running.group(number).map(NodeHandle::exported);
+        return running.lendGroup(number).map(NodeHandle::exported);
     }
 
     /**
@@ -160,8 +164,16 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
         return runtime.relay.listGroups(roots -> roots);
     }
 
-    /** Returns the replicas with a state that run here, in ascending order. */
+    /**
+     * Returns the replicas with a state, in ascending order. Like {@link #group}, the call first starts the dormant
+     * ones, and keeps them all running. Use {@link #runningGroups} for monitoring.
+     */
     public List<HostedGroup<M>> groups() {
+        return running.lendGroups().stream().map(NodeHandle::exported).toList();
+    }
+
+    /** Like {@link #groups}, without the dormant replicas. Never waits. A returned replica may become dormant later. */
+    public List<HostedGroup<M>> runningGroups() {
         return runtime.groups().stream().map(NodeHandle::exported).toList();
     }
 
@@ -477,13 +489,14 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     }
 
     /**
-     * Calls {@link PaxosNode#snapshot} on each running replica.
+     * Calls {@link PaxosNode#snapshot} on each replica. It first starts the dormant ones, and waits for them.
      *
      * @return the future of each snapshot's slot, by group
      */
     public Map<Integer, CompletableFuture<Long>> snapshot() {
         SortedMap<Integer, CompletableFuture<Long>> slots = new TreeMap<>();
-        groups().forEach(group -> slots.put(group.number(), group.node().snapshot()));
+        running.wake(List.copyOf(runtime.placement().groups().keySet()));
+        runningGroups().forEach(group -> slots.put(group.number(), group.node().snapshot()));
         return Collections.unmodifiableSortedMap(slots);
     }
 

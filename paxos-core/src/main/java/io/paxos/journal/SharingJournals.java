@@ -36,7 +36,12 @@ public final class SharingJournals {
         return owner;
     }
 
-    /** Like {@link #register}, but skips a directory whose identity is unreadable. */
+    /** Records a directory whose identity is known. */
+    public void register(Incarnation incarnation, ClusterId group) {
+        incarnations.add(incarnation, group);
+    }
+
+    /** Like {@link #register(Storage)}, but skips a directory whose identity is unreadable. */
     public void registerIfReadable(Storage storage) {
         try {
             var unused = register(storage);

@@ -60,6 +60,11 @@ public record Claim(State state, Incarnation incarnation, Ballot ballot, long kn
         Slots.requirePrefix(knownChosen);
     }
 
+    /** Returns whether the replica votes, and has work or lacks a leader. */
+    public boolean isActive() {
+        return state == State.ACTIVE || state == State.QUEUED;
+    }
+
     /** Returns whether the replica answers prepares and accepts. */
     public boolean votes() {
         return state == State.ACTIVE || state == State.IDLE || state == State.QUEUED;

@@ -462,7 +462,7 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
         StringJoiner lines = new StringJoiner("\n");
         started.forEach((id, each) -> lines.add(id + ": " + each.host.health()
                 + "; groups "
-                + each.host.groups().stream().map(HostedGroup::number).toList()
+                + each.host.runningGroups().stream().map(HostedGroup::number).toList()
                 + "; pending " + each.host.layout().pendingWork() + (links.isIsolated(id) ? "; isolated" : "")));
         return lines.toString();
     }

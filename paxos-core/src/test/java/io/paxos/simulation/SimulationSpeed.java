@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.internal.simulation.host.DormancyScenes;
+import io.paxos.internal.simulation.host.HostRun;
 import io.paxos.simulation.proof.FollowsModel;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -17,7 +19,8 @@ import java.util.stream.IntStream;
  * -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6}, because the compiler otherwise takes much of the
  * processor time.
  *
- * <p>{@code -Dsimulation.model=true} adds {@link FollowsModel} to runs of one log.
+ * <p>{@code -Dsimulation.model=true} adds {@link FollowsModel} to runs of one log. {@code -Dsimulation.dormancy=true}
+ * adds {@link DormancyScenes} to runs with hosts.
  */
 final class SimulationSpeed {
 
@@ -59,13 +62,22 @@ final class SimulationSpeed {
                 .parallel()
                 .forEach(thread -> {
                     for (long seed = next.getAndIncrement(); seed < first + count; seed = next.getAndIncrement()) {
-                        search.report(simulation.run(seed));
+                        search.report(run(simulation, seed));
                     }
                 });
 
         double seconds = (System.nanoTime() - beganNanos) / 1e9;
         System.out.printf("%d seeds in %.1f s: %.1f seeds/s, %d bad%n", count, seconds, count / seconds, search.bad);
         System.exit(search.bad == 0 ? 0 : 1);
+    }
+
+    private static SimulationResult run(Simulation<?, ?, ?> simulation, long seed) {
+        if (!Boolean.getBoolean("simulation.dormancy")) {
+            return simulation.run(seed);
+        }
+        HostRun<?, ?, ?> run = TestRuns.newHostRun(simulation, seed);
+        var unused = new DormancyScenes(run);
+        return run.execute();
     }
 
     private synchronized void report(SimulationResult result) {

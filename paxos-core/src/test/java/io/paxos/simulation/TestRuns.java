@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.internal.simulation.host.HostRun;
+
 /** Options that several tests share. */
 public final class TestRuns {
 
@@ -86,11 +88,18 @@ public final class TestRuns {
                     .withDrawn(FaultClass.WIPED_DIRECTORY)
                     .withDrawn(FaultClass.RESTORES));
 
+    private static final KeyValueWorkload WORKLOAD = new KeyValueWorkload(4);
+
     private TestRuns() {}
+
+    /** Prepares one seed of a {@linkplain #ofKind kind} with hosts, so that a test can add to it. */
+    public static HostRun<?, ?, ?> newHostRun(Simulation<?, ?, ?> ofKind, long seed) {
+        return ofKind.newHostRun(seed, WORKLOAD::newStateMachine);
+    }
 
     /** Returns the simulation of a kind, such as {@code plain} or {@code hosts}. */
     public static Simulation<?, ?, ?> ofKind(String kind, SimulationOptions options) {
-        Simulation<?, ?, ?> plain = Simulation.of(new KeyValueWorkload(4)).with(options);
+        Simulation<?, ?, ?> plain = Simulation.of(WORKLOAD).with(options);
         return switch (kind) {
             case "plain" -> plain;
             case "stores" -> plain.with(options.withFaults(options.faults().with(FaultClass.STORES_ON_DISK)));

@@ -4,6 +4,8 @@ package io.paxos.internal.host;
 import io.paxos.hostlog.HostLog;
 import io.paxos.internal.host.agent.AbandonedHoldWarnings;
 import io.paxos.internal.host.agent.CapacitySource;
+import io.paxos.internal.host.agent.DormantReplicas;
+import io.paxos.internal.host.agent.DormantTable;
 import io.paxos.internal.host.agent.HostAgent;
 import io.paxos.internal.host.agent.HostIdentity;
 import io.paxos.internal.host.agent.HostPorts;
@@ -76,6 +78,7 @@ public final class HostCore<N extends HostedNode> {
     private final SlotWaves waves;
     private final HostJournals journals;
     private final MemoryFailures memory;
+    private final DormantReplicas dormant;
     private final HostAgent agent;
     private final ReplicaFiles files;
     private final Relay relay;
@@ -88,6 +91,8 @@ public final class HostCore<N extends HostedNode> {
 
     /** Commands find their replica without a lock. */
     private final GroupTable<N> replicas = new GroupTable<>();
+
+    private final GroupTable<TickGate> gates = new GroupTable<>();
 
     /** The placement that the agent has read last. */
     private volatile Placement agentPlacement = Placement.EMPTY;
@@ -129,7 +134,9 @@ public final class HostCore<N extends HostedNode> {
         this.journals = new HostJournals(storage, settings.journal(), log);
         this.memory = new MemoryFailures(root);
         var directories = new ReplicaDirectories(storage, journals, identity.cluster(), self);
-        this.agent = new HostAgent(settings.agent(), identity, root, directories, new AgentPorts(), random);
+        this.dormant = new DormantReplicas(settings.dormancy(), root, beats, platform);
+        links.reportUnroutedTo(dormant::wake);
+        this.agent = new HostAgent(settings.agent(), identity, root, directories, dormant, new AgentPorts(), random);
         this.relay = new Relay(
                 self, settings.relay(), new HostRelayPorts<>(this, platform, transport), platform.newRelayRandom());
         links.passRelayedTo((from, frame) -> {
@@ -158,13 +165,18 @@ public final class HostCore<N extends HostedNode> {
         return agent;
     }
 
+    public DormantReplicas dormant() {
+        return dormant;
+    }
+
     /** Returns the relay, which only inputs of {@link HostPlatform#executeInRelay} may use. */
     public Relay relay() {
         return relay;
     }
 
-    /** Lets the group's replica start before the others, if it waits for its start. */
+    /** Lets the group's replica start before the others, if it is dormant or waits for its start. */
     public void requestStart(int group) {
+        dormant.wake(group);
         if (platform.placement().replicaOf(group, self) != null) {
             agent.onRequested(group);
         }
@@ -179,6 +191,7 @@ public final class HostCore<N extends HostedNode> {
     private HostPlatform.ReplicaParts partsFor(HostPorts.ReplicaStart start) {
         int group = start.group();
         var gate = new TickGate(ticks, ticks.newPresence(group, () -> targetOf(group)), waves.newGate());
+        gates.set(group, gate);
         NodeTime time = NodeTime.ofReplica(commitClock);
         var environment =
                 new NodeEnvironment(nameOf(group), false, "", IDLE_CHECK_MILLIS, gate, limits.newShare(gate), time);
@@ -221,6 +234,16 @@ public final class HostCore<N extends HostedNode> {
     /** Returns the group's replica from its start until its close. It may have failed. */
     public @Nullable N replica(int group) {
         return replicas.get(group);
+    }
+
+    /** Like {@link #replica}, for a request. It counts as a use, and starts a missing replica before the others. */
+    public @Nullable N requestReplica(int group) {
+        dormant.onRequest(group);
+        N replica = replicas.get(group);
+        if (replica == null) {
+            requestStart(group);
+        }
+        return replica;
     }
 
     /** Returns all such replicas, in the order of their groups. */
@@ -347,6 +370,7 @@ public final class HostCore<N extends HostedNode> {
                         "its state machine was applying a command when the host last ran out of memory");
             }
             N replica = platform.start(start, partsFor(start));
+            dormant.onStarted(start.group(), replica.release());
             replicas.set(start.group(), replica);
             platform.onStarted(replica);
             replica.setCourier(
@@ -357,7 +381,26 @@ public final class HostCore<N extends HostedNode> {
         @Override
         public void close(int group, HostedNode replica) {
             replicas.set(group, null);
+            gates.set(group, null);
             replica.close();
+        }
+
+        @Override
+        public boolean tryCloseUnused(DormantTable.Row row, HostedNode replica) {
+            N running = replicas.get(row.group());
+            boolean isUnused =
+                    dormant.tryBeginClose(row, isVisible -> replicas.set(row.group(), isVisible ? running : null));
+            if (isUnused) {
+                gates.set(row.group(), null);
+                replica.closeUnused();
+            }
+            return isUnused;
+        }
+
+        @Override
+        public TickGate.@Nullable IdleState idleStateOf(int group) {
+            TickGate gate = gates.get(group);
+            return gate == null ? null : gate.idleState();
         }
 
         @Override

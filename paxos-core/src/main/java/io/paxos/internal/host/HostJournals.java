@@ -48,6 +48,11 @@ public final class HostJournals {
         return journals.register(directory);
     }
 
+    /** Records a directory without reading it. */
+    public void register(Incarnation incarnation, ClusterId group) {
+        journals.register(incarnation, group);
+    }
+
     /** Records a kept directory, which may still need the host log. */
     public void registerKept(Storage directory) {
         journals.registerIfReadable(directory);

@@ -3,6 +3,7 @@ package io.paxos.internal.host;
 
 import io.paxos.hostlog.HostLog;
 import io.paxos.internal.host.agent.CapacitySource;
+import io.paxos.internal.host.agent.DormantReplicas;
 import io.paxos.internal.host.agent.HostAgent;
 import io.paxos.internal.host.agent.HostPorts;
 import io.paxos.internal.host.agent.HostedNode;
@@ -23,13 +24,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
 
 /**
  * What a {@link HostCore} gets from a real or a simulated process. Only {@link #start} may block.
  *
  * @param <N> the platform's form of a started replica
  */
-public interface HostPlatform<N extends HostedNode> extends HostLinks.Senders, HostLog.Platform, SlotWaves.Alarms {
+public interface HostPlatform<N extends HostedNode>
+        extends HostLinks.Senders, HostLog.Platform, SlotWaves.Alarms, DormantReplicas.Platform {
 
     /** Opens the log of one replica. */
     interface JournalOpener {
@@ -42,6 +45,9 @@ public interface HostPlatform<N extends HostedNode> extends HostLinks.Senders, H
     /** Reads the monotonic clock of the host's timer. */
     @Override
     long nowNanos();
+
+    @Override
+    Logger logger();
 
     /** See {@link HostPorts#placement}. */
     Placement placement();

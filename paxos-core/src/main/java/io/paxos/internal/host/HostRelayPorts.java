@@ -34,13 +34,9 @@ record HostRelayPorts<N extends HostedNode>(HostCore<N> core, HostPlatform<N> pl
         platform.confirmPlacement(result);
     }
 
-    /** A replica that waits for its start then starts before the others. */
     @Override
     public @Nullable RelayTarget replica(int group) {
-        N replica = core.replica(group);
-        if (replica == null) {
-            core.requestStart(group);
-        }
+        N replica = core.requestReplica(group);
         return replica == null || replica.failure() != null || replica.failedCommand() != null || replica.isWitness()
                 ? null
                 : platform.relayTargetOf(replica);

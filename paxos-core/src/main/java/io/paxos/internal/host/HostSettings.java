@@ -3,6 +3,7 @@ package io.paxos.internal.host;
 
 import io.paxos.hostlog.HostLogOptions;
 import io.paxos.internal.host.agent.AgentSettings;
+import io.paxos.internal.host.agent.DormantReplicas.DormancySettings;
 import io.paxos.internal.host.link.SlotWaves;
 import io.paxos.internal.host.relay.RelaySettings;
 import io.paxos.internal.protocol.Timing;
@@ -23,7 +24,8 @@ public record HostSettings(
         int stateWritersMax,
         JournalOptions journal,
         HostLogOptions hostLog,
-        RelaySettings relay) {
+        RelaySettings relay,
+        DormancySettings dormancy) {
     /**
      * How a host saves work while many replicas are awake.
      *

@@ -40,6 +40,7 @@ final class Election {
     private final MemberHealth health;
     private final LeaseGrants grants;
     private final PeerClaims peers;
+    private final IdleTime idleTime;
     private final SplittableRandom random;
     private final ElectionBackoff backoff;
     private boolean started;
@@ -83,6 +84,7 @@ final class Election {
 
     Election(SharedState shared, Proposer proposer) {
         this.peers = shared.peers;
+        this.idleTime = shared.idleTime;
         this.timing = shared.timing;
         this.memberships = shared.memberships;
         this.learner = shared.learner;
@@ -113,11 +115,11 @@ final class Election {
             postpone(now); // only an idle replica that is able to lead starts an election
             return;
         }
-        if (acceptor.promised().isNone()
+        if ((acceptor.promised().isNone() || (idleTime.wasDormant() && peers.hasActiveVoter()))
                 && followed.ballot().isNone()
                 && peers.view().needsPermit()
                 && isFirstToCanvass()) {
-            dueMillis = now; // A new group has no leader to wait for.
+            dueMillis = now; // A new or dormant group has no leader to wait for.
         }
         if (now >= dueMillis && !grants.isBound(now) && !leavesElectionToOthers(now)) {
             awaitsPermit = peers.view().needsPermit();

@@ -7,9 +7,10 @@ import io.paxos.model.NodeId;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What the host of a replica knows about the other voters. Safety never depends on it.
+ * What the host of a replica knows about the other voters. The choice of values never depends on it.
  *
  * @param claims the claims of the other voters that run on a host whose beats arrive
  * @param hasOldHost whether a voter's host is reachable, but runs a release without beats
@@ -17,6 +18,7 @@ import java.util.SortedMap;
  * @param leaderOrder the hosts that should lead, best first; may be incomplete
  * @param needsPermit whether each canvass waits for {@link Event.ElectionPermitted}
  * @param unrecordedMillisMax after this idle time, a leader records its agreed time in a slot
+ * @param dormantTime null unless the replica was dormant before this start
  */
 public record HostView(
         SortedMap<NodeId, Claim> claims,
@@ -24,13 +26,14 @@ public record HostView(
         Load load,
         List<NodeId> leaderOrder,
         boolean needsPermit,
-        long unrecordedMillisMax) {
+        long unrecordedMillisMax,
+        @Nullable DormantTime dormantTime) {
     /** For how many maximum election timeouts a claim excuses the silence of a replica that is awake. */
     public static final int EXCUSED_TIMEOUTS = 10;
 
     /** The view of a node that receives no beats. No claim replaces its heartbeats, and it needs every tick. */
     public static final HostView NONE = new HostView(
-            Collections.emptySortedMap(), true, Load.LIGHT, List.of(), false, LeaderClock.UNRECORDED_MILLIS_MAX);
+            Collections.emptySortedMap(), true, Load.LIGHT, List.of(), false, LeaderClock.UNRECORDED_MILLIS_MAX, null);
 
     private static final long UNRECORDED_MILLIS_PER_REPLICA = 2_000;
 
@@ -45,6 +48,9 @@ public record HostView(
         long boundMillis = Math.max(LeaderClock.UNRECORDED_MILLIS_MAX, UNRECORDED_MILLIS_PER_REPLICA * replicas);
         return boundMillis - (long) (group * GOLDEN_RATIO % 1 * (double) boundMillis / 2);
     }
+
+    /** The last claim of a dormant replica, and a lower bound of the time for which its prefix has been chosen. */
+    public record DormantTime(Claim claim, long millis) {}
 
     /**
      * How busy the hosts are.

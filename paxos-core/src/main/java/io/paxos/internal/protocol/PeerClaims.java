@@ -137,6 +137,11 @@ public final class PeerClaims {
                 && view.claims().headMap(self).values().stream().noneMatch(Claim::votes);
     }
 
+    /** Whether another voter certainly runs. An idle one may be dormant, and would then miss a canvass. */
+    boolean hasActiveVoter() {
+        return view.claims().values().stream().anyMatch(Claim::isActive);
+    }
+
     boolean isCandidateQueued() {
         return view.claims().values().stream().anyMatch(claim -> claim.state() == Claim.State.QUEUED);
     }

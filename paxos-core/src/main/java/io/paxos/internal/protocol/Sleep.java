@@ -58,6 +58,7 @@ final class Sleep {
     }
 
     void update(long nowMillis) {
+        shared.idleTime.update(nowMillis);
         boolean wasIdle = isIdle;
         isIdle = !peers.view().hasOldHost()
                 && nowMillis - activeMillis >= quietHeartbeats * heartbeatMillis

@@ -3,6 +3,8 @@ package io.paxos.internal.host;
 
 import io.paxos.internal.base.jvm.Pass;
 import io.paxos.internal.host.agent.AgentSettings;
+import io.paxos.internal.host.agent.DormantReplicas;
+import io.paxos.internal.host.agent.DormantReplicas.DormancySettings;
 import io.paxos.internal.host.agent.HostAgent;
 import io.paxos.internal.host.agent.HostIdentity;
 import io.paxos.internal.host.agent.HostPorts;
@@ -25,8 +27,11 @@ import io.paxos.storage.Storage;
 import io.paxos.transport.InProcessNetwork;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
 
 /** The parts of a {@link HostCore}, for tests of the threads and queues around them. */
 public final class HostParts {
@@ -80,8 +85,31 @@ public final class HostParts {
                 identity,
                 root,
                 directories,
+                new DormantReplicas(DormancySettings.OFF, root, newBeats(), new SilentPlatform()),
                 ports,
                 random);
+    }
+
+    public static HostBeats newBeats() {
+        return new HostBeats(TIMING, new InProcessNetwork().transport(new NodeId(1)), 1);
+    }
+
+    /** A platform whose clock a test sets. */
+    public static final class SilentPlatform implements DormantReplicas.Platform {
+        public long nowMillis;
+
+        @Override
+        public long nowNanos() {
+            return TimeUnit.MILLISECONDS.toNanos(nowMillis);
+        }
+
+        @Override
+        public Logger logger() {
+            return NOPLogger.NOP_LOGGER;
+        }
+
+        @Override
+        public void wakeAgent() {}
     }
 
     public static HostJournals newJournals(HostStorage storage) throws IOException {

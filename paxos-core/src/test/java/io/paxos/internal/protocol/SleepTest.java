@@ -31,6 +31,7 @@ class SleepTest {
     private HostView.Load load = HostView.Load.LIGHT;
     private List<NodeId> order = List.of();
     private boolean hasOldHost;
+    private HostView.DormantTime dormantTime;
     private long unrecordedMillisMax = 24 * HOUR_MILLIS;
     private Ballot ballot = Given.ballot(1, B);
 
@@ -44,8 +45,8 @@ class SleepTest {
 
     private Effects see(Claim ofB, Claim ofC) {
         var claims = new TreeMap<>(Map.of(B.node(), ofB, C.node(), ofC));
-        return a.step(
-                new Event.HostViewChanged(new HostView(claims, hasOldHost, load, order, true, unrecordedMillisMax)));
+        return a.step(new Event.HostViewChanged(
+                new HostView(claims, hasOldHost, load, order, true, unrecordedMillisMax, dormantTime)));
     }
 
     private void sleepAsLeader() {
@@ -91,6 +92,79 @@ class SleepTest {
                 Stepper.acceptsTo(B, a.submit(Given.command(1, "x"))));
         assertEquals(active(A), a.replica.claim());
         assertEquals(0, a.replica.millisUntilDue());
+    }
+
+    private void startAfterDormancy(MemberId directory, long knownChosen) {
+        dormantTime = new HostView.DormantTime(idle(directory, knownChosen), HOUR_MILLIS);
+        a.at(0);
+        see(idle(B, 0), idle(C, 0));
+    }
+
+    /** Elects A, and returns the timestamps of its first slots. */
+    private List<Long> timestampsAfterElection(Proposal... votesOfB) {
+        Message.Canvass canvass = awaitPermitAndCanvass();
+        Message.Prepare prepare =
+                Stepper.prepareIn(a.hear(B, new Message.CanvassReply(canvass.nonce(), true, ballot, Ballot.NONE, 0)));
+        a.force();
+        return Stepper.acceptsTo(B, a.hear(B, Stepper.report(prepare, 0, votesOfB))).stream()
+                .map(proposal -> Batch.agreedTimeMillisOf(proposal.value()))
+                .toList();
+    }
+
+    private Message.Canvass awaitPermitAndCanvass() {
+        see(Claim.NONE, Claim.NONE);
+        a.later(10_000);
+        a.later(10_000);
+        return Stepper.messageIn(a.step(new Event.ElectionPermitted()).sendNow(), Message.Canvass.class);
+    }
+
+    @Test
+    void theNextLeaderAddsItsDormantTimeOnce() {
+        startAfterDormancy(A, 0);
+
+        assertEquals(List.of(HOUR_MILLIS), timestampsAfterElection());
+    }
+
+    /** B has voted for a lock a moment ago. An hour more in the next slot would end that lock at once. */
+    @Test
+    void aLeaderThatInheritsAValueAddsNoDormantTime() {
+        startAfterDormancy(A, 0);
+
+        assertEquals(List.of(0L, 0L), timestampsAfterElection(new Proposal(1, ballot, Given.value("lock", 0))));
+    }
+
+    @Test
+    void theDormantTimeOfAnotherPrefixIsIgnored() {
+        startAfterDormancy(A, 1);
+
+        assertEquals(List.of(0L), timestampsAfterElection());
+    }
+
+    @Test
+    void theDormantTimeOfAnotherDirectoryIsIgnored() {
+        startAfterDormancy(C, 0);
+
+        assertEquals(List.of(0L), timestampsAfterElection());
+    }
+
+    @Test
+    void aFollowerAddsTheTimeThatItsDormantLeaderHasNotRecorded() {
+        unrecordedMillisMax = HOUR_MILLIS;
+        sleepAsFollower();
+
+        assertEquals(List.of(HOUR_MILLIS), timestampsAfterElection());
+    }
+
+    @Test
+    void aWokenFirstCandidateCanvassesAsSoonAsAPeerRuns() {
+        order = List.of(A.node());
+        ballot = Given.ballot(1, A);
+        a.hear(B, new Message.Prepare(Given.ballot(1, B), 1, 1));
+        startAfterDormancy(A, 0);
+        assertEquals(ElectionNeed.NONE, a.replica.electionNeed(true));
+
+        see(active(B), idle(C, 0));
+        assertEquals(ElectionNeed.WAITING, a.replica.electionNeed(true));
     }
 
     @Test

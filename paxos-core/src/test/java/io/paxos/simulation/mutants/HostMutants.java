@@ -27,6 +27,7 @@ final class HostMutants {
         all.addAll(others());
         all.addAll(RelayMutants.all());
         all.addAll(SleepMutants.all());
+        all.addAll(DormancyMutants.all());
         all.addAll(PlanningMutants.all());
         return all.stream().map(Mutant::inRunsWithHosts).toList();
     }

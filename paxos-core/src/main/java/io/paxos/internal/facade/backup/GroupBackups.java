@@ -100,8 +100,10 @@ public final class GroupBackups {
         return known != null && known.fullVoters().contains(host.node());
     }
 
-    private void beginNext(HostRuntime<?> runtime, SortedSet<Integer> groups) {
-        groups.stream().limit(CONFIRMATIONS_MAX).forEach(group -> runtime.group(group)
+    private void beginNext(HostRuntime<?> runtime, SortedSet<Integer> groups) throws InterruptedException {
+        List<Integer> next = groups.stream().limit(CONFIRMATIONS_MAX).toList();
+        runtime.wakeAndAwait(next);
+        next.forEach(group -> runtime.group(group)
                 .ifPresent(replica -> begun.computeIfAbsent(group, key -> NodeBackup.begin(replica.node()))));
     }
 

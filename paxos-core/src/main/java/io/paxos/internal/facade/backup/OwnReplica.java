@@ -88,6 +88,7 @@ record OwnReplica(HostRuntime<?> host, int group, Path path) {
 
     /** Throws if the replica is still catching up, or if it is damaged while another voter could be the source. */
     void requireComplete(GroupRecord.Log log, Duration timeout) throws IOException, InterruptedException {
+        host.wakeAndAwait(List.of(group));
         LocalNode node = host.group(group).map(NodeHandle::node).orElse(null);
         if (node == null ? !log.settled().isVoter(member()) : !catchesUp(node, timeout)) {
             throw new IOException(path + " has not caught up with group " + group + "; use a voter or a backup");

@@ -21,8 +21,14 @@ public record HostClientGateway(RunningHost<?> host) implements HostGateway {
     }
 
     @Override
+    public Optional<ClientGateway> runningGroup(int number) {
+        return host.runtime.group(number).map(group -> group.node().gateway);
+    }
+
+    @Override
     public void runAtEnd(int group, ClientGateway replica, Runnable action) {
-        host.group(group)
+        host.runtime
+                .group(group)
                 .map(NodeHandle::node)
                 .filter(node -> node.gateway == replica)
                 .ifPresentOrElse(node -> node.runtime().runAtEnd(action), action);

@@ -189,7 +189,9 @@ public final class HostHealth {
         Set<Integer> failed = host.problems().keySet();
         for (GroupRecord group : placement.groups().values()) {
             List<String> reasons = new ArrayList<>(reasonsInPlacement(placement, group));
-            boolean votes = group.voters().contains(self) && !group.hasLostVote(self);
+            boolean votes = group.voters().contains(self)
+                    && !group.hasLostVote(self)
+                    && !host.core.dormant().contains(group.number());
             NodeHandle<?> local = host.replica(group.number())
                     .filter(replica -> !replica.isWaiting())
                     .orElse(null);

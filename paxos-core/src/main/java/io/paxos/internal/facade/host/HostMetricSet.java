@@ -90,6 +90,10 @@ public final class HostMetricSet {
                 gauge("paxos.groups.led", "Groups that this host leads", () -> (double) runtime.groups().stream()
                         .filter(group -> group.node().leader().equals(Optional.of(host.node())))
                         .count()),
+                gauge(
+                        "paxos.groups.dormant",
+                        "Replicas that are closed until their next use",
+                        () -> runtime.core.dormant().groups().size()),
                 gauge("paxos.groups.awake", "Replicas that do not sleep", () -> runtime.core
                         .ticks()
                         .awakeReplicas()),

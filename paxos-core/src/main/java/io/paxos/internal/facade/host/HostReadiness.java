@@ -81,7 +81,7 @@ public final class HostReadiness {
         return hasLoaded;
     }
 
-    /** Returns whether a command is likely to succeed in some group. A host without a vote needs only the placement. */
+    /** Returns whether a command is likely to succeed in some group. Without a running voter, that needs the placement. */
     boolean servesSomeCommands() {
         return hasLoaded
                 && (host.core.hasReplica(local ->
@@ -117,8 +117,9 @@ public final class HostReadiness {
     }
 
     private boolean isNeeded(GroupRecord group) {
-        return group.voters().contains(self)
+        boolean shouldRun = group.voters().contains(self)
                 || (isAwaited(group) && group.target().contains(self));
+        return shouldRun && !host.core.dormant().contains(group.number());
     }
 
     /** Selects the groups that should vote here, and whose replica has not failed, does not hang, and is not done. */

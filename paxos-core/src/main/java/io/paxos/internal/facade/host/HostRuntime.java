@@ -35,6 +35,7 @@ import io.paxos.internal.host.relay.RelayTarget;
 import io.paxos.internal.host.runtime.AgentThread;
 import io.paxos.internal.host.runtime.HostLogWriter;
 import io.paxos.internal.host.runtime.SharedThreads;
+import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.internal.node.runtime.report.StatusObserver;
@@ -50,6 +51,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,6 +61,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -74,6 +77,7 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
 
     private static final int RESERVE_BYTES = 1 << 20;
     private static final int CLOSING_TRANSFERS_MAX = 32;
+    private static final long WAKE_MILLIS_MAX = 60_000;
 
     public final HostConfiguration<M> configuration;
     public final HostDirectory directory;
@@ -200,6 +204,25 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
     /** Returns the running replicas that are no witnesses, and wait at no failed command. */
     public List<NodeHandle<M>> groups() {
         return replicas().stream().filter(NodeHandle::hasValidState).toList();
+    }
+
+    /** Starts the dormant ones among these replicas, and waits until each is ready or cannot become ready. */
+    public void wakeAndAwait(Collection<Integer> groups) throws InterruptedException {
+        groups.forEach(core.dormant()::onRequest);
+        List<Integer> dormant = groups.stream().filter(core.dormant()::contains).toList();
+        dormant.forEach(core.dormant()::wake);
+        if (!dormant.isEmpty() && !thread.isThreadOfAgent()) {
+            CallbackDispatcher.beforeBlocking();
+            for (int group : dormant) {
+                BooleanSupplier hasStarted = () -> {
+                    core.agent().onRequested(group);
+                    return !core.dormant().contains(group);
+                };
+                if (!thread.await(hasStarted, WAKE_MILLIS_MAX)) {
+                    return;
+                }
+            }
+        }
     }
 
     /** Implements {@link PaxosHost#waitingGroups}. */
@@ -358,6 +381,11 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
     }
 
     @Override
+    public void wakeAgent() {
+        thread.wake();
+    }
+
+    @Override
     public void onStarted(NodeHandle<M> replica) {
         var unused = replica.runtime().observeStatus(new StatusObserver() {
             @Override
@@ -470,6 +498,7 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
                     .<Runnable>map(replica -> replica::close)
                     .toList());
         } finally {
+            core.dormant().storeClock();
             relay.requestClose();
             placementHandle.close();
             logWriter.close();

@@ -141,7 +141,29 @@ public record NodeHandle<M extends StateMachine>(
     }
 
     @Override
+    public int release() {
+        return runtime().clients().release();
+    }
+
+    @Override
+    public long appliedCommands() {
+        return runtime().instruments().appliedCommands();
+    }
+
+    @Override
+    public boolean hasDuty() {
+        return runtime().isWatched()
+                || !node.rules().exchange().isEmpty()
+                || !runtime().tasks().reasons().isEmpty();
+    }
+
+    @Override
     public void close() {
         runtime().close();
+    }
+
+    @Override
+    public void closeUnused() {
+        runtime().closeUnused();
     }
 }

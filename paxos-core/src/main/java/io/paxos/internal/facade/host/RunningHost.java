@@ -13,6 +13,8 @@ import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.backup.HostRestores;
 import io.paxos.internal.facade.node.MachineKeys;
 import io.paxos.internal.facade.routed.HashSlotLog;
+import io.paxos.internal.host.HostCore;
+import io.paxos.internal.host.agent.DormantReplicas;
 import io.paxos.internal.host.placement.FailedReplicas;
 import io.paxos.internal.host.placement.HostRecord;
 import io.paxos.internal.host.placement.HostUsage;
@@ -72,13 +74,46 @@ public final class RunningHost<M extends StateMachine> {
 
     // ---- groups and keys ----
 
-    /** If the replica waits for its start, this call lets it start before the others. */
-    public Optional<NodeHandle<M>> group(int number) {
-        Optional<NodeHandle<M>> replica = runtime.group(number);
-        if (replica.isEmpty()) {
+    /** Keeps a replica running, because the application may keep its node. Waits for the start of a dormant one. */
+    public Optional<NodeHandle<M>> lendGroup(int number) {
+        DormantReplicas dormant = runtime.core.dormant();
+        if (runtime.core.replica(number) == null && !dormant.contains(number)) {
             runtime.core.requestStart(number);
+            return Optional.empty();
         }
-        return replica;
+        dormant.keepRunning(number);
+        if (dormant.contains(number)) {
+            wake(List.of(number));
+        }
+        return runtime.group(number);
+    }
+
+    /** Like {@link #lendGroup}, for all replicas with a state. */
+    public List<NodeHandle<M>> lendGroups() {
+        DormantReplicas dormant = runtime.core.dormant();
+        runtime.core.replicas().forEach(replica -> dormant.keepRunning(replica.number()));
+        List<Integer> others = dormant.groups();
+        others.forEach(dormant::keepRunning);
+        wake(others);
+        List<NodeHandle<M>> groups = runtime.groups();
+        groups.forEach(replica -> dormant.keepRunning(replica.number())); // Some may have started meanwhile.
+        return groups;
+    }
+
+    /** See {@link HostRuntime#wakeAndAwait}. An interrupt ends the wait. */
+    public void wake(List<Integer> groups) {
+        try {
+            runtime.wakeAndAwait(groups);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** See {@link HostCore#requestReplica}. */
+    public Optional<NodeHandle<M>> group(int number) {
+        return Optional.ofNullable(runtime.core.requestReplica(number))
+                .filter(NodeHandle::isRunning)
+                .filter(NodeHandle::hasValidState);
     }
 
     public ReplicatedLog forKeys(List<byte[]> keys) {

@@ -179,6 +179,12 @@ public final class Exchange {
                         || current.locks.hasLocks());
     }
 
+    /** Returns whether there is no work, and no message that will cause any. */
+    public boolean isEmpty() {
+        ExchangeTables current = tables;
+        return current == null || (!hasWork() && current.outbox.status().oldest() == null);
+    }
+
     /** Asks for a moment without locks, because a read of these hash slots has met a young one. */
     void requestPause(ExchangeTables current, List<Integer> hashSlots) {
         if (wantedPause == null) {

@@ -16,6 +16,7 @@ import io.paxos.model.NodeId;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -51,7 +52,7 @@ public final class HostAgent {
     private final LeaderSpreading spreading;
     private final HostAbsences absences;
     private final StartupGuard guard;
-    private final SortedMap<Integer, LocalReplica> replicas = new TreeMap<>();
+    private final NavigableMap<Integer, LocalReplica> replicas = new TreeMap<>();
     private final SortedMap<Integer, LocalReplica> active = new TreeMap<>();
     private final SortedSet<Integer> failed = new TreeSet<>();
     private final GroupSignals changedStatuses = new GroupSignals();
@@ -61,6 +62,7 @@ public final class HostAgent {
     private final UsageMeter usage;
     private final HostSplits splits;
     private final AgentPlans plans;
+    private final DormancySteps dormancy;
 
     private HostIdentity identity;
     private boolean isBound;
@@ -80,6 +82,7 @@ public final class HostAgent {
             HostIdentity identity,
             Storage root,
             ReplicaDirectories directories,
+            DormantReplicas dormant,
             HostPorts ports,
             RandomGenerator random)
             throws IOException {
@@ -97,7 +100,9 @@ public final class HostAgent {
         this.starts = new StartQueue(settings.startsMax());
         this.splits = new HostSplits(self, ports, directories, replicas, settings.electionTimeoutMillis());
         this.plans = new AgentPlans(self, settings, ports);
-        work.directories().open().forEach((group, found) -> replicas.put(group, newReplica(group, found)));
+        this.dormancy = new DormancySteps(self, dormant, work, replicas, active, settings.electionTimeoutMillis());
+        dormancy.openDirectories(settings.isWitness())
+                .forEach((group, found) -> replicas.put(group, newReplica(group, found)));
         requireRoleOfDirectories();
         active.putAll(replicas);
         boolean mayLackDisk = !settings.mayLackReplicas() && work.directories().isUnused();
@@ -171,7 +176,9 @@ public final class HostAgent {
         spreading.observe(placement, ports::isReachable, nowMillis);
         activateChanged(placement);
         usage.observe(placement, nowMillis);
-        advanceReplicas(placement, placementNode.ready() && !plans.hasWrongRole(placement), nowMillis);
+        boolean isPlacementRecent = placementNode.ready() && !plans.hasWrongRole(placement);
+        dormancy.activateDue(placementNode, isPlacementRecent, random);
+        advanceReplicas(placement, isPlacementRecent, nowMillis);
         absences.observe(placement.hosts().keySet(), host -> host.equals(self) || ports.isReachable(host), nowMillis);
         HostReports reports = new HostReports(placement, self, random);
         active.values().removeIf(replica -> {
@@ -183,6 +190,7 @@ public final class HostAgent {
             return !hasLeaderWork && !lacksRange && reports.count() == earlierReports && replica.isSettled(nowMillis);
         });
         splits.forgetUnneeded(placement);
+        dormancy.sweep(placement);
         reports.addHost(placementNode, services, usage, FailedReplicas.of(failed));
         PlacementCommand next =
                 isBound && placement.settings() == null ? firstPlan(placementNode) : reports.toCommand();
@@ -240,6 +248,7 @@ public final class HostAgent {
         int starting = 0;
         for (LocalReplica replica : active.values()) {
             replica.collect(nowMillis);
+            dormancy.follow(replica, placement, nowMillis);
             if (replica.condition().hasFailed() && placement.replicaOf(replica.group(), self) != null) {
                 failed.add(replica.group());
             } else {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.agent;
 
+import io.paxos.internal.host.link.TickGate;
 import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementCommand;
@@ -11,8 +12,9 @@ import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** What the {@link HostAgent} needs from its host. Only {@link #start} and {@link #close} may block. */
+/** What the {@link HostAgent} needs from its host. Only a start and a close may block. */
 public interface HostPorts {
 
     /**
@@ -68,6 +70,16 @@ public interface HostPorts {
     /** Ends a replica, and waits until it has released its directory. Called in the background. */
     default void close(int group, HostedNode replica) {
         replica.close();
+    }
+
+    /** Like {@link #close}, but no peer notices. Returns false if a request has just arrived. */
+    default boolean tryCloseUnused(DormantTable.Row row, HostedNode replica) {
+        return false;
+    }
+
+    /** See {@link TickGate#idleState}. */
+    default TickGate.@Nullable IdleState idleStateOf(int group) {
+        return null;
     }
 
     /** Records that a replica has failed. Returns whether a restart has already failed alike. */

@@ -101,6 +101,26 @@ public interface HostedNode {
         return "it cannot split";
     }
 
+    /** Returns the release of the state machine. */
+    default int release() {
+        return 0;
+    }
+
+    /** Returns how many commands the state machine has applied since the start. */
+    default long appliedCommands() {
+        return 0;
+    }
+
+    /** Returns whether the node must keep running although it sleeps, for example for a watch or a transaction. */
+    default boolean hasDuty() {
+        return true;
+    }
+
     /** Ends the node, and waits until it has released its directory. */
     void close();
+
+    /** Like {@link #close}, without a transfer of leadership. */
+    default void closeUnused() {
+        close();
+    }
 }

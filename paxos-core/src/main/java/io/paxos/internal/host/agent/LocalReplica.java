@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   no directory ── format ──▶ empty ── adopt, if the founding names it ──▶ stopped ── start ──▶ running
  *        ▲                                                                     ▲                    │
- *        └──────────────── delete or keep ◀────────────────────────────────────┴──── failure ───────┘
+ *        └──────────────── delete or keep ◀────────────────────────────────────┴─ failure, disuse ──┘
  * </pre>
  *
  * <p>A failed step or node is tried again after a growing pause, unless the node needs an operator. An order to
- * replace the host ends a replica that cannot run on its files; see {@link ReplicaCondition}.
+ * replace the host ends a replica that cannot run on its files; see {@link ReplicaCondition}. {@link DormancySteps} decides
+ * when an unused replica stops, and when it starts again.
  */
 final class LocalReplica {
     private static final long RETRY_MILLIS_MAX = 30_000;
@@ -110,6 +111,9 @@ final class LocalReplica {
     /** Whether the placement did not list the directory at the last step. */
     private boolean isUnlisted;
 
+    /** Null until {@link DormancySteps} has seen the running node asleep. */
+    DormancySteps.@Nullable Disuse disuse;
+
     LocalReplica(
             int group,
             NodeId self,
@@ -120,6 +124,7 @@ final class LocalReplica {
         this.group = group;
         this.self = self;
         this.directory = found;
+
         this.work = work;
         this.starts = starts;
         this.timeoutMillis = timeoutMillis;
@@ -202,6 +207,15 @@ final class LocalReplica {
         begin(() -> work.writeFork(current, fork, founding));
     }
 
+    boolean isDormant() {
+        return directory != null && directory.isUnread();
+    }
+
+    /** Returns whether the replica is ready, has failed or is deleted, or has waited long enough for its group. */
+    boolean hasFinishedStart(long nowMillis) {
+        return node != null ? !isStarting(nowMillis) : directory == null || !problem.isEmpty();
+    }
+
     /** Skips one {@link #advance}, and keeps the replica active. */
     void postpone() {
         awaitsChange = false;
@@ -258,6 +272,7 @@ final class LocalReplica {
         condition.onResult(result);
         directory = result.directory();
         node = result.node();
+        disuse = null;
         startedMillis = nowMillis;
         startBegun = null;
         startOverdueMillis = Long.MAX_VALUE;
@@ -304,7 +319,10 @@ final class LocalReplica {
      * @param mayCatchUp whether the host has capacity for another incoming replica
      */
     void advance(Placement placement, long nowMillis, boolean mayCreate, boolean mayCatchUp, RandomGenerator random) {
-        awaitsChange = false;
+        awaitsChange = isDormant();
+        if (awaitsChange) {
+            return;
+        }
         reportIfUnlisted(placement, mayCreate, nowMillis);
         if (pending != null || beginCheckIfOrdered(placement)) {
             return;
@@ -469,7 +487,8 @@ final class LocalReplica {
                 && (members == null || !members.history().hasVoter(status.self()));
     }
 
-    private void begin(Supplier<ReplicaWork.Result> step) {
+    /** No step may be pending. */
+    void begin(Supplier<ReplicaWork.Result> step) {
         ReplicaDirectory before = directory;
         node = null;
         pending = work.ports()

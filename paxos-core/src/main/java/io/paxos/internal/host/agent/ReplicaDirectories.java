@@ -9,17 +9,20 @@ import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.node.apply.Fork;
 import io.paxos.internal.node.work.NodeStart;
 import io.paxos.journal.JournalInspection;
+import io.paxos.message.Claim;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Founding;
 import io.paxos.model.GroupName;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
+import io.paxos.snapshot.SnapshotInspection;
 import io.paxos.storage.ForeignFiles;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +49,8 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
         return group + "-restore-";
     }
 
-    /** Deletes the leftovers of a crash, and returns the replicas by group. */
-    SortedMap<Integer, ReplicaDirectory> open() throws IOException {
+    /** Deletes the leftovers of a crash, and returns the replicas by group. Dormant ones stay unread. */
+    SortedMap<Integer, ReplicaDirectory> open(Predicate<ReplicaDirectory> isDormant) throws IOException {
         storage.force(); // The last process may have died between a rename and its force.
         SortedMap<Integer, ReplicaDirectory> found = new TreeMap<>();
         for (String name : storage.list()) {
@@ -56,8 +59,9 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
             } else if (name.endsWith(KEPT_SUFFIX)) {
                 journals.registerKept(storage.directory(name));
             }
-            ReplicaDirectory directory =
-                    ReplicaDirectory.named(name).map(this::read).orElse(null);
+            ReplicaDirectory directory = ReplicaDirectory.named(name)
+                    .map(named -> isDormant.test(named) ? named : read(named))
+                    .orElse(null);
             ReplicaDirectory other = directory == null ? null : found.put(directory.group(), directory);
             if (other != null) {
                 throw new IOException(storage.directory(name) + " and " + other.name()
@@ -106,6 +110,32 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
         } catch (IOException | RuntimeException unreadable) {
             return new ReplicaDirectory(
                     directory.group(), directory.assignment(), null, ReplicaWork.describe(unreadable));
+        }
+    }
+
+    /** Records the incarnation of a directory that stays unread. */
+    void register(DormantTable.Row row) {
+        journals.register(
+                row.claim().incarnation(), new GroupName(cluster, row.group(), row.hashSlotGroups()).toClusterId());
+    }
+
+    /** Reads the log and the snapshots of a closed replica. Returns whether they are intact, and fit the row. */
+    boolean matches(DormantTable.Row row) {
+        Storage files = storage.directory(row.directory().name());
+        Claim claim = row.claim();
+        try {
+            JournalInspection log = JournalInspection.of(files, () -> 0, new JournalInspection.Listener() {});
+            JournalInspection.Summary summary = log.summary();
+            return log.verdict() == JournalInspection.Verdict.SOUND
+                    && summary != null
+                    && summary.state().self().incarnation().equals(claim.incarnation())
+                    && summary.state().promised().equals(claim.ballot())
+                    && summary.state().knownChosen() == claim.knownChosen()
+                    && summary.highestSlot() <= claim.knownChosen()
+                    && SnapshotInspection.of(files).stream()
+                            .noneMatch(each -> each.state() == SnapshotInspection.State.DAMAGED);
+        } catch (IOException unreadable) {
+            return false;
         }
     }
 

@@ -45,6 +45,11 @@ public record ReplicaDirectory(
         return group + "-" + assignment;
     }
 
+    /** Returns whether the host has not tried to read the identity. */
+    boolean isUnread() {
+        return owner == null && damage.isEmpty();
+    }
+
     /** Returns whether the directory has joined its group, so that it can start without the placement. */
     boolean isActivated() {
         return owner != null && owner.isActivated();

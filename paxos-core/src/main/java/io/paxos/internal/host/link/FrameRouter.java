@@ -7,7 +7,7 @@ import io.paxos.model.FoundingId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the local replica that a frame is for. A frame never creates a replica. Any thread may route frames.
+ * Finds the local replica that a frame is for. A frame never creates a directory. Any thread may route frames.
  *
  * @param <T> what receives the frames of one group
  */

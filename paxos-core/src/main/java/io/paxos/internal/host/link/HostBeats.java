@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,12 @@ public final class HostBeats {
     /** The incarnation of each running replica, even if it has no vote. */
     private final Map<Integer, Incarnation> running = new TreeMap<>();
 
+    /** The groups whose claim belongs to a dormant replica. */
+    private final Set<Integer> dormant = new TreeSet<>();
+
+    /** What the next or current start of a replica learns about its dormant time. */
+    private final Map<Integer, HostView.DormantTime> dormantTimes = new TreeMap<>();
+
     private long nowMillis;
     private volatile HostView.Load load = HostView.Load.LIGHT;
 
@@ -62,6 +69,9 @@ public final class HostBeats {
      * @param onChange runs when the group's {@link #view} may have changed; must not block
      */
     synchronized void publish(int group, Claim claim, List<NodeId> peers, Runnable onChange) {
+        if (dormant.contains(group)) {
+            return; // The replica is closing. A gap between its claim and the dormant one would wake its peers.
+        }
         Local before = peers.isEmpty() ? replicas.remove(group) : replicas.put(group, new Local(peers, onChange));
         for (NodeId former : before == null ? List.<NodeId>of() : before.peers) {
             if (!peers.contains(former)) {
@@ -73,6 +83,33 @@ public final class HostBeats {
         if (before == null || !before.peers.equals(peers)) {
             updateNotices(group);
         }
+    }
+
+    /**
+     * Claims for a replica that does not run, until {@link #endDormantClaim}.
+     *
+     * @param wake runs when another voter is active, or knows more of the log; must not block
+     */
+    public synchronized void beginDormantClaim(int group, Claim claim, List<NodeId> peers, Runnable wake) {
+        Runnable onChange = () -> {
+            for (NodeId peer : peers) {
+                Claim other = linkTo(peer).claimOf(group);
+                if (other != null && (other.isActive() || other.knownChosen() > claim.knownChosen())) {
+                    wake.run();
+                }
+            }
+        };
+        publish(group, claim, peers, onChange);
+        dormant.add(group);
+        dormantTimes.remove(group);
+        onChange.run();
+    }
+
+    /** Withdraws the claim, before the replica starts. */
+    public synchronized void endDormantClaim(int group, HostView.DormantTime time) {
+        dormant.remove(group);
+        dormantTimes.put(group, time);
+        publish(group, Claim.NONE, List.of(), () -> {});
     }
 
     /**
@@ -124,8 +161,9 @@ public final class HostBeats {
                 claims.put(peer, claim);
             }
         }
-        long unrecordedMillisMax = HostView.unrecordedMillisMaxOf(group, running.size());
-        return new HostView(claims, hasOldHost, load, leaderOrder, group != 0, unrecordedMillisMax);
+        long unrecordedMillisMax = HostView.unrecordedMillisMaxOf(group, running.size() + dormant.size());
+        return new HostView(
+                claims, hasOldHost, load, leaderOrder, group != 0, unrecordedMillisMax, dormantTimes.get(group));
     }
 
     /** Returns the highest load of this host and its live peers. */

@@ -12,6 +12,7 @@ import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ public final class HostLinks implements Transport.Receiver {
     private volatile @Nullable Introduction introduction;
     private volatile @Nullable HostBeats beats;
     private volatile BiConsumer<NodeId, Message.Relayed> relay = (from, message) -> {};
+    private volatile IntConsumer unroutedListener = group -> {};
     private volatile Transport.Receiver placementReceiver = frame -> {};
 
     public HostLinks(Transport transport, Senders senders, LongSupplier clockNanos) {
@@ -74,6 +76,11 @@ public final class HostLinks implements Transport.Receiver {
 
     public void passRelayedTo(BiConsumer<NodeId, Message.Relayed> receiver) {
         relay = receiver;
+    }
+
+    /** @param listener gets the group of each frame that no replica receives; must not block */
+    public void reportUnroutedTo(IntConsumer listener) {
+        unroutedListener = listener;
     }
 
     synchronized void add(int group, FoundingId founding, ReplicaTransport replica) {
@@ -173,6 +180,7 @@ public final class HostLinks implements Transport.Receiver {
         ReplicaTransport replica = router.receiverOf(frame);
         if (replica == null) {
             countUnrouted();
+            unroutedListener.accept(frame.group());
             return null;
         }
         return replica.receiverFor(frame.sender().node());

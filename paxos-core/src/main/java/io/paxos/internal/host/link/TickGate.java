@@ -7,6 +7,8 @@ import io.paxos.internal.node.work.CommandGate;
 import io.paxos.internal.node.work.NodeLoad;
 import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.protocol.Timing;
+import io.paxos.message.Claim;
+import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The replica's watchdog pauses during a sleep, but not while the gate is merely closed.
  */
 public final class TickGate implements NodeTicks {
+    /** The claim of a sleeping replica, and its other voters. */
+    public record IdleState(Claim claim, List<NodeId> peers) {}
+
     private final HostTicks ticks;
     private final ReplicaPresence presence;
     private final CommandGate commands;
@@ -33,6 +38,7 @@ public final class TickGate implements NodeTicks {
     private volatile long dueTick;
 
     private volatile boolean isAsleep;
+    private volatile @Nullable IdleState idleState;
     /** Whether the last iteration has planned a pause that would otherwise count as a pause of the process. */
     private volatile boolean hasLongPause;
 
@@ -114,6 +120,10 @@ public final class TickGate implements NodeTicks {
     @Override
     public void afterIteration(Driver driver) {
         presence.afterIteration(driver);
+        if (sleepMillis > 0) {
+            idleState =
+                    new IdleState(driver.tickPort().claim(), driver.tickPort().otherVoters());
+        }
         long millis = sleepMillis > 0 ? sleepMillis : planPause(driver);
         if (millis > 0) {
             close(millis, sleepMillis > 0, Objects.requireNonNull(load));
@@ -178,6 +188,12 @@ public final class TickGate implements NodeTicks {
             hasEnded = true;
             set(0, false);
         }
+    }
+
+    /** Returns null unless the replica sleeps in agreement with its leader. */
+    public @Nullable IdleState idleState() {
+        IdleState state = isAsleep ? idleState : null;
+        return state != null && state.claim.state() == Claim.State.IDLE ? state : null;
     }
 
     @Override

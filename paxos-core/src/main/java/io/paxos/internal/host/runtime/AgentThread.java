@@ -157,6 +157,11 @@ public final class AgentThread {
                         || current.getName().startsWith(hostPrefix + "/"));
     }
 
+    /** Returns whether the start of a replica may wait for the calling thread. */
+    public boolean isThreadOfAgent() {
+        return isThreadOfHost() && Thread.currentThread().getName().startsWith(name);
+    }
+
     public void awaitEnd() throws InterruptedException {
         ended.await();
     }

@@ -113,6 +113,10 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
         return watchers.add(watcher::accept);
     }
 
+    boolean isWatched() {
+        return !watchers.isEmpty();
+    }
+
     public long agreedTimeMillis() {
         return agreedTimeMillis;
     }

@@ -624,6 +624,17 @@ public final class NodeRuntime {
         shutdown.awaitCompletion();
     }
 
+    /** Like {@link #close}, for a sleeping replica without leader tasks. It transfers no leadership. */
+    public void closeUnused() {
+        stop.close();
+        shutdown.awaitCompletion();
+    }
+
+    /** Returns whether a caller watches the applied slots. */
+    public boolean isWatched() {
+        return applyWorker.isWatched();
+    }
+
     /** Returns whether the node has stopped because its directory is a copy. */
     public boolean isMarkedAsCopy() {
         return journalTasks.isMarkedAsCopy();

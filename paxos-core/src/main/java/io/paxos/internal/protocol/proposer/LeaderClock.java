@@ -23,7 +23,7 @@ import io.paxos.internal.protocol.learner.Learner;
  * <p>The clock loses the time that the first rule cuts off. Making up for it later would be a jump too.
  *
  * <p>A new leader continues from the last timestamp in the log. So an idle leader records its time with a tick: at long
- * intervals, and before a transfer.
+ * intervals, and before a transfer. The successor of a dormant leader adds its {@code IdleTime}.
  */
 public final class LeaderClock {
     /** Part of the protocol, and not a setting, because a leader relies on the bound of all earlier leaders. */
@@ -63,6 +63,13 @@ public final class LeaderClock {
         waitMillis = highestTimestampMillis - timeMillis;
         advancedAtMillis = out.nowMillis();
         wasPaused = false;
+    }
+
+    /** Advances a clock that has started without inherited values. Returns the timestamp of the next slot. */
+    long addIdleTime(long millis) {
+        timeMillis += millis;
+        highestTimestampMillis = timeMillis;
+        return timeMillis;
     }
 
     /** Returns the timestamp, or the highest one that a slot may carry while earlier slots are open. */

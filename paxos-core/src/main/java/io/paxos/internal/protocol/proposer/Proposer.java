@@ -5,6 +5,7 @@ import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.ElectionBackoff;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.FollowedLeader;
+import io.paxos.internal.protocol.IdleTime;
 import io.paxos.internal.protocol.InvariantViolation;
 import io.paxos.internal.protocol.MemberHealth;
 import io.paxos.internal.protocol.MemberProgress;
@@ -80,6 +81,7 @@ public final class Proposer {
     private final PendingCommands pending;
     private final MemberHealth health;
     private final PeerClaims peers;
+    private final IdleTime idleTime;
     private final SessionExpiry expiry;
     private final Backlogs backlogs;
     private final Heartbeats heartbeats;
@@ -120,6 +122,7 @@ public final class Proposer {
 
     public Proposer(SharedState shared, PendingCommands pending, LearnerReplication replication) {
         this.peers = shared.peers;
+        this.idleTime = shared.idleTime;
         this.expiry = shared.expiry;
         this.timing = shared.timing;
         this.memberships = shared.memberships;
@@ -249,6 +252,9 @@ public final class Proposer {
         promises = null;
         state = State.LEADING;
         clock.start(timestamp, out);
+        if (last <= learner.knownChosen()) {
+            timestamp = clock.addIdleTime(idleTime.unrecordedMillis());
+        }
         window.start(ballot, values, last + 1, timestamp);
     }
 

@@ -5,6 +5,7 @@ import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.internal.host.HostSettings;
 import io.paxos.internal.host.agent.AgentSettings;
+import io.paxos.internal.host.agent.DormantReplicas.DormancySettings;
 import io.paxos.internal.host.agent.PlacementMachine;
 import io.paxos.internal.host.agent.PlacementMembers;
 import io.paxos.internal.host.link.SlotWaves;
@@ -86,6 +87,8 @@ public final class HostCluster {
     private boolean hasFaults = true;
     private long lastCallId;
     private boolean looksOlder;
+    private DormancySettings dormancy = DormancySettings.OFF;
+    private boolean needsAllReplicas;
 
     /** Creates one group. It receives this cluster, because the constructor has not returned yet. */
     interface GroupFactory {
@@ -166,7 +169,8 @@ public final class HostCluster {
                 traits.nextInt(1, 3),
                 placementGroup.journalOptions(),
                 SimulatedHostLogWriter.drawOptions(scheduler.independentRandom("host log")),
-                drawRelaySettings(relays, timeoutMillis));
+                drawRelaySettings(relays, timeoutMillis),
+                DormancySettings.OFF);
         placementGroup.forbidStores();
         placementGroup.limitLossesTo(node -> isVictim(node.id()));
         this.beatFaults = new BeatFaults(this);
@@ -253,7 +257,22 @@ public final class HostCluster {
                 hostSettings.stateWritersMax(),
                 hostSettings.journal(),
                 hostSettings.hostLog(),
-                hostSettings.relay());
+                hostSettings.relay(),
+                dormancy);
+    }
+
+    /** Lets unused replicas become dormant. Call it before {@link #begin}. */
+    public void setDormancy(DormancySettings settings) {
+        dormancy = settings;
+    }
+
+    /** Sets whether the hosts start their dormant replicas, and close none. Most checks inspect running replicas. */
+    public void setNeedsAllReplicas(boolean isNeeded) {
+        needsAllReplicas = isNeeded;
+    }
+
+    boolean needsAllReplicas() {
+        return needsAllReplicas;
     }
 
     public SimulatedCluster placementGroup() {
@@ -363,6 +382,7 @@ public final class HostCluster {
     public void endFaults() {
         looksOlder = false;
         hasFaults = false;
+        needsAllReplicas = true;
         beatFaults.end();
         if (wallClocks != null) {
             wallClocks.endFaults();

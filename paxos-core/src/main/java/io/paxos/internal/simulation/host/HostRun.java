@@ -67,6 +67,7 @@ public final class HostRun<S, I, O> {
     /** Such a run omits the scenes, because its clients have stopped by then. */
     private final boolean hasExchange;
 
+    private @Nullable Runnable extraScene;
     private @Nullable String undecidedReason;
 
     /** @param properties returns the properties for the group with this index, counted in the order of founding */
@@ -109,12 +110,22 @@ public final class HostRun<S, I, O> {
         this.splits = histories == null ? null : new SplitScenes(cluster, histories, operator);
     }
 
+    /** Sets a scene that runs once the groups have reached their targets. It may leave hosts down. */
+    public void setExtraScene(Runnable scene) {
+        extraScene = scene;
+    }
+
     public SimulationResult execute() {
         runFaults();
         reachTargets();
         if (splits != null && !cluster.hasViolation()) {
             outlastStalls();
             splits.finish(this::reachTargets);
+        }
+        if (extraScene != null) {
+            outlastStalls();
+            extraScene.run();
+            reachTargets();
         }
         if (!hasExchange) {
             addScene();

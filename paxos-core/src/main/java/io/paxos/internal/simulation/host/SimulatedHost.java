@@ -46,6 +46,10 @@ public final class SimulatedHost {
         return storage;
     }
 
+    SimulatedDisk root() {
+        return root;
+    }
+
     SplittableRandom random() {
         return random;
     }

@@ -93,7 +93,7 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
                 node.ownParts().journal(),
                 null));
         if (started != null) {
-            placementNode = new SimulatedHostedNode(cluster.placementGroup(), node, started);
+            placementNode = new SimulatedHostedNode(cluster, cluster.placementGroup(), node, started);
             transport.setSender(0, started);
             cluster.beatFaults().onStart(this);
             threads.runTimer();
@@ -146,6 +146,9 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
 
     private void runAgent() {
         core.agent().onRequested(cluster.settings().groups()); // The last group overtakes the others.
+        if (cluster.needsAllReplicas()) {
+            core.dormant().groups().forEach(core::requestStart);
+        }
 
         step();
         if (!hasEnded()) {
@@ -165,7 +168,8 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
         }
     }
 
-    private void wake() {
+    @Override
+    public void wakeAgent() {
         if (!isStepScheduled) {
             isStepScheduled = true;
             cluster.scheduler().after(2_000, this::step);
@@ -194,7 +198,7 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
     public CompletableFuture<?> submit(PlacementCommand command) {
         return cluster.submit(host, command).thenAccept(isAccepted -> {
             if (isAccepted) {
-                wake();
+                wakeAgent();
             }
         });
     }
@@ -256,7 +260,7 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
             if (host.storage().disarm()) {
                 host.placementNode().crash(random.nextInt(3) > 0);
             }
-            wake();
+            wakeAgent();
         });
         return result;
     }
@@ -282,7 +286,7 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
         if (cluster.hasFaults() && cluster.hasSlowStateMachines() && random.nextBoolean()) {
             process.stallStateMachine(cluster.drawStallMicros(random));
         }
-        var replica = new SimulatedHostedNode(group.cluster(), node, process);
+        var replica = new SimulatedHostedNode(cluster, group.cluster(), node, process);
         transport.setSender(start.group(), process);
         var target = new SimulatedRelayTarget(group, replica, newRelayChecks("validations", start.group()));
         relayTargets.put(replica, target);
@@ -294,7 +298,7 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
             if (!hasEnded()) {
                 core.onEnded(start.group(), replica);
                 target.onEnded();
-                wake();
+                wakeAgent();
             }
         }));
         return replica;

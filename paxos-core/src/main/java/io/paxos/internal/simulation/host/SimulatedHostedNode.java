@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Presents one process of a simulated node to a {@link HostCore}. */
-record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, SimulatedProcess process)
+record SimulatedHostedNode(HostCluster hosts, SimulatedCluster cluster, SimulatedNode node, SimulatedProcess process)
         implements HostedNode {
 
     @Override
@@ -97,6 +97,16 @@ record SimulatedHostedNode(SimulatedCluster cluster, SimulatedNode node, Simulat
     @Override
     public @Nullable String splitObstacle(List<NodeId> olderHosts) {
         return null;
+    }
+
+    @Override
+    public long appliedCommands() {
+        return process.appliedCommands();
+    }
+
+    @Override
+    public boolean hasDuty() {
+        return hosts.needsAllReplicas() || !process.exchange().isEmpty();
     }
 
     @Override

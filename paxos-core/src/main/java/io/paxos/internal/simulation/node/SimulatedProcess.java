@@ -376,6 +376,10 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         return workers.applier().state().applied();
     }
 
+    public long appliedCommands() {
+        return workers.applier().state().appliedCommands();
+    }
+
     public EventLog events() {
         return workers.snapshots().events();
     }

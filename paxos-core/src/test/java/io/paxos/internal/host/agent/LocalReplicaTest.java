@@ -116,7 +116,7 @@ class LocalReplicaTest {
         for (String name : List.of("1-1", "1-1.kept")) {
             Files.move(files.pathOf("1-1"), files.pathOf(name));
             var restarted = new ReplicaDirectories(files, HostParts.newJournals(files), new ClusterId("c"), n(1));
-            restarted.open();
+            restarted.open(directory -> false);
             assertNotEquals(first, restarted.drawIncarnation(2, 2, new SplittableRandom(1), false));
         }
         assertNotEquals(first, directories.drawIncarnation(2, 2, new SplittableRandom(1), false));
@@ -127,7 +127,7 @@ class LocalReplicaTest {
         for (String name : List.of("1-1.new", "1-1.deleted", "1-restore-2.new", "1-1.kept", "copy.new")) {
             Files.createDirectories(files.pathOf(name));
         }
-        directories.open();
+        directories.open(directory -> false);
         assertEquals(List.of("1-1.kept", "copy.new"), files.list());
     }
 

@@ -2,6 +2,7 @@
 package io.paxos.internal.host.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.Timing;
@@ -16,6 +17,7 @@ import io.paxos.transport.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Host D leads a sleeping group. The replica on host A has missed the change that made D a voter. */
@@ -29,6 +31,9 @@ class HostBeatsTest {
     private static final Claim ACTIVE = new Claim(Claim.State.ACTIVE, OF_A, Ballot.NONE, 0);
     private static final Claim NOTICE = new Claim(Claim.State.SUSPENDED, OF_A, Ballot.NONE, 0);
 
+    private static final Claim DORMANT = new Claim(Claim.State.IDLE, OF_A, Ballot.NONE, 3);
+
+    private final AtomicInteger wakes = new AtomicInteger();
     private final HostBeats a = new HostBeats(Timing.DEFAULT, new Connected(), 1);
     private final HostBeats d = new HostBeats(Timing.DEFAULT, new Connected(), 2);
     private Map<NodeId, Duration> congested = Map.of();
@@ -97,6 +102,39 @@ class HostBeatsTest {
         a.publish(GROUP, ACTIVE, List.of(D), () -> {});
         claimOnD(Claim.State.ACTIVE);
         assertEquals(ACTIVE, settledClaimOfA());
+    }
+
+    @Test
+    void dormantClaimReplacesThatOfTheClosingReplicaWithoutAGap() {
+        startOnA(D);
+        a.beginDormantClaim(GROUP, DORMANT, List.of(D), wakes::incrementAndGet);
+        a.setRunning(GROUP, null);
+        a.publish(GROUP, Claim.NONE, List.of(), () -> {});
+        assertEquals(DORMANT, settledClaimOfA());
+        assertEquals(0, wakes.get());
+
+        var time = new HostView.DormantTime(DORMANT, 5);
+        a.endDormantClaim(GROUP, time);
+        assertEquals(Claim.NONE, settledClaimOfA());
+        assertEquals(time, a.view(GROUP, List.of(D), List.of()).dormantTime());
+    }
+
+    @Test
+    void dormantReplicaWakesForAnActivePeer() {
+        a.beginDormantClaim(GROUP, DORMANT, List.of(D), wakes::incrementAndGet);
+        claimOnD(Claim.State.ACTIVE);
+
+        assertEquals(DORMANT, settledClaimOfA());
+        assertNotEquals(0, wakes.get());
+    }
+
+    @Test
+    void dormantReplicaWakesForAPeerWithALongerLog() {
+        d.publish(GROUP, new Claim(Claim.State.IDLE, new Incarnation(44), Ballot.NONE, 4), List.of(A), () -> {});
+        assertEquals(Claim.NONE, settledClaimOfA());
+
+        a.beginDormantClaim(GROUP, DORMANT, List.of(D), wakes::incrementAndGet);
+        assertEquals(1, wakes.get());
     }
 
     @Test

@@ -120,7 +120,10 @@ class NodeCoreTest {
     void iterationAfterAPauseIsNeverBrief() throws IOException {
         node.start();
         var crowded = new HostView.Load(true, false);
-        node.core.driver().tickPort().setView(new HostView(new TreeMap<>(), false, crowded, List.of(), true, 60_000));
+        node.core
+                .driver()
+                .tickPort()
+                .setView(new HostView(new TreeMap<>(), false, crowded, List.of(), true, 60_000, null));
         node.iterate();
         node.core.runIteration(node.nowMillis + 1, List.of(), true, () -> false);
         assertTrue(node.core.wasBrief());

@@ -24,6 +24,7 @@ import io.paxos.transport.netty.internal.report.InfoWriter;
 import io.paxos.transport.netty.internal.report.LayoutReport;
 import io.paxos.transport.netty.internal.report.NodeFields;
 import io.paxos.transport.netty.internal.report.ServerHealth;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -93,6 +94,7 @@ public final class HostBackend implements KvBackend {
                 .join(settings.join() || settings.rejoin())
                 .transport(transport)
                 .stateBytesMax(settings.storeBound().bytesMax(), KvStateMachine::storeBytes)
+                .dormantAfter(Duration.ZERO) // The size limit and the expiry of keys need the state of each replica.
                 .eachReplica(settings.ofReplica());
         groups.zones().forEach(builder::zone);
         settings.time().applyTo(builder);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
+import io.paxos.ClusterLayout;
 import io.paxos.HostMetrics;
 import io.paxos.Metric;
 import io.paxos.NodeStatus;
@@ -46,12 +47,13 @@ record AttachedHost(
     /** A replica can lack its vote before the layout shows it, so the replicas are asked too. */
     @Override
     public List<String> missingVotes() {
+        ClusterLayout layout = host.layout();
         boolean awaitsVote = lacksVote(node())
-                || host.layout().groups().stream()
-                        .filter(group -> group.voters().contains(host.node()))
-                        .anyMatch(group -> group.lostVotes().contains(host.node())
-                                || host.group(group.number())
-                                        .filter(local -> lacksVote(local.node()))
+                || layout.groups().stream().anyMatch(group -> group.lostVotes().contains(host.node()))
+                || host.runningGroups().stream()
+                        .anyMatch(local -> lacksVote(local.node())
+                                && layout.group(local.number())
+                                        .filter(group -> group.voters().contains(host.node()))
                                         .isPresent());
         return awaitsVote ? List.of("this host waits for host replace or host add") : List.of();
     }

@@ -23,7 +23,7 @@ record GroupMeter(GroupRates rates) {
     Map<Integer, ReplicaFigures> measure(PaxosHost<?> host) {
         HostMetrics metrics = host.metrics();
         Map<Integer, ReplicaFigures> figures = new HashMap<>();
-        for (HostedGroup<?> group : host.groups()) {
+        for (HostedGroup<?> group : host.runningGroups()) {
             NodeStatus status = group.node().status();
             var ofReplica = new ReplicaFigures(
                     lagOf(status),

@@ -53,7 +53,10 @@ final class ServedHost {
 
     /** Returns the group's running replica, or null. */
     synchronized @Nullable ServedNode replica(int group) {
-        ClientGateway gateway = host.group(group).orElse(null);
+        return serve(group, host.group(group).orElse(null));
+    }
+
+    private @Nullable ServedNode serve(int group, @Nullable ClientGateway gateway) {
         if (gateway == null) {
             return null;
         }
@@ -93,12 +96,14 @@ final class ServedHost {
         });
     }
 
-    /** Counts the user's sessions and openings in the other replicas of this host. */
+    /** Counts the user's sessions and openings in the other running replicas of this host. */
     private int sessionsOutside(int group, SessionUser user) {
         int sessions = 0;
         for (GroupLayout other : host.layout().groups()) {
-            Replica replica =
-                    other.number() == group || replica(other.number()) == null ? null : replicas.get(other.number());
+            int number = other.number();
+            boolean counts =
+                    number != group && serve(number, host.runningGroup(number).orElse(null)) != null;
+            Replica replica = counts ? replicas.get(number) : null;
             sessions += replica == null ? 0 : replica.quota.count(user);
         }
         return sessions;

@@ -34,7 +34,7 @@ public final class GroupLoads {
     static MemberListing addTo(MemberListing groups, PaxosHost<?> host, GroupRates rates) {
         ClusterLayout layout = host.layout();
         Map<Integer, String> loads = new HashMap<>();
-        host.groups().forEach(own -> rates.commandsPerSecond(own.node())
+        host.runningGroups().forEach(own -> rates.commandsPerSecond(own.node())
                 .ifPresent(rate -> loads.put(own.number(), Long.toString(Math.round(rate)))));
         Map<Integer, GroupSplit> splits = new HashMap<>();
         layout.splits().stream().filter(GroupSplit::isInProgress).forEach(split -> splits.put(split.parent(), split));

@@ -139,7 +139,8 @@ public final class LayoutService {
     }
 
     private MemberReply progressOf(LayoutGoal.Stored goal) {
-        if (host.groups().stream().anyMatch(group -> group.node().status().isRetentionLocal())) {
+        if (host.runningGroups().stream()
+                .anyMatch(group -> group.node().status().isRetentionLocal())) {
             isRetentionLocal = true;
         }
         MemberReply reply =

@@ -29,7 +29,7 @@ public final class GroupRates {
         dueNanos = nowNanos + SAMPLE_NANOS;
         older = newer;
         newer = new HashMap<>();
-        for (HostedGroup<?> group : host.groups()) {
+        for (HostedGroup<?> group : host.runningGroups()) {
             if (!group.node().status().isLoading()) { // replayed commands are no load
                 newer.put(group.node(), group.node().counts());
             }

@@ -27,7 +27,10 @@ public final class HostFields {
         InfoWriter page = NodeFields.of(host.placementNode(), health, metrics.counts(), metrics.figures());
         writeGroups(page, LayoutReport.of(host));
         NodeFields.writeReleases(
-                page, host.groups().stream().map(group -> group.node().status()).toList());
+                page,
+                host.runningGroups().stream()
+                        .map(group -> group.node().status())
+                        .toList());
         return page;
     }
 

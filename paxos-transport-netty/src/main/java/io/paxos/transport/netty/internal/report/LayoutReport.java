@@ -52,7 +52,7 @@ public record LayoutReport(
         Map<Integer, String> failed = host.failedGroups();
         // PaxosHost.group would count as a request, which changes the order in which replicas start.
         Map<Integer, PaxosNode> running = new HashMap<>();
-        host.groups().forEach(local -> running.put(local.number(), local.node()));
+        host.runningGroups().forEach(local -> running.put(local.number(), local.node()));
         List<GroupLayout> groups = new ArrayList<>();
         for (GroupLayout group : layout.groups()) {
             Optional<NodeId> leader = Optional.ofNullable(running.get(group.number()))

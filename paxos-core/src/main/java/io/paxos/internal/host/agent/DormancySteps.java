@@ -1,0 +1,267 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host.agent;
+
+import io.paxos.internal.host.agent.DormantReplicas.State;
+import io.paxos.internal.host.agent.DormantTable.Row;
+import io.paxos.internal.host.link.TickGate.IdleState;
+import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.host.placement.ReplicaRecord;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.state.SnapshotStatus;
+import io.paxos.internal.protocol.HostView;
+import io.paxos.model.GroupName;
+import io.paxos.model.NodeId;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Closes unused replicas, and starts the {@link DormantReplicas} that are needed. Used only by the agent's thread.
+ *
+ * <p>A replica with a duty stays running: a hold, a watch, a lock, a message, a transaction, a move or a split. So a
+ * dormant one has no deadline. Its sessions expire in the first slot after its start.
+ */
+final class DormancySteps {
+    /** Each step of the agent inspects this many replicas in turn. */
+    private static final int SWEPT_REPLICAS = 64;
+
+    /** No replica closes while this many have a step in progress. */
+    private static final int PENDING_STEPS_MAX = 4;
+
+    /** A larger snapshot, or a longer log after it, would delay the first request too much. */
+    private static final long SNAPSHOT_BYTES_MAX = 4 << 20;
+
+    private static final long REPLAYED_SLOTS_MAX = 10_000;
+
+    /** The time between two checks of a directory, and between two tables with new rows, in election timeouts. */
+    private static final int CHECK_TIMEOUTS = 20;
+
+    private static final int STORE_TIMEOUTS = 2;
+
+    /** The caller that has woken a replica needs this many election timeouts to repeat its request. */
+    private static final int UNUSED_TIMEOUTS_MIN = 2;
+
+    /** Since when a running replica has had no request and this number of commands, and since when this prefix. The times are on the table's clock. */
+    record Disuse(long commands, long sinceMillis, long prefix, long prefixSinceMillis) {}
+
+    private final NodeId self;
+    private final DormantReplicas dormant;
+    private final ReplicaWork work;
+    private final NavigableMap<Integer, LocalReplica> replicas;
+    private final SortedMap<Integer, LocalReplica> active;
+    private final long timeoutMillis;
+
+    /** Null after the first step. */
+    private @Nullable DormantTable loaded;
+
+    private CompletableFuture<?> storing = CompletableFuture.completedFuture(true);
+    private boolean wasPlacementRecent;
+    private int lastSwept;
+    private int lastChecked;
+    private long checkedMillis;
+    private long storedMillis;
+
+    /** Takes the agent's maps of all replicas and of the active ones. */
+    DormancySteps(
+            NodeId self,
+            DormantReplicas dormant,
+            ReplicaWork work,
+            NavigableMap<Integer, LocalReplica> replicas,
+            SortedMap<Integer, LocalReplica> active,
+            long timeoutMillis) {
+        this.self = self;
+        this.dormant = dormant;
+        this.work = work;
+        this.replicas = replicas;
+        this.active = active;
+        this.timeoutMillis = timeoutMillis;
+        this.loaded = dormant.load();
+    }
+
+    /** Returns the host's directories by group. Those with a row stay unread, unless the host's role has changed. */
+    SortedMap<Integer, ReplicaDirectory> openDirectories(boolean isWitness) throws IOException {
+        Map<ReplicaDirectory, Row> rows = new HashMap<>();
+        Objects.requireNonNull(loaded).rows().forEach(row -> rows.put(row.directory(), row));
+        return work.directories().open(directory -> {
+            Row row = rows.get(directory);
+            if (row == null || row.claim().incarnation().isWitness() != isWitness) {
+                return false;
+            }
+            dormant.addStored(row);
+            work.directories().register(row);
+            return true;
+        });
+    }
+
+    /** Activates the replicas that must {@link #follow} a change. */
+    void activateDue(DriverStatus placementNode, boolean isPlacementRecent, RandomGenerator random) {
+        if (loaded != null) {
+            dormant.begin(placementNode.boot(), loaded);
+            // Frequent restarts must not keep the checks from the higher groups.
+            lastChecked = loaded.rows().isEmpty() ? 0 : random.nextInt(replicas.isEmpty() ? 1 : replicas.lastKey());
+            loaded = null;
+            checkedMillis = dormant.clockMillis();
+            storedMillis = checkedMillis;
+        }
+        Collection<Integer> due = isPlacementRecent && !wasPlacementRecent ? dormant.groups() : dormant.woken.take();
+        wasPlacementRecent = isPlacementRecent;
+        due.stream().map(replicas::get).filter(Objects::nonNull).forEach(this::activate);
+    }
+
+    private void activate(LocalReplica replica) {
+        active.put(replica.group(), replica);
+    }
+
+    /** Starts a dormant replica if it is needed, and forgets its row after that start. */
+    void follow(LocalReplica replica, Placement placement, long nowMillis) {
+        DormantReplicas.Entry entry = dormant.entryOf(replica.group());
+        if (entry == null || replica.hasPendingStep()) {
+            return;
+        }
+        Row row = entry.row();
+        if (!replica.isDormant()) {
+            if (replica.hasFinishedStart(nowMillis)) {
+                dormant.remove(row.group());
+            }
+        } else if (entry.state() != State.DORMANT || (wasPlacementRecent && !needsNothing(row, placement))) {
+            dormant.wake(row.group());
+            dormant.endClaim(row);
+            replica.begin(() -> {
+                dormant.store();
+                return work.close(row.directory(), null, "");
+            });
+        }
+    }
+
+    private boolean needsNothing(Row row, Placement placement) {
+        GroupRecord group = placement.groups().get(row.group());
+        ReplicaRecord replica = placement.replicaOf(row.group(), self);
+        return group != null
+                && replica != null
+                && replica.assignment() == row.assignment()
+                && replica.incarnation().equals(row.claim().incarnation())
+                && group.isAtTarget()
+                && group.voters().containsAll(row.peers())
+                && group.target().stream().noneMatch(placement::isBeingReplaced)
+                && group.lineage().version() == row.rangeVersion()
+                && group.lineage().child() == 0;
+    }
+
+    /** Closes unused replicas, checks a dormant one, and stores the table, as far as these are due. */
+    void sweep(Placement placement) {
+        long nowMillis = dormant.clockMillis();
+        if (replicas.size() >= dormant.settings.replicasMin() && wasPlacementRecent) {
+            closeUnused(placement, nowMillis);
+        }
+        if (nowMillis - checkedMillis >= CHECK_TIMEOUTS * timeoutMillis) {
+            checkedMillis = nowMillis;
+            checkNext();
+        }
+        long pauseMillis = dormant.isStored()
+                ? HostView.unrecordedMillisMaxOf(0, replicas.size())
+                : STORE_TIMEOUTS * timeoutMillis;
+        if (nowMillis - storedMillis >= pauseMillis && storing.isDone()) {
+            storedMillis = nowMillis;
+            if (!dormant.groups().isEmpty()) {
+                storing = work.ports().runInBackground(() -> {
+                    dormant.storeClock();
+                    return true;
+                });
+            }
+        }
+    }
+
+    private void closeUnused(Placement placement, long nowMillis) {
+        long steps =
+                active.values().stream().filter(LocalReplica::hasPendingStep).count();
+        for (int i = 0; i < Math.min(SWEPT_REPLICAS, replicas.size()) && steps < PENDING_STEPS_MAX; i++) {
+            LocalReplica replica = Objects.requireNonNullElse(replicas.higherEntry(lastSwept), replicas.firstEntry())
+                    .getValue();
+            lastSwept = replica.group();
+            Row row = active.containsKey(lastSwept) ? null : rowIfUnused(replica, placement, nowMillis);
+            if (row != null && needsNothing(row, placement)) {
+                steps++;
+                closeAndCheck(replica, row);
+            }
+        }
+    }
+
+    private @Nullable Row rowIfUnused(LocalReplica replica, Placement placement, long nowMillis) {
+        HostedNode node = replica.node();
+        IdleState idle = work.ports().idleStateOf(replica.group());
+        GroupRecord group = placement.groups().get(replica.group());
+        ReplicaDirectory directory = replica.directory();
+        if (node == null || idle == null || group == null || directory == null || directory.owner() == null) {
+            return null;
+        }
+        boolean hasDemand = dormant.takeDemand(group.number());
+        long commands = node.appliedCommands();
+        long prefix = idle.claim().knownChosen();
+        Disuse last = replica.disuse;
+        Disuse disuse = new Disuse(
+                commands,
+                last != null && last.commands == commands && !hasDemand ? last.sinceMillis : nowMillis,
+                prefix,
+                last != null && last.prefix == prefix ? last.prefixSinceMillis : nowMillis);
+        replica.disuse = disuse;
+        long unusedMillis = Math.max(dormant.settings.unusedMillis(), UNUSED_TIMEOUTS_MIN * timeoutMillis);
+        if (nowMillis - disuse.sinceMillis < unusedMillis || mustKeepRunning(node)) {
+            return null;
+        }
+        return new Row(
+                group.number(),
+                directory.assignment(),
+                GroupName.parse(directory.owner().cluster()).orElseThrow().hashSlotGroups(),
+                node.release(),
+                group.lineage().version(),
+                disuse.prefixSinceMillis,
+                idle.claim(),
+                idle.peers());
+    }
+
+    private static boolean mustKeepRunning(HostedNode node) {
+        DriverStatus status = node.status();
+        SnapshotStatus snapshots = status.snapshots();
+        return node.hasDuty()
+                || !status.log().holds().isEmpty()
+                || status.divergence() != null
+                || snapshots.bytes() + status.log().bytesFrom(snapshots.slot()) > SNAPSHOT_BYTES_MAX
+                || status.applied() - Math.max(snapshots.slot(), snapshots.flushedSlot()) > REPLAYED_SLOTS_MAX;
+    }
+
+    private void checkNext() {
+        List<Integer> groups = dormant.groups();
+        lastChecked = groups.stream()
+                .filter(group -> group > lastChecked)
+                .findFirst()
+                .orElse(groups.isEmpty() ? 0 : groups.get(0));
+        DormantReplicas.Entry entry = dormant.entryOf(lastChecked);
+        LocalReplica replica = replicas.get(lastChecked);
+        if (entry != null && replica != null && replica.isDormant() && !replica.hasPendingStep()) {
+            closeAndCheck(replica, entry.row());
+        }
+    }
+
+    /** A replica whose files differ from its row starts. Its recovery then repairs or reports the difference. */
+    private void closeAndCheck(LocalReplica replica, Row row) {
+        HostedNode node = replica.node();
+        ReplicaDirectory directory = replica.directory();
+        activate(replica);
+        replica.begin(() -> {
+            if (node != null && !work.ports().tryCloseUnused(row, node)) {
+                return new ReplicaWork.Result(directory, node, "");
+            }
+            dormant.advance(row.group(), work.directories().matches(row) ? State.DORMANT : State.WAKING);
+            return new ReplicaWork.Result(row.directory(), null, "");
+        });
+    }
+}

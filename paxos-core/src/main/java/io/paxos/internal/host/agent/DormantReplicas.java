@@ -1,0 +1,301 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host.agent;
+
+import io.paxos.internal.host.agent.DormantTable.Row;
+import io.paxos.internal.host.link.GroupTable;
+import io.paxos.internal.host.link.HostBeats;
+import io.paxos.internal.protocol.HostView;
+import io.paxos.message.Claim;
+import io.paxos.storage.IoFailures;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Knows which replicas of a host are <em>dormant</em>: closed for lack of use, and started again on demand. Keeps their
+ * claims and their {@link DormantTable}. Thread-safe. {@link DormancySteps} closes and starts the replicas.
+ * <pre>
+ *   running ── unused ──▶ CLOSING ── its files match the row ──▶ DORMANT ── another release or table ──▶ AWAITED
+ *      ▲                     └──────────────▶ WAKING ◀── demand ────┘                                       │
+ *      └─────────── the start has ended ────────┴───────────────────────────────────────────────────────────┘
+ * </pre>
+ *
+ * <p>A dormant replica promises and votes only after an ordinary start. Its row leaves the table before that start, so
+ * after a crash each row still describes its directory.
+ */
+public final class DormantReplicas {
+    /**
+     * When replicas become dormant.
+     *
+     * @param unusedMillis the time without a command or a read
+     * @param replicasMin a host with fewer replicas keeps them all running
+     */
+    public record DormancySettings(long unusedMillis, int replicasMin) {
+        public static final DormancySettings OFF = new DormancySettings(0, Integer.MAX_VALUE);
+    }
+
+    /** The services of the host's process. */
+    public interface Platform {
+        long nowNanos();
+
+        Logger logger();
+
+        /** Requests a step of the agent. Any thread may call this method. */
+        void wakeAgent();
+    }
+
+    /** Only an {@code AWAITED} replica delays the readiness of its host. */
+    enum State {
+        CLOSING,
+        DORMANT,
+        WAKING,
+        AWAITED
+    }
+
+    record Entry(Row row, State state) {}
+
+    /** What callers have done with a group's replica. */
+    private static final class Demand {
+        volatile boolean isRequested;
+        volatile boolean isKept;
+    }
+
+    final DormancySettings settings;
+
+    /** The groups that have left the state {@code DORMANT}. */
+    final GroupSignals woken = new GroupSignals();
+
+    private final Storage root;
+    private final HostBeats beats;
+    private final Platform platform;
+    private final GroupTable<Entry> entries = new GroupTable<>();
+    private final GroupTable<Demand> demands = new GroupTable<>();
+
+    /** Rises with each change of the rows that belong into the table. */
+    private final AtomicLong changes = new AtomicLong();
+
+    private final Object fileLock = new Object();
+    private volatile long storedChanges;
+    private volatile long clockOffsetMillis;
+    private volatile long boot;
+
+    public DormantReplicas(DormancySettings settings, Storage root, HostBeats beats, Platform platform) {
+        this.settings = settings;
+        this.root = root;
+        this.beats = beats;
+        this.platform = platform;
+    }
+
+    // ---- demand ----
+
+    /** Returns whether the replica is dormant, or has not finished its start after that. */
+    public boolean contains(int group) {
+        Entry entry = entries.get(group);
+        return entry != null && entry.state != State.AWAITED;
+    }
+
+    /** Returns all groups for which {@link #contains} holds. */
+    public List<Integer> groups() {
+        return entries.toMap().keySet().stream().filter(this::contains).toList();
+    }
+
+    /** Starts the group's replica if it is dormant. Never blocks. */
+    public void wake(int group) {
+        Entry entry = entries.get(group);
+        if (entry != null && entry.state.compareTo(State.WAKING) < 0) {
+            advance(group, State.WAKING);
+        }
+    }
+
+    /** Keeps the replica from becoming dormant in this process. It may be closing already, so wake it afterwards. */
+    public void keepRunning(int group) {
+        Demand demand = demandOf(group);
+        if (!demand.isKept) {
+            demand.isKept = true;
+        }
+    }
+
+    /** Records a request. Call it before the lookup of the replica, which then does not close under the caller. */
+    public void onRequest(int group) {
+        Demand demand = demands.get(group);
+        if (demand != null && !demand.isRequested) {
+            demand.isRequested = true;
+        }
+    }
+
+    private Demand demandOf(int group) {
+        Demand demand = demands.get(group);
+        return demand != null ? demand : addDemand(group);
+    }
+
+    private synchronized Demand addDemand(int group) {
+        Demand demand = Objects.requireNonNullElseGet(demands.get(group), Demand::new);
+        demands.set(group, demand);
+        return demand;
+    }
+
+    /** Reports a start. With another release, all replicas start, so that a failure shows during the upgrade. */
+    public void onStarted(int group, int release) {
+        Entry entry = entries.get(group);
+        if (entry != null && entry.state == State.AWAITED && entry.row.release() != release) {
+            awaitAll();
+        }
+    }
+
+    private void awaitAll() {
+        groups().forEach(group -> advance(group, State.AWAITED));
+    }
+
+    /** Moves a replica to a later state. */
+    synchronized void advance(int group, State next) {
+        Entry entry = entries.get(group);
+        if (entry != null && entry.state.compareTo(next) < 0) {
+            entries.set(group, new Entry(entry.row, next));
+            if (next == State.DORMANT || entry.state == State.DORMANT) {
+                changes.incrementAndGet();
+            }
+            woken.add(group);
+            platform.wakeAgent();
+        }
+    }
+
+    // ---- the agent ----
+
+    @Nullable
+    Entry entryOf(int group) {
+        return entries.get(group);
+    }
+
+    /** Returns whether the replica is kept, or was requested since the last call. */
+    boolean takeDemand(int group) {
+        Demand demand = demandOf(group);
+        if (demand.isRequested) {
+            demand.isRequested = false;
+            return true;
+        }
+        return demand.isKept;
+    }
+
+    /**
+     * Makes a running replica dormant, unless a caller may have found it. The replica is hidden before that check, and
+     * a caller records its demand before its lookup. So at least one of them notices the other.
+     *
+     * @param setVisible lets lookups find the replica, or not
+     */
+    public boolean tryBeginClose(Row row, Consumer<Boolean> setVisible) {
+        entries.set(row.group(), new Entry(row, State.CLOSING));
+        setVisible.accept(false);
+        Demand demand = demandOf(row.group());
+        if (demand.isRequested || demand.isKept) {
+            setVisible.accept(true);
+            remove(row.group());
+            return false;
+        }
+        beginClaim(row, row.claim());
+        return true;
+    }
+
+    /** Adds a row of an earlier process. */
+    void addStored(Row row) {
+        entries.set(row.group(), new Entry(row, State.DORMANT));
+        beginClaim(row, row.claimAfterRestart());
+    }
+
+    private void beginClaim(Row row, Claim claim) {
+        beats.beginDormantClaim(row.group(), claim, row.peers(), () -> wake(row.group()));
+    }
+
+    void endClaim(Row row) {
+        long millis = Math.max(0, clockMillis() - row.sinceMillis());
+        beats.endDormantClaim(row.group(), new HostView.DormantTime(row.claim(), millis));
+    }
+
+    synchronized void remove(int group) {
+        entries.set(group, null);
+    }
+
+    // ---- the table ----
+
+    /** Reads the table, and continues its clock. Without a usable table, all replicas start. */
+    DormantTable load() {
+        try {
+            DormantTable table = settings.equals(DormancySettings.OFF) ? DormantTable.EMPTY : DormantTable.read(root);
+            clockOffsetMillis = table.clockMillis() - clockMillis();
+            return table;
+        } catch (IOException unusable) {
+            warn("is unusable, so all replicas start", unusable);
+            return DormantTable.EMPTY;
+        }
+    }
+
+    /**
+     * Reports the boot of this process. Between two tables of consecutive boots, no other process has used the
+     * directories. The first replica always starts, so that the readiness tests the application's build.
+     */
+    void begin(long ownBoot, DormantTable loaded) {
+        boot = ownBoot;
+        if (loaded.boot() + 1 == ownBoot) {
+            groups().stream().findFirst().ifPresent(group -> advance(group, State.AWAITED));
+        } else {
+            awaitAll();
+        }
+    }
+
+    long clockMillis() {
+        return clockOffsetMillis + TimeUnit.NANOSECONDS.toMillis(platform.nowNanos());
+    }
+
+    boolean isStored() {
+        return storedChanges == changes.get();
+    }
+
+    /** Stores the clock, which a restart would otherwise lose. Blocks. */
+    public void storeClock() {
+        if (boot != 0 && !groups().isEmpty()) {
+            changes.incrementAndGet();
+        }
+        store();
+    }
+
+    /** Makes all earlier changes durable. Blocks. If the disk refuses the table, this method deletes the old one. */
+    void store() {
+        synchronized (fileLock) {
+            long current = changes.get();
+            if (current == storedChanges) {
+                return;
+            }
+            List<Row> rows = dormantRows();
+            if (!tryWrite(new DormantTable(boot, clockMillis(), rows))) {
+                var unused = tryWrite(DormantTable.EMPTY);
+            }
+            storedChanges = current;
+        }
+    }
+
+    private synchronized List<Row> dormantRows() {
+        return entries.toMap().values().stream()
+                .filter(entry -> entry.state == State.DORMANT)
+                .map(Entry::row)
+                .toList();
+    }
+
+    private boolean tryWrite(DormantTable table) {
+        try {
+            table.write(root);
+            return true;
+        } catch (IOException failed) {
+            warn("cannot be written, so the next start may take longer", failed);
+            return false;
+        }
+    }
+
+    private void warn(String problem, IOException cause) {
+        platform.logger().warn("the table of dormant replicas in {} {}: {}", root, problem, IoFailures.describe(cause));
+    }
+}

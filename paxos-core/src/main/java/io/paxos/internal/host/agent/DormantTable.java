@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.host.agent;
+
+import static io.paxos.internal.base.Checks.checkArgument;
+import static io.paxos.internal.base.Checks.checkIo;
+
+import io.paxos.internal.base.FieldBuffer;
+import io.paxos.message.Claim;
+import io.paxos.message.MalformedFrameException;
+import io.paxos.model.Ballot;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.storage.Crc32c;
+import io.paxos.storage.SmallFiles;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The file that lists a host's dormant replicas. It is only a hint: without a row, a replica starts as usual. The layout
+ * is in {@code docs/reference/placement-format.md}.
+ *
+ * @param boot that of the node of group 0. It reveals a table that another process has not maintained
+ * @param clockMillis the time for which the host has run, counted over all processes that had this table
+ */
+public record DormantTable(long boot, long clockMillis, List<Row> rows) {
+    static final DormantTable EMPTY = new DormantTable(0, 0, List.of());
+    static final String FILE = "dormant";
+
+    private static final long MAGIC = 0x5041584f53444f52L; // "PAXOSDOR"
+    private static final int VERSION = 1;
+    private static final int BYTES_MAX = 64 << 20;
+
+    /**
+     * A replica as it was closed.
+     *
+     * @param hashSlotGroups part of its {@code GroupName}
+     * @param release that of its state machine
+     * @param rangeVersion the version of its group's lineage
+     * @param sinceMillis a time of the table's clock at which the replica's prefix was already chosen
+     * @param claim its last claim, which is idle
+     * @param peers the other voters
+     */
+    public record Row(
+            int group,
+            long assignment,
+            int hashSlotGroups,
+            int release,
+            long rangeVersion,
+            long sinceMillis,
+            Claim claim,
+            List<NodeId> peers) {
+
+        ReplicaDirectory directory() {
+            return ReplicaDirectory.of(group, assignment);
+        }
+
+        /** Returns the claim for a later process, which does not lead at any earlier ballot. */
+        Claim claimAfterRestart() {
+            return claim.ballot().owner().incarnation().equals(claim.incarnation())
+                    ? new Claim(claim.state(), claim.incarnation(), Ballot.NONE, claim.knownChosen())
+                    : claim;
+        }
+
+        private void writeTo(FieldBuffer out) {
+            MemberId leader = claim.ballot().owner();
+            out.putInt(group).putLong(assignment).putInt(hashSlotGroups).putInt(release);
+            out.putLong(rangeVersion)
+                    .putLong(sinceMillis)
+                    .putLong(claim.incarnation().bits());
+            out.putLong(claim.ballot().round()).putInt(leader.node().number());
+            out.putLong(leader.incarnation().bits()).putLong(claim.knownChosen());
+            out.putList(peers, peer -> out.putInt(peer.number()));
+        }
+
+        private static Row readFrom(FieldBuffer in) {
+            return new Row(
+                    in.getInt(),
+                    in.getLong(),
+                    in.getInt(),
+                    in.getInt(),
+                    in.getLong(),
+                    in.getLong(),
+                    new Claim(Claim.State.IDLE, new Incarnation(in.getLong()), readBallot(in), in.getLong()),
+                    List.copyOf(in.getList(() -> new NodeId(in.getInt()))));
+        }
+
+        private static Ballot readBallot(FieldBuffer in) {
+            return new Ballot(in.getLong(), new MemberId(new NodeId(in.getInt()), new Incarnation(in.getLong())));
+        }
+    }
+
+    /** Returns the stored table, or an empty one if there is none. */
+    public static DormantTable read(Storage root) throws IOException {
+        if (root.status(FILE) == null) {
+            return EMPTY;
+        }
+        ByteBuffer bytes = SmallFiles.read(root, FILE, BYTES_MAX);
+        int end = bytes.remaining() - Integer.BYTES;
+        checkIo(end > 0 && bytes.getInt(end) == Crc32c.of(bytes, 0, end), "it does not match its checksum");
+        try {
+            return decode(bytes.limit(end));
+        } catch (MalformedFrameException malformed) {
+            throw new IOException(malformed.getMessage(), malformed);
+        }
+    }
+
+    /** Decodes the bytes before the checksum. */
+    static DormantTable decode(ByteBuffer bytes) {
+        return FieldBuffer.read(bytes, in -> {
+            checkArgument(in.getLong() == MAGIC && in.getInt() == VERSION, "its format is unknown to this version");
+            return new DormantTable(in.getLong(), in.getLong(), in.getList(() -> Row.readFrom(in)));
+        });
+    }
+
+    byte[] encode() {
+        FieldBuffer out = FieldBuffer.empty().putLong(MAGIC).putInt(VERSION);
+        return out.putLong(boot)
+                .putLong(clockMillis)
+                .putList(rows, row -> row.writeTo(out))
+                .toArray();
+    }
+
+    /** Stores the table durably. An empty table has no file. */
+    void write(Storage root) throws IOException {
+        if (!rows.isEmpty()) {
+            byte[] content = encode();
+            ByteBuffer bytes =
+                    ByteBuffer.allocate(content.length + Integer.BYTES).put(content);
+            SmallFiles.replace(
+                    root,
+                    FILE,
+                    bytes.putInt(Crc32c.of(bytes, 0, content.length)).flip());
+        } else if (root.status(FILE) != null) {
+            root.delete(FILE);
+        }
+        root.force();
+    }
+}

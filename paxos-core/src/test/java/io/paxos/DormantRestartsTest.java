@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.Eventually.TIMEOUT;
+import static io.paxos.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.journal.JournalInspection;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.transport.InProcessNetwork;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One real host restarts on copies of a directory whose replicas are all dormant. */
+@Timeout(180)
+class DormantRestartsTest {
+    private static final int GROUPS = 32;
+    private static final int USED_GROUP = 5;
+    private static final byte[] COMMAND = Accounts.add("ann", 3);
+
+    @TempDir
+    static Path original;
+
+    @TempDir
+    Path directory;
+
+    private final Set<Integer> created = ConcurrentHashMap.newKeySet();
+    private int release;
+
+    private final class Machine extends Accounts {
+        @Override
+        public int release() {
+            return release;
+        }
+    }
+
+    @BeforeAll
+    static void createDormantHost() {
+        try (PaxosHost<?> host =
+                start(builder(original, group -> new Accounts()).dormantAfter(Duration.ofMillis(1)))) {
+            host.log(USED_GROUP).submit(COMMAND).join();
+            eventually("all replicas are dormant", () -> dormantCount(host) == GROUPS);
+        }
+    }
+
+    @BeforeEach
+    void copyDormantHost() throws IOException {
+        try (Stream<Path> files = Files.walk(original)) {
+            for (Path file : files.skip(1).toList()) {
+                Files.copy(file, directory.resolve(original.relativize(file)));
+            }
+        }
+    }
+
+    private static HostBuilder<Accounts> builder(Path directory, IntFunction<Accounts> machines) {
+        return PaxosHost.builder(machines)
+                .cluster("test")
+                .node("n1")
+                .hosts("n1")
+                .groups(GROUPS)
+                .replicas(1)
+                .directory(directory)
+                .formatIfEmpty(true)
+                .transport(new InProcessNetwork().transport(new NodeId(1)))
+                .eachReplica(replica -> replica.heartbeat(Duration.ofMillis(5))
+                        .electionTimeout(Duration.ofMillis(30), Duration.ofMillis(50))
+                        .diskResignAfter(Duration.ofSeconds(5)));
+    }
+
+    private HostBuilder<Accounts> builder() {
+        created.clear();
+        return builder(directory, group -> {
+            created.add(group);
+            return new Machine();
+        });
+    }
+
+    private static PaxosHost<Accounts> start(HostBuilder<Accounts> builder) {
+        PaxosHost<Accounts> host = builder.start();
+        host.awaitReady(TIMEOUT);
+        return host;
+    }
+
+    private static long dormantCount(PaxosHost<?> host) {
+        return Internals.dormantGroupsOf(host).size();
+    }
+
+    private static long balance(PaxosHost<?> host) {
+        return Accounts.balanceIn(host.log(USED_GROUP)
+                .query(ReadLevel.LINEARIZABLE, Accounts.get("ann"))
+                .join()
+                .value());
+    }
+
+    private void assertStartsAll(HostBuilder<Accounts> builder) {
+        try (PaxosHost<?> host = start(builder)) {
+            assertEquals(GROUPS, host.runningGroups().size());
+            assertEquals(3, balance(host));
+        }
+    }
+
+    @Test
+    void eachRestartKeepsTheUnusedReplicasDormant() {
+        for (int restart = 0; restart < 2; restart++) {
+            try (PaxosHost<?> host = start(builder())) {
+                assertEquals(restart + 1, created.size()); // The first dormant replica starts each time.
+                assertEquals(GROUPS - 1 - restart, dormantCount(host));
+            }
+        }
+    }
+
+    @Test
+    void programsThatListOrBackUpTheirGroupsGetAll(@TempDir Path backups) throws Exception {
+        try (PaxosHost<Accounts> host = start(builder())) {
+            assertEquals(
+                    GROUPS, host.backup(backups.resolve("all")).coveredGroups().size());
+        }
+        try (PaxosHost<Accounts> host = start(builder().dormantAfter(Duration.ofMillis(1)))) {
+            eventually("all replicas are dormant", () -> dormantCount(host) == GROUPS);
+            List<HostedGroup<Accounts>> groups = host.groups();
+
+            assertEquals(GROUPS, groups.size());
+            assertTrue(groups.stream().allMatch(group -> group.node().status().isReady()));
+        }
+    }
+
+    @Test
+    void aDamagedTableStartsAllReplicas() throws IOException {
+        byte[] table = Files.readAllBytes(directory.resolve("dormant"));
+        table[table.length / 2] ^= 1;
+        Files.write(directory.resolve("dormant"), table);
+
+        assertStartsAll(builder());
+    }
+
+    /** A process without dormancy leaves the table alone, as version 0.4.0 does. */
+    @Test
+    void aTableThatAnotherProcessHasIgnoredStartsAllReplicas() {
+        assertStartsAll(builder().whileLeading(group -> null));
+        assertTrue(Files.exists(directory.resolve("dormant")));
+
+        assertStartsAll(builder());
+    }
+
+    @Test
+    void anotherReleaseStartsAllReplicas() {
+        release = 1;
+
+        assertStartsAll(builder());
+    }
+
+    @Test
+    void damageIsFoundWithoutARequest() throws IOException {
+        for (int group = 2; group <= GROUPS; group++) { // The checks begin at a random group.
+            Files.delete(PaxosHost.logDirectories(directory).get(group).resolve(JournalInspection.fileOf(1)));
+        }
+        try (PaxosHost<?> host = start(builder())) {
+            eventually("a replica has failed", () -> !host.failedGroups().isEmpty());
+            assertFalse(host.health().reasons().isEmpty());
+        }
+    }
+
+    @Test
+    void aHoldKeepsItsReplicaRunning() {
+        try (PaxosHost<?> host = start(builder().dormantAfter(Duration.ofMillis(1)))) {
+            host.log(3).reader().hold("index", Position.FIRST).join();
+            host.log(USED_GROUP).submit(COMMAND).join();
+
+            eventually("the other replicas are dormant", () -> dormantCount(host) == GROUPS - 1);
+            assertEquals(
+                    List.of(3),
+                    host.runningGroups().stream().map(HostedGroup::number).toList());
+        }
+    }
+
+    @Test
+    void aNegativeTimeIsRefused() {
+        HostBuilder<Accounts> builder = builder().dormantAfter(Duration.ofSeconds(-1));
+
+        String message =
+                assertThrows(IllegalArgumentException.class, builder::start).getMessage();
+        assertTrue(message.startsWith("dormantAfter: "), message);
+    }
+}

@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.simulation.host;
+
+import io.paxos.internal.host.agent.DormantReplicas.DormancySettings;
+import io.paxos.internal.host.agent.DormantTable;
+import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.host.placement.PlacementPlanner;
+import io.paxos.internal.host.placement.PlannedHost;
+import io.paxos.internal.simulation.node.SimulatedNode;
+import io.paxos.internal.simulation.node.SimulatedProcess;
+import io.paxos.model.NodeId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Lets the unused replicas of a run become dormant. During the faults, the groups have idle periods. Afterwards, a scene
+ * checks these properties:
+ *
+ * <ul>
+ *   <li>{@code RowsDescribeDirectories}: the stored table never lists a running replica. This holds at all times.
+ *   <li>{@code DormantReplicasStayClosed}: a restart of all hosts starts only the first dormant replica of each.
+ *   <li>{@code LaggingReplicasWake}: a dormant replica that has missed a slot catches up without a request.
+ *   <li>{@code RequestsWakeGroups}: a request at one replica gives its group a leader.
+ *   <li>{@code DormantTimeCounts}: agreed time then includes the dormant time, and no more.
+ * </ul>
+ */
+public final class DormancyScenes {
+    private static final int SETTLE_TIMEOUTS = 60;
+    private static final int IDLE_TIMEOUTS_MAX = 12;
+    private static final int DORMANT_TIMEOUTS = 10;
+    private static final int DISTURBANCES = 16;
+
+    private final HostCluster cluster;
+    private final SplittableRandom random;
+    private final long timeoutMillis;
+
+    private boolean hasPlayedScene;
+
+    /** Call it before the run begins. */
+    public DormancyScenes(HostRun<?, ?, ?> run) {
+        this.cluster = run.cluster();
+        this.random = cluster.scheduler().independentRandom("dormancy");
+        this.timeoutMillis = cluster.config().electionTimeoutMaxMillis();
+        cluster.setDormancy(new DormancySettings(random.nextLong(2 * timeoutMillis), 1));
+        cluster.scheduler().after(1, this::changeLoad);
+        cluster.scheduler().after(1, this::checkRows);
+        run.setExtraScene(this::play);
+    }
+
+    /** Returns whether a whole group became dormant after the faults. */
+    public boolean hasPlayedScene() {
+        return hasPlayedScene;
+    }
+
+    private List<SimulatedGroup<?, ?, ?>> groups() {
+        return cluster.checks().groups().stream()
+                .filter(group -> !group.isRetired())
+                .toList();
+    }
+
+    private void changeLoad() {
+        if (!cluster.hasFaults()) {
+            groups().forEach(group -> group.setIdle(false));
+            return;
+        }
+        for (SimulatedGroup<?, ?, ?> group : groups()) {
+            boolean isIdle = random.nextInt(3) > 0;
+            group.setIdle(isIdle);
+            SimulatedHostProcess process = cluster.drawHost(random).process();
+            if (process != null && !isIdle) {
+                process.core().requestStart(group.group());
+            }
+        }
+        cluster.scheduler().after(1_000 * random.nextLong(1, IDLE_TIMEOUTS_MAX * timeoutMillis), this::changeLoad);
+    }
+
+    private void checkRows() {
+        for (SimulatedHost host : cluster.hosts()) {
+            SimulatedHostProcess process = host.process();
+            for (DormantTable.Row row : process == null ? List.<DormantTable.Row>of() : storedRowsOf(host)) {
+                cluster.require(
+                        process.core().replica(row.group()) == null,
+                        "RowsDescribeDirectories",
+                        "the table of " + host.id() + " lists the running replica of group " + row.group());
+            }
+        }
+        cluster.scheduler().after(500 * timeoutMillis, this::checkRows);
+    }
+
+    private static List<DormantTable.Row> storedRowsOf(SimulatedHost host) {
+        try {
+            return DormantTable.read(host.root()).rows();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private void play() {
+        if (cluster.hasViolation() || groups().isEmpty()) {
+            return;
+        }
+        // The first dormant replica of a host starts with the host, so the scene uses the last group.
+        SimulatedGroup<?, ?, ?> group = groups().stream()
+                .max(Comparator.comparingInt(SimulatedGroup::group))
+                .orElseThrow();
+        List<NodeId> voters = group.cluster().history().voterNodes();
+        groups().forEach(each -> each.setIdle(true));
+        groups().forEach(each -> each.clients().silenceIdleSessions());
+        cluster.setNeedsAllReplicas(false);
+        hasPlayedScene = awaitDormant(group, voters);
+        if (hasPlayedScene) {
+            wakeAfterPause(group, voters);
+        }
+        if (hasPlayedScene && awaitDormant(group, voters)) {
+            restartAll(group, voters);
+        }
+        if (hasPlayedScene && voters.size() > 1 && awaitDormant(group, voters)) {
+            returnWithLag(group, voters);
+        }
+        if (hasPlayedScene) {
+            disturb(group);
+        }
+        cluster.setNeedsAllReplicas(true);
+        groups().forEach(each -> each.setIdle(false));
+    }
+
+    /** A hold, a local reader or an old host can keep a group running, so the result may be false. */
+    private boolean awaitDormant(SimulatedGroup<?, ?, ?> group, List<NodeId> hosts) {
+        return cluster.await(SETTLE_TIMEOUTS, () -> hosts.stream().allMatch(host -> hasRow(host, group.group())));
+    }
+
+    private boolean hasRow(NodeId host, int group) {
+        return storedRowsOf(cluster.host(host)).stream().anyMatch(row -> row.group() == group);
+    }
+
+    private void wakeAfterPause(SimulatedGroup<?, ?, ?> group, List<NodeId> voters) {
+        long beganMicros = cluster.nowMicros();
+        var unused = agreedMillisAfterWake(group, voters); // This records the time from before the scene.
+        long beforeMillis = awaitDormant(group, voters) ? agreedMillisAfterWake(group, voters) : -1;
+        if (beforeMillis < 0 || !awaitDormant(group, voters)) {
+            return;
+        }
+        long pauseMillis = DORMANT_TIMEOUTS * timeoutMillis;
+        cluster.runUntil(cluster.nowMicros() + 1_000 * pauseMillis);
+        long advanceMillis = agreedMillisAfterWake(group, voters) - beforeMillis;
+        long elapsedMillis = (cluster.nowMicros() - beganMicros) / 1_000;
+        cluster.require(
+                advanceMillis >= pauseMillis / 2 && advanceMillis <= elapsedMillis,
+                "DormantTimeCounts",
+                "agreed time has advanced by " + advanceMillis + " ms in " + pauseMillis + " ms");
+    }
+
+    /** Returns -1 after a violation. */
+    private long agreedMillisAfterWake(SimulatedGroup<?, ?, ?> group, List<NodeId> voters) {
+        NodeId asked = voters.get(random.nextInt(voters.size()));
+        cluster.host(asked).process().core().requestStart(group.group());
+        boolean hasLeader = cluster.await(SETTLE_TIMEOUTS, () -> readyLeaderOf(group) != null);
+        cluster.require(hasLeader, "RequestsWakeGroups", "group " + group.group() + " has no leader");
+        return hasLeader ? readyLeaderOf(group).agreedTimeMillis() : -1;
+    }
+
+    private static SimulatedProcess readyLeaderOf(SimulatedGroup<?, ?, ?> group) {
+        SimulatedNode leader = group.cluster().leaderExcept(null);
+        return leader != null && leader.process().status().ready() ? leader.process() : null;
+    }
+
+    /** Lets commands, crashes and moves meet replicas that close or start. The run's own properties judge that. */
+    private void disturb(SimulatedGroup<?, ?, ?> group) {
+        for (int round = 0; round < DISTURBANCES && !cluster.hasViolation(); round++) {
+            List<NodeId> voters = group.cluster().history().voterNodes();
+            NodeId voter = voters.get(random.nextInt(voters.size()));
+            if (random.nextBoolean()) {
+                var unused = cluster.await(
+                        IDLE_TIMEOUTS_MAX, () -> !group.cluster().node(voter).isUp());
+            }
+            SimulatedHost host = cluster.host(voters.get(random.nextInt(voters.size())));
+            SimulatedNode replica = group.cluster().node(host.id());
+            int action = random.nextInt(6);
+            if (host.process() == null) {
+                host.placementNode().start();
+            } else if (action == 0) {
+                host.placementNode().crash(random.nextBoolean());
+            } else if (action == 1) {
+                move(group, host);
+            } else if (!replica.isUp()) {
+                host.process().core().requestStart(group.group());
+            } else if (!replica.isWitness()) {
+                group.clients().submitExtra(replica, 0, isApplied -> {});
+            }
+            cluster.runUntil(cluster.nowMicros() + 1_000 * random.nextLong(1, 2 * timeoutMillis));
+        }
+    }
+
+    private void move(SimulatedGroup<?, ?, ?> group, SimulatedHost through) {
+        Placement placement = cluster.checks().latest();
+        List<NodeId> target = new ArrayList<>(
+                placement.servingHosts().stream().map(PlannedHost::node).toList());
+        while (target.size() > cluster.settings().replicas()) {
+            target.remove(random.nextInt(target.size()));
+        }
+        try {
+            var unused = cluster.submit(through, new PlacementPlanner(placement).pinGroup(group.group(), target));
+        } catch (IllegalArgumentException refused) {
+            // The drawn hosts can be witnesses, or be in one zone.
+        }
+    }
+
+    private void restartAll(SimulatedGroup<?, ?, ?> group, List<NodeId> voters) {
+        boolean areAllDormant = cluster.await(SETTLE_TIMEOUTS, () -> cluster.processes().stream()
+                .allMatch(process -> process.core().replicas().isEmpty()
+                        && process.core().dormant().groups().stream().allMatch(each -> hasRow(process.id(), each))));
+        boolean startsWithHost = voters.stream().anyMatch(host -> storedRowsOf(cluster.host(host)).stream()
+                .noneMatch(row -> row.group() < group.group()));
+        List<SimulatedHost> running =
+                cluster.hosts().stream().filter(host -> host.process() != null).toList();
+        running.forEach(host -> host.placementNode().crash(true));
+        running.forEach(host -> host.placementNode().start());
+        boolean hasStarted = cluster.await(DORMANT_TIMEOUTS, () -> voters.stream()
+                .anyMatch(host -> group.cluster().node(host).isUp()));
+        cluster.require(
+                !hasStarted || startsWithHost || !areAllDormant || cluster.usesRelays(), // A relay repeats its calls.
+                "DormantReplicasStayClosed",
+                "a restart has started group " + group.group());
+    }
+
+    private void returnWithLag(SimulatedGroup<?, ?, ?> group, List<NodeId> voters) {
+        NodeId absent = voters.get(random.nextInt(voters.size()));
+        List<NodeId> others =
+                voters.stream().filter(host -> !host.equals(absent)).toList();
+        cluster.host(absent).placementNode().crash(true);
+        if (agreedMillisAfterWake(group, others) < 0) {
+            return;
+        }
+        long slot = readyLeaderOf(group).appliedSlot();
+        if (random.nextBoolean()) {
+            var unused = awaitDormant(group, others);
+        }
+        cluster.host(absent).placementNode().start();
+        SimulatedNode lagging = group.cluster().node(absent);
+        cluster.require(
+                cluster.await(SETTLE_TIMEOUTS, () -> lagging.appliedSlot() >= slot),
+                "LaggingReplicasWake",
+                absent + " lacks slot " + slot + " of group " + group.group());
+    }
+}

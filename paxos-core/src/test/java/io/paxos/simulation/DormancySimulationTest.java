@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.internal.simulation.host.DormancyScenes;
+import io.paxos.internal.simulation.host.HostRun;
+import org.junit.jupiter.api.Test;
+
+/** Runs hosts whose replicas become dormant. {@link SimulationSpeed} runs the long search. */
+class DormancySimulationTest {
+
+    private static void assertKeepsAllProperties(String kind, SimulationOptions options, long seed) {
+        HostRun<?, ?, ?> run = TestRuns.newHostRun(TestRuns.ofKind(kind, options), seed);
+        DormancyScenes scenes = new DormancyScenes(run);
+
+        run.execute().assertGood();
+        assertTrue(scenes.hasPlayedScene(), "no group became dormant");
+    }
+
+    @Test
+    void dormantGroupsMeetCrashesAndMoves() {
+        assertKeepsAllProperties("hosts", TestRuns.HOSTS, 1);
+    }
+
+    @Test
+    void dormantGroupsMeetAllFaults() {
+        assertKeepsAllProperties("hosts", SimulationOptions.DEFAULT, 2);
+    }
+
+    @Test
+    void groupsBecomeDormantAfterTransactionsAndSplits() {
+        assertKeepsAllProperties("transactions", TestRuns.TRANSACTIONS, 1);
+    }
+}
