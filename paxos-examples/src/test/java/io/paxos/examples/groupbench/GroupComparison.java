@@ -10,9 +10,9 @@ import java.util.List;
 import picocli.CommandLine;
 
 /**
- * Runs {@link BusyRounds}, {@link IdleRounds} or {@link LogRounds} for this library, and optionally for a second
- * system. Each has three server processes and one client process on 127.0.0.1. It needs Linux. Without arguments, it
- * lists its options.
+ * Runs {@link BusyRounds}, {@link IdleRounds}, {@link DormantRounds} or {@link LogRounds} for this library, and
+ * optionally for a second system. Each has three server processes and one client process on 127.0.0.1. It needs Linux.
+ * Without arguments, it lists its options.
  */
 public final class GroupComparison {
     private GroupComparison() {}
@@ -33,6 +33,8 @@ public final class GroupComparison {
         List<Testbed> testbeds = startTestbeds(options);
         if (options.isBusy()) {
             new BusyRounds(options).run(testbeds);
+        } else if (options.isDormant()) {
+            new DormantRounds(options).run(testbeds.get(0));
         } else if (options.isLog()) {
             new LogRounds(options).run(testbeds);
         } else {
@@ -90,6 +92,7 @@ public final class GroupComparison {
     private static List<String> commandOf(GroupComparisonOptions options, String classPath, String mainClass) {
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
         command.addAll(options.jvm);
+        command.add("-D" + PaxosReplicas.DORMANT_PROPERTY + "=" + options.isDormant());
         // SOFAJRaft reads private fields in these packages.
         command.add("--add-opens=java.base/java.lang=ALL-UNNAMED");
         command.add("--add-opens=java.base/java.util=ALL-UNNAMED");

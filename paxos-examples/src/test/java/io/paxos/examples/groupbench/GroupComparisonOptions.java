@@ -17,10 +17,11 @@ final class GroupComparisonOptions {
     enum GroupActivity {
         BUSY,
         IDLE,
+        DORMANT,
         LOG
     }
 
-    @Parameters(index = "0", paramLabel = "busy|idle|log", description = "Busy groups, idle groups, or one log.")
+    @Parameters(index = "0", paramLabel = "busy|idle|dormant|log", description = "The state of the groups, or one log.")
     GroupActivity activity;
 
     @Parameters(index = "1", paramLabel = "DIR", description = "Each run creates its directory here. Its logs remain.")
@@ -81,6 +82,10 @@ final class GroupComparisonOptions {
         return activity == GroupActivity.BUSY;
     }
 
+    boolean isDormant() {
+        return activity == GroupActivity.DORMANT;
+    }
+
     boolean hasOther() {
         return otherJar != null || isOtherUnshared || !otherJvm.isEmpty();
     }
@@ -97,6 +102,9 @@ final class GroupComparisonOptions {
                         .count()
                 > 1) {
             return "a run compares two systems; give only one of --jraft, --jgroups and --other-*";
+        }
+        if (isDormant() && (jraft != null || hasOther())) {
+            return "dormant measures only this library";
         }
         if (isLog() && (jraft != null || groups != null || isOtherUnshared)) {
             return "--jraft, --groups and --other-unshared need busy or idle";

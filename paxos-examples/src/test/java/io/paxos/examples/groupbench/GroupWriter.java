@@ -46,6 +46,11 @@ final class GroupWriter {
         awaitAnswers(groups);
     }
 
+    void writeToGroup(MeasuredClient client, int group) throws InterruptedException {
+        write(client, group, ended::release);
+        awaitAnswers(1);
+    }
+
     /** Starts a closed loop: each acknowledgement sends one command to the next group. */
     void startLoad(MeasuredClient client, int inFlight) {
         isLoading = true;

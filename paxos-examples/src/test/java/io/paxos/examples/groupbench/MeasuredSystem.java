@@ -50,6 +50,11 @@ interface MeasuredSystem {
             return 0;
         }
 
+        /** Returns the number of replicas that are not dormant. */
+        default long runningGroups() {
+            throw new UnsupportedOperationException("this system has no dormant replicas");
+        }
+
         /** Enables the counters that cost time. */
         default void observe() {}
 

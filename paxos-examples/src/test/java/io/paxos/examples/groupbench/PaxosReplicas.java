@@ -16,6 +16,7 @@ import io.paxos.transport.netty.client.NettyClientEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,12 +25,13 @@ import java.util.concurrent.atomic.LongAdder;
 /** One host. It has the default settings, except for a short {@code leaderWait}, which spreads the leaders sooner. */
 final class PaxosReplicas implements MeasuredServer {
     static final String UNSHARED_PROPERTY = "groupbench.unshared";
+    static final String DORMANT_PROPERTY = "groupbench.dormant";
 
     private final LongAdder forces = new LongAdder();
     private final LongAdder slots = new LongAdder();
     private final PaxosHost<PaxosDigestMachine> host;
     private final NettyClientEndpoint endpoint;
-    private Metric awake;
+    private final Map<String, Metric> gauges = new HashMap<>();
 
     PaxosReplicas(ClusterShape shape, int server, Path directory) throws IOException {
         HostBuilder<PaxosDigestMachine> builder = PaxosHost.builder(group -> new PaxosDigestMachine())
@@ -49,6 +51,9 @@ final class PaxosReplicas implements MeasuredServer {
             builder.eachReplica(replica ->
                     replica.heartbeat(heartbeat).electionTimeout(heartbeat.multipliedBy(6), heartbeat.multipliedBy(9)));
         }
+        if (Boolean.getBoolean(DORMANT_PROPERTY)) {
+            builder.dormantAfter(Duration.ofSeconds(20));
+        }
         host = builder.start();
         endpoint = NettyClientEndpoint.on(ADDRESS, PaxosSystem.clientPort(shape, server))
                 .gateways(host.clients())
@@ -63,21 +68,27 @@ final class PaxosReplicas implements MeasuredServer {
     @Override
     public long spreadLeaders() {
         return host.layout().groups().stream()
-                .filter(group -> !host.group(group.number())
-                        .flatMap(replica -> replica.node().leader())
-                        .equals(Optional.of(group.target().get(0))))
+                .filter(group ->
+                        !group.leader().equals(Optional.of(group.target().get(0))))
                 .count();
     }
 
     @Override
     public long awakeGroups() {
-        if (awake == null) {
-            awake = host.metrics().all().stream()
-                    .filter(metric -> metric.name().equals("paxos.groups.awake"))
-                    .findFirst()
-                    .orElseThrow();
-        }
-        return (long) awake.value();
+        return gauge("paxos.groups.awake");
+    }
+
+    @Override
+    public long runningGroups() {
+        return gauge("paxos.groups.hosted");
+    }
+
+    private long gauge(String name) {
+        return (long) gauges.computeIfAbsent(name, absent -> host.metrics().all().stream()
+                        .filter(metric -> metric.name().equals(name))
+                        .findFirst()
+                        .orElseThrow())
+                .value();
     }
 
     @Override

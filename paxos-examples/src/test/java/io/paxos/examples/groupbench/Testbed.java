@@ -148,10 +148,18 @@ final class Testbed {
 
     /** Waits until the work of earlier requests has ended. */
     void awaitSleep() throws IOException, InterruptedException {
+        awaitNone("awake");
+    }
+
+    void awaitDormancy() throws IOException, InterruptedException {
+        awaitNone("running");
+    }
+
+    private void awaitNone(String state) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
-        while (!askServers("awake").stream().allMatch("0"::equals)) {
+        while (!askServers(state).stream().allMatch("0"::equals)) {
             if (System.nanoTime() - startNanos > MeasuredSystem.TIMEOUT.toNanos()) {
-                throw new IllegalStateException(name() + " keeps replicas awake: " + askServers("awake"));
+                throw new IllegalStateException(name() + " keeps replicas " + state + ": " + askServers(state));
             }
             Thread.sleep(500);
         }

@@ -53,6 +53,7 @@ final class WorkerCommands {
                 yield client != null;
             }
             case "awake" -> server.awakeGroups();
+            case "running" -> server.runningGroups();
             case "counters" -> counters();
             case "digests" -> readDigests();
             case "heap" -> measureHeapBytes();
@@ -77,6 +78,7 @@ final class WorkerCommands {
             case "stop" -> server.stop();
             case "connect" -> client = system.connect(shape);
             case "write-to-each" -> writer.writeToEachGroup(client);
+            case "write-to" -> writer.writeToGroup(client, parseInt(words[1]));
             case "start-load" -> writer.startLoad(client, parseInt(words[1]));
             case "stop-load" -> writer.stopLoad(parseInt(words[1]));
             case "disconnect" -> client.close();
