@@ -11,8 +11,8 @@ public interface HostGateway {
     String CLIENT_SERVICE = "client";
 
     /**
-     * Returns the gateway of the group's running replica, or empty. Each start of a replica has its own. The call starts
-     * a dormant replica, but does not wait for it.
+     * Returns the gateway of the group's running replica, or empty. Each start of a replica has its own. The call
+     * starts a dormant replica, but does not wait for it.
      */
     Optional<ClientGateway> group(int number);
 

@@ -81,7 +81,7 @@ public final class HostReadiness {
         return hasLoaded;
     }
 
-    /** Returns whether a command is likely to succeed in some group. Without a running voter, that needs the placement. */
+    /** Returns whether a command is likely to succeed in a group. Without a running voter, the placement decides. */
     boolean servesSomeCommands() {
         return hasLoaded
                 && (host.core.hasReplica(local ->

@@ -50,7 +50,12 @@ final class DormancySteps {
     /** The caller that has woken a replica needs this many election timeouts to repeat its request. */
     private static final int UNUSED_TIMEOUTS_MIN = 2;
 
-    /** Since when a running replica has had no request and this number of commands, and since when this prefix. The times are on the table's clock. */
+    /**
+     * What the last sweep has seen of a running replica. The times are on the table's clock.
+     *
+     * @param sinceMillis since when it has had no request, and this number of commands
+     * @param prefixSinceMillis since when it has had this known-chosen prefix
+     */
     record Disuse(long commands, long sinceMillis, long prefix, long prefixSinceMillis) {}
 
     private final NodeId self;

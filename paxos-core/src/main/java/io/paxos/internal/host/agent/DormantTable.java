@@ -19,8 +19,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The file that lists a host's dormant replicas. It is only a hint: without a row, a replica starts as usual. The layout
- * is in {@code docs/reference/placement-format.md}.
+ * The file that lists a host's dormant replicas. It is only a hint: without a row, a replica starts as usual. The
+ * layout is in {@code docs/reference/placement-format.md}.
  *
  * @param boot that of the node of group 0. It reveals a table that another process has not maintained
  * @param clockMillis the time for which the host has run, counted over all processes that had this table

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Lets the unused replicas of a run become dormant. During the faults, the groups have idle periods. Afterwards, a scene
- * checks these properties:
+ * Lets the unused replicas of a run become dormant. During the faults, the groups have idle periods. Afterwards, a
+ * scene checks these properties:
  *
  * <ul>
  *   <li>{@code RowsDescribeDirectories}: the stored table never lists a running replica. This holds at all times.
