@@ -59,6 +59,10 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <rocksdb.classifier/>
     <sqlite.version>3.54.1.0</sqlite.version>
+    <!-- Optional for the library. It is compiled against the older Spring Boot, and the examples test the newer. -->
+    <spring-boot3.version>3.5.16</spring-boot3.version>
+    <spring-boot.version>4.2.0</spring-boot.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <!-- Runtime dependencies of the examples. -->
     <picocli.version>4.7.7</picocli.version>
     <logback.version>1.6.6</logback.version>
@@ -190,6 +194,13 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-bom</artifactId>
         <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-bom</artifactId>
+        <version>${opentelemetry.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

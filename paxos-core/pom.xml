@@ -59,6 +59,13 @@
       <scope>provided</scope>
       <optional>true</optional>
     </dependency>
+    <!-- Only applications that use PaxosTracing need OpenTelemetry. -->
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <scope>provided</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- Only applications that use RocksStateMachine need RocksDB. -->
     <dependency>
       <groupId>org.rocksdb</groupId>
@@ -85,6 +92,17 @@
     <dependency>
       <groupId>com.code-intelligence</groupId>
       <artifactId>jazzer-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Receives the spans. -->
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk-testing</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- The solver that proves the model of the protocol. -->

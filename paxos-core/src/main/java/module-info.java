@@ -15,6 +15,9 @@ module io.paxos {
     requires static jdk.unsupported;
     // Optional: only the package io.paxos.micrometer uses it.
     requires static micrometer.core;
+    // Optional: only the package io.paxos.opentelemetry uses these two.
+    requires static io.opentelemetry.api;
+    requires static io.opentelemetry.context;
     // Optional: only the package io.paxos.sqlite uses these two.
     requires static java.sql;
     requires static org.xerial.sqlitejdbc;
@@ -30,6 +33,7 @@ module io.paxos {
     exports io.paxos.message;
     exports io.paxos.micrometer;
     exports io.paxos.model;
+    exports io.paxos.opentelemetry;
     exports io.paxos.rocksdb;
     exports io.paxos.session;
     exports io.paxos.simulation;

@@ -147,6 +147,8 @@ class ArchitectureTest {
         Map.of(
                         "io.micrometer..",
                         "micrometer",
+                        "io.opentelemetry..",
+                        "opentelemetry",
                         "java.sql..",
                         "sqlite",
                         "org.sqlite..",

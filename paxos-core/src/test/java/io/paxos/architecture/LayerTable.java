@@ -118,8 +118,9 @@ final class LayerTable {
         row("consumer", API, "base base.jvm model node.callback");
         row("testing", API, "base base.jvm model storage transport facade");
 
-        // No other row may use these, because Micrometer, java.sql and RocksDB can be absent at run time.
+        // No other row may use these, because their libraries can be absent at run time.
         row("micrometer", API, "model");
+        row("opentelemetry", API, "base.jvm model transaction");
         row("sqlite", API, "base model typed store");
         row("store.rocksdb", "base model storage store node.callback");
         row("rocksdb", API, "base model typed store store.rocksdb");

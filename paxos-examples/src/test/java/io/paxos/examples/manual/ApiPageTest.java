@@ -78,6 +78,7 @@ class ApiPageTest {
             "snapshot.",
             "transport.",
             "micrometer.",
+            "opentelemetry.",
             "transaction.",
             "typed.",
             "consumer.",
