@@ -23,7 +23,6 @@
     <prometheus.version>1.10.0</prometheus.version>
     <redisson.version>4.8.0</redisson.version>
     <rocksdb.jar>rocksdbjni-${rocksdb.version}</rocksdb.jar>
-    <spring-boot.version>4.2.0</spring-boot.version>
     <test.slow>**/simulate/*Test.java, **/wallet/*Test.java, **/sqlite/*Test.java, **/MonitoringTest.java,
       **/Group*Test.java, **/*SplitTest.java, **/CrossSlot*Test.java, **/ChangingOwnersTest.java,
       **/manual/*PageTest.java, **/SecuredServerTest.java, **/NodeLogTest.java, **/LogCommandsTest.java,
@@ -181,6 +180,18 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-logging</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- The benchmarks in src/jmh/java compile with the tests. The profile "benchmarks" runs them. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
@@ -313,12 +324,16 @@
                 <filter>
                   <artifact>io.paxos:paxos-core</artifact>
                   <excludes>
+                    <exclude>io/paxos/opentelemetry/**</exclude>
                     <exclude>META-INF/LICENSE</exclude>
                   </excludes>
                 </filter>
                 <filter>
                   <artifact>io.paxos:paxos-transport-netty</artifact>
                   <excludes>
+                    <exclude>io/paxos/transport/netty/spring/**</exclude>
+                    <exclude>META-INF/spring*</exclude>
+                    <exclude>META-INF/spring/**</exclude>
                     <exclude>META-INF/LICENSE</exclude>
                   </excludes>
                 </filter>

@@ -13,8 +13,23 @@ module io.paxos.transport.netty {
     requires static io.netty.transport.unix.common;
     requires static jdk.net;
     requires static org.jspecify;
+    // Optional: only the package io.paxos.transport.netty.spring uses these.
+    requires static com.fasterxml.jackson.annotation;
+    requires static io.opentelemetry.api;
+    requires static micrometer.core;
+    requires static spring.beans;
+    requires static spring.boot;
+    requires static spring.boot.actuator;
+    requires static spring.boot.autoconfigure;
+    requires static spring.boot.health;
+    requires static spring.context;
+    requires static spring.core;
 
     exports io.paxos.transport.netty;
     exports io.paxos.transport.netty.admin;
     exports io.paxos.transport.netty.client;
+    exports io.paxos.transport.netty.spring;
+
+    // Spring creates the beans by reflection.
+    opens io.paxos.transport.netty.spring;
 }

@@ -6,6 +6,8 @@
       <pattern>%d{HH:mm:ss.SSS} [%thread] %-5level %logger{0} - %msg%n</pattern>
     </encoder>
   </appender>
+  <!-- Spring logs each refused start, which the tests provoke. -->
+  <logger name="org.springframework" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="out"/>
   </root>

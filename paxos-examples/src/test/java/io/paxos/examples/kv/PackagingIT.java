@@ -143,6 +143,17 @@ class PackagingIT {
     }
 
     @Test
+    void theServerJarHasNoPartOfSpringOrOpenTelemetry() throws IOException {
+        try (ZipFile jar = new ZipFile("target/paxos-kv.jar")) {
+            assertEquals(
+                    List.of(),
+                    Archives.fileNames(jar).stream()
+                            .filter(name -> name.matches(".*(spring|opentelemetry/).*"))
+                            .toList());
+        }
+    }
+
+    @Test
     void theServerJarAloneRunsInMemoryAndNamesTheDownloadForAStoreOnDisk() throws IOException {
         String alone = Files.copy(Path.of("target/paxos-kv.jar"), home.resolve("paxos-kv.jar"))
                 .toString();

@@ -2,18 +2,19 @@
 package io.paxos.examples.manual;
 
 import static io.paxos.Eventually.eventually;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.PaxosServer;
-import io.paxos.StateMachine;
-import io.paxos.model.Entry;
-import io.paxos.testing.TestHostCluster;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.admin.HttpAnswer;
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -22,15 +23,14 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.health.contributor.Health;
-import org.springframework.boot.health.contributor.HealthIndicator;
-import org.springframework.boot.health.contributor.Status;
 
 /** Compiles the service of {@code docs/one-log/spring-boot.md}, runs its failover test, and uses it as a process. */
 class SpringBootPageIT {
@@ -41,7 +41,7 @@ class SpringBootPageIT {
             SnippetCompiler.CLASS_PATH,
             SnippetCompiler.classPath(
                     "(?!.*(redis|spring-data|spring-boot-(data|netty))).*/(spring|tomcat|jackson|jakarta|"
-                            + "jspecify|commons-logging|micrometer-(observation|commons)|logback|junit-jupiter-api|"
+                            + "jspecify|commons-logging|micrometer-(observation|commons|core|jakarta)|HdrHistogram|logback|junit-jupiter-api|"
                             + "apiguardian|opentest4j)[^/]*\\.jar"));
 
     @TempDir
@@ -49,8 +49,10 @@ class SpringBootPageIT {
 
     private final HttpClient http =
             HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
-    private final int webPort = Ports.free();
-    private final int adminPort = Ports.free();
+    private final List<Process> processes = new ArrayList<>();
+
+    @TempDir
+    Path home;
 
     @BeforeAll
     static void compile() throws IOException {
@@ -60,12 +62,25 @@ class SpringBootPageIT {
                 PAGE.codeBlocks("properties").get(0));
     }
 
-    @Test
-    void theGlueHasAtMost25Lines() {
-        List<String> blocks = MarkdownPage.findAll("(?s)// Glue: begin[^\\n]*\\n(.*?// Glue: end)", PAGE.text());
+    @AfterEach
+    void killProcesses() throws InterruptedException {
+        for (Process process : processes) {
+            process.destroyForcibly().waitFor();
+        }
+    }
 
-        assertEquals(3, blocks.size());
-        assertTrue(String.join("\n", blocks).lines().count() <= 25, blocks::toString);
+    @Test
+    void thePageNamesOnlyExistingProperties() {
+        String metadata = MarkdownPage.contentOf(MarkdownPage.REPOSITORY.resolve(
+                "paxos-transport-netty/src/main/resources/META-INF/spring-configuration-metadata.json"));
+        List<String> names = MarkdownPage.findAll("(?<!io\\.)(paxos\\.[a-z-]+)", PAGE.text());
+
+        assertFalse(names.isEmpty());
+        assertEquals(
+                List.of(),
+                names.stream()
+                        .filter(name -> !metadata.contains('"' + name + '"'))
+                        .toList());
     }
 
     @Test
@@ -79,26 +94,6 @@ class SpringBootPageIT {
         runTestOfThePage("stockCanBeReplicated");
     }
 
-    @Test
-    void theHealthBeanFollowsAHost() throws Exception {
-        try (var loader = new URLClassLoader(
-                        new URL[] {project.toUri().toURL()}, getClass().getClassLoader());
-                var cluster = TestHostCluster.<StateMachine>of(1, 1, group -> Entry::command)) {
-            var health = (HealthIndicator) loader.loadClass("shop.PaxosHealth")
-                    .getConstructor(PaxosServer.class)
-                    .newInstance(cluster.host(1));
-            assertEquals(Status.UP, health.health().getStatus());
-
-            cluster.stop(cluster.host(1));
-
-            assertEquals(
-                    Health.down()
-                            .withDetail("reasons", List.of("the host was closed"))
-                            .build(),
-                    health.health());
-        }
-    }
-
     private void runTestOfThePage(String method) throws Exception {
         try (var loader = new URLClassLoader(
                 new URL[] {project.toUri().toURL()}, getClass().getClassLoader())) {
@@ -108,57 +103,120 @@ class SpringBootPageIT {
     }
 
     @Test
-    void theServiceAnswersAndStopsGracefully() throws Exception {
-        Path log = project.resolve("shop.log");
-        Process shop = start(log);
-        try {
-            assertDoesNotThrow(
-                    () -> eventually(
-                            "the service starts",
-                            () -> !shop.isAlive() || MarkdownPage.contentOf(log).contains("Started Shop")),
-                    () -> MarkdownPage.contentOf(log));
-            assertTrue(shop.isAlive(), () -> MarkdownPage.contentOf(log));
+    void theServiceAnswersAndStopsAfterItsRequests() throws Exception {
+        int web = Ports.free();
+        int admin = Ports.free();
+        Process shop = start(
+                1,
+                web,
+                "--paxos.voters=n1",
+                "--paxos.peers=n1=127.0.0.1:" + Ports.free(),
+                "--paxos.format=true",
+                "--paxos.admin-port=" + admin,
+                "--management.endpoints.web.exposure.include=health,metrics",
+                "--management.endpoint.health.show-details=always");
+        awaitReady(1, web);
 
-            assertEquals("200 {\"done\":true,\"level\":5}", post("{\"item\":\"tea\",\"count\":5}"));
-            assertEquals("200 {\"done\":false,\"level\":5}", post("{\"item\":\"tea\",\"count\":-6}"));
-            assertTrue(post("{\"item\":\"" + "x".repeat(2 << 20) + "\",\"count\":1}")
-                    .startsWith("400 command: "));
-            assertEquals(new HttpAnswer(200, "5"), HttpAnswer.get(webPort, "/stock/tea"));
-            assertEquals(new HttpAnswer(200, "ready\n"), HttpAnswer.get(adminPort, "/ready"));
-            assertTrue(HttpAnswer.get(adminPort, "/metrics").is(200, "paxos_live{cluster=\"shop\",node=\"n1\"} 1"));
+        assertEquals("200 {\"done\":true,\"level\":5}", post(web, "{\"item\":\"tea\",\"count\":5}"));
+        assertEquals("200 {\"done\":false,\"level\":5}", post(web, "{\"item\":\"tea\",\"count\":-6}"));
+        assertTrue(post(web, "{\"item\":\"" + "x".repeat(2 << 20) + "\",\"count\":1}")
+                .startsWith("400 command: "));
+        assertEquals(new HttpAnswer(200, "5"), HttpAnswer.get(web, "/stock/tea"));
+        assertTrue(HttpAnswer.get(web, "/actuator/health/paxos").is(200, "\"reasons\":[]"));
+        assertTrue(HttpAnswer.get(web, "/actuator/metrics/paxos.live").is(200, "\"value\":1.0"));
+        assertEquals(new HttpAnswer(200, "ready\n"), HttpAnswer.get(admin, "/ready"));
+
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), web)) {
+            socket.setSoTimeout(30_000);
+            var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+            String body = "{\"item\":\"tea\",\"count\":2}";
+            String head =
+                    "POST /stock HTTP/1.1\r\nHost: shop\r\nContent-Type: application/json\r\nConnection: close\r\n"
+                            + "Expect: 100-continue\r\nContent-Length: " + body.length() + "\r\n\r\n";
+            socket.getOutputStream().write(head.getBytes(UTF_8));
+            assertTrue(in.readLine().startsWith("HTTP/1.1 100"));
 
             shop.destroy();
-            assertTrue(shop.waitFor(1, TimeUnit.MINUTES));
-            assertTrue(MarkdownPage.contentOf(log).contains("n1: ended"), () -> MarkdownPage.contentOf(log));
-        } finally {
-            shop.destroyForcibly().waitFor();
+            eventually("the web server drains", () -> logOf(1).contains("Commencing graceful shutdown"));
+            socket.getOutputStream().write(body.getBytes(UTF_8));
+
+            assertTrue(in.lines().anyMatch("{\"done\":true,\"level\":7}"::equals), () -> logOf(1));
+        }
+        assertTrue(shop.waitFor(1, TimeUnit.MINUTES));
+        assertTrue(logOf(1).matches("(?s).*Graceful shutdown complete.*n1: ended.*"), () -> logOf(1));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aMisspeltPropertyStopsTheStartWithItsName() throws Exception {
+        Process shop = start(1, Ports.free(), "--paxos.formt=true");
+
+        assertTrue(shop.waitFor(1, TimeUnit.MINUTES));
+        assertEquals(1, shop.exitValue());
+        assertTrue(logOf(1).matches("(?s).*Description:\\s+paxos.formt: unknown.*"), () -> logOf(1));
+    }
+
+    @Test
+    @Tag("thorough")
+    void threeProcessesServeThroughAKillOfEach() throws Exception {
+        int[] web = {0, Ports.free(), Ports.free(), Ports.free()};
+        String peers = "--paxos.peers=n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d"
+                .formatted(Ports.free(), Ports.free(), Ports.free());
+        for (int node = 1; node <= 3; node++) {
+            start(node, web[node], peers, "--paxos.format=true");
+        }
+        for (int node = 1; node <= 3; node++) {
+            awaitReady(node, web[node]);
+        }
+        for (int node = 1; node <= 3; node++) {
+            processes.get(node - 1).destroyForcibly().waitFor();
+
+            assertEquals(
+                    "200 {\"done\":true,\"level\":" + node + "}",
+                    post(web[node % 3 + 1], "{\"item\":\"tea\",\"count\":1}"));
+
+            start(node, web[node], peers);
+            awaitReady(node, web[node]);
+            assertEquals(new HttpAnswer(200, "" + node), HttpAnswer.get(web[node], "/stock/tea"));
         }
     }
 
-    private Process start(Path log) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(
+    private Process start(int node, int webPort, String... options) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-cp",
                 project + File.pathSeparator + CLASS_PATH,
                 "shop.Shop",
-                "--paxos.node=n1",
-                "--paxos.voters=n1",
-                "--paxos.peers=n1=127.0.0.1:" + Ports.free(),
-                "--paxos.format=true",
-                "--paxos.admin-port=" + adminPort,
-                "--logging.level.shop=INFO", // The logging setup of the examples would hide the start.
+                "--paxos.node=n" + node,
+                "--logging.level.root=INFO", // The logging setup of the examples would hide the start.
                 "--server.address=127.0.0.1",
-                "--server.port=" + webPort);
-        builder.environment().put("PAXOS_ADMIN_SECRET", "the-secret-of-this-test");
-        return builder.directory(project.toFile())
+                "--server.port=" + webPort));
+        command.addAll(List.of(options));
+        Process process = new ProcessBuilder(command)
+                .directory(home.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
+                .redirectOutput(home.resolve(node + ".log").toFile())
                 .start();
+        processes.add(process);
+        return process;
     }
 
-    private String post(String json) throws IOException, InterruptedException {
+    /** Several JVMs that start at once on a busy machine take longer than {@code eventually} waits. */
+    private void awaitReady(int node, int webPort) throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
+        while (HttpAnswer.get(webPort, "/actuator/health/readiness").code() != 200) {
+            assertTrue(System.nanoTime() < deadline && !logOf(node).contains("FAILED TO START"), () -> logOf(node));
+            Thread.sleep(100);
+        }
+    }
+
+    private String logOf(int node) {
+        return MarkdownPage.contentOf(home.resolve(node + ".log"));
+    }
+
+    private String post(int webPort, String json) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + webPort + "/stock"))
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(json))

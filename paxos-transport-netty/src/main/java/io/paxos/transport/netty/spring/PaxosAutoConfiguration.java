@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.spring;
+
+import io.paxos.PaxosServer;
+import io.paxos.StateMachine;
+import io.paxos.transport.netty.spring.MonitoringBeans.Boot3Health;
+import io.paxos.transport.netty.spring.MonitoringBeans.Boot4Health;
+import io.paxos.transport.netty.spring.MonitoringBeans.Meters;
+import io.paxos.transport.netty.spring.MonitoringBeans.Spans;
+import java.util.Objects;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.ConfigurationCondition;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** Decides whether the library adds any beans. The imported classes have no annotation that a scan would find. */
+@AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
+@Conditional(PaxosAutoConfiguration.IsWanted.class)
+@Import({ServerBeans.class, MonitoringBeans.class, Boot4Health.class, Boot3Health.class, Meters.class, Spans.class})
+final class PaxosAutoConfiguration {
+
+    /** Leaves an application alone if it starts its own server, or has no state machine or no setting. */
+    static final class IsWanted implements ConfigurationCondition {
+        @Override
+        public ConfigurationPhase getConfigurationPhase() {
+            return ConfigurationPhase.REGISTER_BEAN;
+        }
+
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            ListableBeanFactory beans = Objects.requireNonNull(context.getBeanFactory());
+            return !has(beans, ResolvableType.forClass(PaxosServer.class))
+                    && (has(beans, ResolvableType.forClass(StateMachine.class)) || has(beans, ServerBeans.FACTORY))
+                    && new PaxosProperties(context.getEnvironment()).isEnabled();
+        }
+
+        private static boolean has(ListableBeanFactory beans, ResolvableType type) {
+            return beans.getBeanNamesForType(type, true, false).length > 0;
+        }
+    }
+}

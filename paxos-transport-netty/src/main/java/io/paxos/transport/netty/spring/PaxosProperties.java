@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.spring;
+
+import static io.paxos.internal.base.Checks.checkArgument;
+import static java.util.function.Function.identity;
+import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
+
+import io.paxos.NodeStartException;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.connect.AddressList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/** Reads the {@code paxos.*} properties. Each failure is a {@link PropertyException}. */
+record PaxosProperties(Environment environment) {
+
+    /** {@code META-INF/spring-configuration-metadata.json} describes each of them. */
+    static final String NAMES = "enabled, cluster, node, voters, peers, directory, format, rejoin, join, groups, tls-ca"
+            + ", tls-certificate, tls-key, tls-mode, admin-host, admin-port, admin-secret, on-failed-command";
+
+    boolean isEnabled() {
+        boolean isConfigured = writtenNames().findAny().isPresent()
+                || Stream.of("paxos.cluster", "paxos.node", "paxos.peers").anyMatch(environment::containsProperty);
+        return isConfigured && find("enabled", Boolean.class, identity()).orElse(true);
+    }
+
+    void rejectUnknownNames() {
+        writtenNames().filter(name -> !isKnown(name)).findFirst().ifPresent(name -> {
+            throw new PropertyException(name + ": unknown; the properties are " + NAMES, null);
+        });
+    }
+
+    private static boolean isKnown(ConfigurationPropertyName name) {
+        Stream<String> known = Stream.of(NAMES.split(", ")).map(each -> "paxos." + each);
+        return name.toString().matches("paxos\\.voters\\[\\d+]")
+                || known.map(ConfigurationPropertyName::of).anyMatch(name::equals);
+    }
+
+    /** Leaves out the environment variables, because Kubernetes sets PAXOS_PORT for a service named paxos. */
+    private Stream<ConfigurationPropertyName> writtenNames() {
+        return StreamSupport.stream(
+                        ConfigurationPropertySources.get(environment).spliterator(), false)
+                .filter(source -> !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource))
+                .flatMap(source -> source instanceof IterableConfigurationPropertySource names ? names.stream() : null)
+                .filter(ConfigurationPropertyName.of("paxos")::isAncestorOf);
+    }
+
+    /** Passes the value, if there is one, to a parser or a setter. That may throw IllegalArgumentException. */
+    <T, R> Optional<R> find(String name, Class<T> type, Function<T, R> use) {
+        try {
+            T value = Binder.get(environment).bind("paxos." + name, type).orElse(null);
+            return Optional.ofNullable(value).map(use);
+        } catch (BindException | IllegalArgumentException wrong) {
+            String problem = String.valueOf(getMostSpecificCause(wrong).getMessage());
+            throw new PropertyException("paxos." + name + ": " + problem.replaceFirst("^" + name + ": ", ""), wrong);
+        }
+    }
+
+    <T, R> R require(String name, Class<T> type, Function<T, R> use) {
+        return find(name, type, use).orElseThrow(() -> new PropertyException("paxos." + name + ": missing", null));
+    }
+
+    boolean isOn(String name) {
+        return find(name, Boolean.class, identity()).orElse(false);
+    }
+
+    /** Returns {@code paxos.node}. It is an id, or the host name of a peer, with or without its domain. */
+    NodeId node() {
+        Map<NodeId, Address> peers = require("peers", String.class, list -> AddressList.parseByNode("peers", list));
+        return require("node", String.class, name -> name.matches("n?\\d+") ? NodeId.parse(name) : idOf(name, peers));
+    }
+
+    private static NodeId idOf(String host, Map<NodeId, Address> peers) {
+        List<NodeId> found = peers.entrySet().stream()
+                .filter(peer -> (peer.getValue().host() + ".").startsWith(host + "."))
+                .map(Map.Entry::getKey)
+                .toList();
+        checkArgument(found.size() == 1, "'" + host + "' is no id such as n1, nor the host of one of paxos.peers");
+        return found.get(0);
+    }
+
+    /** Runs a builder's last step. If it blames a setting that has a property, the message names that property. */
+    static <T> T explaining(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (IllegalArgumentException | NodeStartException failed) {
+            String original = String.valueOf(failed.getMessage());
+            String message = original.replaceFirst("^(hosts|founding voters):", "voters:")
+                    .replaceFirst("^tlsMode:", "paxos.tls-mode:")
+                    .replaceFirst("^tls:", "paxos.tls-certificate, paxos.tls-key or paxos.tls-ca:")
+                    .replaceFirst("^(cluster|node|voters|peers|directory|rejoin|join|groups)\\b", "paxos.$1")
+                    .replaceFirst("^the transport cannot be opened", "paxos.peers: $0")
+                    .replaceAll(
+                            "(call )?formatIfEmpty\\(true\\)( on the builder, or PaxosNode.format once)?",
+                            "set paxos.format=true")
+                    .replaceAll("(call )?\\b(rejoin|join)\\(true\\)", "set paxos.$2=true");
+            throw message.equals(original) ? failed : new PropertyException(message, failed);
+        }
+    }
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.spring;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+
+/** The start has failed. The message names the property to correct. */
+final class PropertyException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    PropertyException(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+
+    /** Makes Spring Boot print the message instead of a stack trace. */
+    static final class Analyzer extends AbstractFailureAnalyzer<PropertyException> {
+        @Override
+        protected FailureAnalysis analyze(Throwable failure, PropertyException cause) {
+            String action = "Correct the configuration. To start the node in your own code, set paxos.enabled=false.";
+            return new FailureAnalysis(cause.getMessage(), action, cause);
+        }
+    }
+}

@@ -1,0 +1,468 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.spring;
+
+import static io.paxos.Eventually.TIMEOUT;
+import static io.paxos.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.data.SpanData;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import io.paxos.Accounts;
+import io.paxos.HostBuilder;
+import io.paxos.NodeBuilder;
+import io.paxos.PaxosHost;
+import io.paxos.PaxosNode;
+import io.paxos.PaxosServer;
+import io.paxos.ReplicatedGroups;
+import io.paxos.ReplicatedLog;
+import io.paxos.micrometer.PaxosMetrics;
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
+import io.paxos.opentelemetry.PaxosTracing;
+import io.paxos.testing.TestCluster;
+import io.paxos.transport.netty.DevelopmentCa;
+import io.paxos.transport.netty.NettyTransportBuilder;
+import io.paxos.transport.netty.Ports;
+import io.paxos.transport.netty.TlsFiles;
+import io.paxos.transport.netty.admin.AdminServer;
+import io.paxos.transport.netty.admin.AdminServerBuilder;
+import io.paxos.transport.netty.admin.HttpAnswer;
+import io.paxos.transport.netty.client.NettyClientEndpoint;
+import io.paxos.transport.netty.client.PaxosClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.BeansException;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/** Runs on Spring Boot 3.5. {@code SpringBootPageIT} runs real processes on Spring Boot 4. */
+class PaxosAutoConfigurationTest {
+
+    private final Map<String, Object> properties = new HashMap<>();
+    private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+    private final InMemorySpanExporter spans = InMemorySpanExporter.create();
+    private final OpenTelemetry telemetry = OpenTelemetrySdk.builder()
+            .setTracerProvider(SdkTracerProvider.builder()
+                    .addSpanProcessor(SimpleSpanProcessor.create(spans))
+                    .build())
+            .build();
+
+    @TempDir
+    Path home;
+
+    @ImportAutoConfiguration({ApplicationAvailabilityAutoConfiguration.class, PaxosAutoConfiguration.class})
+    static final class Application {}
+
+    static final class Factory {
+        @Bean
+        IntFunction<Accounts> machines() {
+            return group -> new Accounts();
+        }
+    }
+
+    record HostUser(PaxosHost<Accounts> host) {}
+
+    @BeforeEach
+    void setProperties() {
+        properties.put("paxos.cluster", "bank");
+        properties.put("paxos.node", "n1");
+        properties.put("paxos.voters", "n1");
+        properties.put("paxos.peers", "n1=127.0.0.1:" + Ports.free());
+        properties.put("paxos.directory", home.resolve("data").toString());
+        properties.put("paxos.format", "true");
+    }
+
+    @AfterEach
+    void closeContext() {
+        context.close();
+    }
+
+    private void start(Class<?>... beans) {
+        context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", properties));
+        context.registerBean("application", Application.class);
+        List.of(beans).forEach(context::register);
+        context.refresh();
+    }
+
+    private String failureOf(Class<?>... beans) {
+        Throwable failure = assertThrows(BeansException.class, () -> start(beans));
+        return new PropertyException.Analyzer().analyze(failure).getDescription();
+    }
+
+    private void setVariables(Map<String, Object> variables) {
+        var source = new SystemEnvironmentPropertySource("systemEnvironment", variables);
+        context.getEnvironment().getPropertySources().replace(source.getName(), source);
+    }
+
+    private void hide(String... prefixes) {
+        context.setClassLoader(new ClassLoader(getClass().getClassLoader()) {
+            @Override
+            protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+                if (List.of(prefixes).stream().anyMatch(name::startsWith)) {
+                    throw new ClassNotFoundException(name);
+                }
+                return super.loadClass(name, resolve);
+            }
+        });
+    }
+
+    private List<String> beansOfLibrary() {
+        return List.of(context.getBeanDefinitionNames()).stream()
+                .filter(name -> name.matches("paxos[A-Z].*|io\\.paxos\\..*"))
+                .toList();
+    }
+
+    private List<String> spanNames() {
+        return spans.getFinishedSpanItems().stream().map(SpanData::getName).toList();
+    }
+
+    private static long deposit(ReplicatedLog log) {
+        return Accounts.balanceIn(log.submitAndWait(Accounts.add("ann", 5), TIMEOUT));
+    }
+
+    @Test
+    void stateMachineAndPropertiesGiveANodeWithMetersAndSpans() {
+        context.registerBean(OpenTelemetry.class, () -> telemetry);
+        start(Accounts.class);
+
+        assertEquals(5, deposit(context.getBean(ReplicatedLog.class)));
+
+        assertEquals(List.of("paxos.submit"), spanNames());
+        var registry = new SimpleMeterRegistry();
+        context.getBean(PaxosMetrics.class).bindTo(registry);
+        assertEquals(
+                1, registry.get("paxos.live").tag("cluster", "bank").gauge().value());
+        assertEquals(Map.of(), context.getBeansOfType(AdminServer.class));
+    }
+
+    @Test
+    void nodeNeedsNoneOfTheOptionalLibrariesAndIsNeverLazy() {
+        hide(
+                "io.micrometer",
+                "io.opentelemetry",
+                "org.springframework.boot.health",
+                "org.springframework.boot.actuate");
+        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
+        start(Accounts.class);
+
+        assertTrue(Files.exists(home.resolve("data")));
+        assertEquals(5, deposit(assertInstanceOf(PaxosNode.class, context.getBean(ReplicatedLog.class))));
+        assertEquals(
+                List.of("paxosNode"),
+                beansOfLibrary().stream()
+                        .filter(name -> name.startsWith("paxos"))
+                        .toList());
+    }
+
+    @Test
+    void factoryAndGroupsGiveAHostAndEachHookRuns() {
+        properties.put("paxos.groups", "2");
+        properties.put("paxos.admin-port", "0");
+        List<String> hooks = new CopyOnWriteArrayList<>();
+        context.registerBean(OpenTelemetry.class, () -> telemetry);
+        context.registerBean(PaxosCustomizer.class, () -> new PaxosCustomizer() {
+            @Override
+            public void host(HostBuilder<?> host) {
+                host.replicas(1);
+            }
+
+            @Override
+            public void node(NodeBuilder node) {
+                hooks.add("node");
+            }
+
+            @Override
+            public void transport(NettyTransportBuilder transport) {
+                hooks.add("transport");
+            }
+
+            @Override
+            public void admin(AdminServerBuilder admin) {
+                hooks.add("admin");
+            }
+        });
+        start(Factory.class, HostUser.class);
+        context.getBean(PaxosServer.class).awaitReady(TIMEOUT);
+
+        assertEquals(5, deposit(context.getBean(ReplicatedGroups.class).forKey("ann")));
+
+        assertEquals(
+                List.of(1, 2),
+                context.getBean(HostUser.class).host().groupNumbers().join());
+        assertEquals(Set.of("node", "transport", "admin"), Set.copyOf(hooks));
+        assertEquals(List.of("paxos.submit"), spanNames());
+    }
+
+    @Test
+    void ownLogOfTheApplicationIsNotHiddenByTheTracedOne() throws IOException {
+        try (var other = TestCluster.of(1, Accounts::new);
+                var endpoint = NettyClientEndpoint.on("127.0.0.1", 0)
+                        .gateway(other.leader().clients())
+                        .start();
+                var client = PaxosClient.builder()
+                        .address("127.0.0.1", endpoint.localAddress().getPort())
+                        .connect()) {
+            context.registerBean("remote", ReplicatedLog.class, () -> PaxosTracing.traceLog(client, telemetry));
+            start(Accounts.class);
+
+            assertEquals(
+                    Set.of("remote", "paxosNode"),
+                    context.getBeansOfType(ReplicatedLog.class).keySet());
+            assertEquals(5, deposit(context.getBean("remote", ReplicatedLog.class)));
+            assertEquals(List.of("paxos.submit"), spanNames());
+        }
+    }
+
+    @Test
+    void healthAndProbesFollowTheNodeOnBoot3() {
+        hide("org.springframework.boot.health");
+        start(Accounts.class);
+        var health = context.getBean(org.springframework.boot.actuate.health.HealthIndicator.class);
+        var availability = context.getBean(ApplicationAvailability.class);
+        context.getBean(PaxosNode.class).awaitReady(TIMEOUT);
+        assertEquals(ReadinessState.REFUSING_TRAFFIC, availability.getReadinessState(), "the application is starting");
+        AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
+        AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+
+        assertEquals("UP", health.health().getStatus().getCode());
+        assertEquals(ReadinessState.ACCEPTING_TRAFFIC, availability.getReadinessState());
+        assertEquals(LivenessState.CORRECT, availability.getLivenessState());
+
+        context.getBean(PaxosNode.class).close();
+
+        assertEquals("DOWN", health.health().getStatus().getCode());
+        assertEquals(
+                Map.of("reasons", List.of("the node was closed")),
+                health.health().getDetails());
+        assertEquals(ReadinessState.REFUSING_TRAFFIC, availability.getReadinessState());
+        assertEquals(LivenessState.BROKEN, availability.getLivenessState());
+    }
+
+    @Test
+    void nodeWithoutAQuorumStartsAndIsLiveButNotReady() {
+        properties.remove("paxos.voters");
+        properties.put("paxos.voters[0]", "n1");
+        properties.put("paxos.voters[1]", "n2");
+        properties.put("paxos.peers", properties.get("paxos.peers") + ",n2=127.0.0.1:" + Ports.free());
+        start(Accounts.class);
+        AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
+        AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+
+        assertEquals(
+                "OUT_OF_SERVICE",
+                context.getBean(HealthIndicator.class).health().getStatus().getCode());
+        assertEquals(
+                ReadinessState.REFUSING_TRAFFIC,
+                context.getBean(ApplicationAvailability.class).getReadinessState());
+        assertEquals(
+                LivenessState.CORRECT,
+                context.getBean(ApplicationAvailability.class).getLivenessState());
+    }
+
+    /** Submits a last command when Spring closes it. */
+    record LastUser(ReplicatedLog log, Accounts machine) implements AutoCloseable {
+        @Override
+        public void close() {
+            deposit(log);
+        }
+    }
+
+    @Test
+    void nodeClosesAfterItsUsersAndTheAdminPortClosesToo() {
+        int port = Ports.free();
+        properties.put("paxos.admin-port", port);
+        start(LastUser.class, Accounts.class);
+        PaxosNode node = context.getBean(PaxosNode.class);
+        Accounts machine = context.getBean(LastUser.class).machine();
+        eventually("readiness", () -> HttpAnswer.get(port, "/ready").code() == 200);
+        assertTrue(
+                context.getBean(AdminServer.class).localAddress().getAddress().isLoopbackAddress());
+
+        context.close();
+
+        assertEquals(5, Accounts.balanceIn(machine.query(Accounts.get("ann"))));
+        assertFalse(node.health().isLive());
+        assertEquals(0, HttpAnswer.get(port, "/live").code());
+    }
+
+    @Test
+    void tlsFilesReachTheTransport() throws IOException {
+        TlsFiles files = DevelopmentCa.create().issue(home, new ClusterId("bank"), new NodeId(1));
+        properties.put("paxos.tls-certificate", files.certificate().toString());
+        properties.put("paxos.tlsKey", files.privateKey().toString());
+        properties.put("paxos.tls-ca", files.trustedCas().toString());
+        properties.put("paxos.tls-mode", "required");
+        start(Accounts.class);
+
+        assertEquals(5, deposit(context.getBean(ReplicatedLog.class)));
+    }
+
+    @Test
+    void environmentVariablesAloneConfigureANodeAndMayHaveOtherNames() {
+        Map<String, Object> variables = new HashMap<>(Map.of("PAXOS_PORT", "tcp://service", "PAXOS_ADMIN_PORT", "0"));
+        properties.forEach((name, value) -> variables.put(name.replace('.', '_').toUpperCase(Locale.ROOT), value));
+        properties.clear();
+        setVariables(variables);
+        start(Accounts.class);
+
+        assertEquals(5, deposit(context.getBean(ReplicatedLog.class)));
+        assertEquals(1, context.getBeansOfType(AdminServer.class).size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"orders-0, n1", "orders-1, n2", "orders-10, n11", "orders-1.orders, n2", "n7, n7"})
+    void podNameSelectsThePeerWithThatHost(String name, String id) {
+        properties.put("paxos.peers", "n1=orders-0.orders:7101,n2=orders-1.orders:7101,n11=orders-10:7101");
+        properties.put("paxos.node", name);
+        start();
+
+        assertEquals(NodeId.parse(id), new PaxosProperties(context.getEnvironment()).node());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            cluster           |               | paxos.cluster: missing
+            node              |               | paxos.node: missing
+            voters            |               | paxos.voters: missing
+            peers             |               | paxos.peers: missing
+            directory         |               | paxos.directory: missing
+            format            |               | paxos.directory .* set paxos.format=true.* set paxos.rejoin=true .*
+            formt             | true          | paxos.formt: unknown; the properties are .*format.*
+            admin.port        | 1             | paxos.admin.port: unknown.*
+            enabled           | flase         | paxos.enabled: .*flase.*
+            format            | perhaps       | paxos.format: .*perhaps.*
+            cluster           | my bank       | paxos.cluster: .*my bank.*
+            node              | orders-7      | paxos.node: 'orders-7' is no id.*
+            node              | n2            | paxos.\\w+: .*n2.*
+            voters            | n1,x          | paxos.voters: .*'x'.*
+            voters            | n1,n1         | paxos.voters: .*
+            peers             | n1            | paxos.peers: .*n1.*
+            peers             | n2=127.0.0.1:1 | paxos.peers: .* do not include n1.*
+            directory         | ${NO_SUCH}/x  | paxos.directory: .*
+            groups            | 2             | paxos.groups: it needs a bean .*
+            tls-key           | n1.key        | paxos.tls-certificate: missing
+            tls-mode          | required      | paxos.tls-mode: REQUIRED needs .*
+            on-failed-command | ignore        | paxos.on-failed-command: .*ignore.*
+            admin-port        | 70000         | paxos.admin-port: .*70000.*
+            """)
+    void wrongPropertyStopsTheStartAndIsNamed(String name, String value, String message) {
+        properties.compute("paxos." + name, (key, old) -> value);
+
+        Throwable failure = assertThrows(RuntimeException.class, () -> start(Accounts.class));
+
+        String description = new PropertyException.Analyzer().analyze(failure).getDescription();
+        assertTrue(description.matches(message), description);
+    }
+
+    @Test
+    void wrongSecretIsNamedButNotPrinted() {
+        properties.put("paxos.admin-port", "0");
+        properties.put("paxos.admin-secret", "hunter2");
+
+        String message = failureOf(Accounts.class);
+
+        assertTrue(message.startsWith("paxos.admin-secret: ") && !message.contains("hunter2"), message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, paxos.voters: .* too few .*", "-1, paxos.groups: .*"})
+    void wrongPropertyOfAHostIsNamed(String groups, String message) {
+        properties.put("paxos.groups", groups);
+
+        String description = failureOf(Factory.class);
+
+        assertTrue(description.matches(message), description);
+    }
+
+    @Test
+    void factoryNeedsTheNumberOfGroups() {
+        assertEquals("paxos.groups: missing; a factory of state machines needs it", failureOf(Factory.class));
+    }
+
+    @Test
+    void applicationWithItsOwnNodeIsLeftAlone() {
+        properties.put("paxos.own-setting", "1");
+        try (var cluster = TestCluster.of(1, Accounts::new)) {
+            PaxosNode own = cluster.leader();
+            context.registerBean("node", PaxosNode.class, () -> own);
+            start(Accounts.class);
+
+            assertSame(own, context.getBean(PaxosServer.class));
+            assertEquals(List.of(), beansOfLibrary());
+        }
+    }
+
+    @Test
+    void applicationWithoutAStateMachineIsLeftAlone() {
+        properties.put("paxos.own-setting", "1");
+        start();
+
+        assertEquals(List.of(), beansOfLibrary());
+    }
+
+    @Test
+    void applicationWithoutSettingsIsLeftAlone() {
+        properties.clear();
+        setVariables(Map.of("PAXOS_ADMIN_SECRET", "of another program"));
+        start(Accounts.class);
+
+        assertEquals(List.of(), beansOfLibrary());
+    }
+
+    @Test
+    void applicationCanTurnTheAutoConfigurationOff() {
+        properties.put("paxos.enabled", "false");
+        start(Accounts.class);
+
+        assertEquals(List.of(), beansOfLibrary());
+    }
+
+    @Test
+    void metadataDescribesExactlyTheKnownProperties() throws IOException {
+        String metadata = Files.readString(Path.of("src/main/resources/META-INF/spring-configuration-metadata.json"));
+
+        assertEquals(
+                Set.of(PaxosProperties.NAMES.split(", ", -1)),
+                Pattern.compile("\"name\": \"paxos\\.(.*)\"")
+                        .matcher(metadata)
+                        .results()
+                        .map(match -> match.group(1))
+                        .collect(Collectors.toSet()));
+    }
+}
