@@ -10,5 +10,8 @@ public enum SlotPace {
     /** Its slots queue, and one is open. */
     OPEN,
     /** Its slots queue, and commands wait for the open one. */
-    BACKLOGGED
+    BACKLOGGED;
+
+    /** From this size on, the fixed cost of a slot no longer dominates. */
+    public static final int SMALL_BATCH_BYTES = 64 << 10;
 }

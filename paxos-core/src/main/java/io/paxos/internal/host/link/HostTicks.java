@@ -169,12 +169,12 @@ public final class HostTicks {
      * Returns the time between the ticks of a replica that only waits, or 0 unless very many are awake. Without it,
      * thousands of waiting replicas would spend the processors on their ticks, and so lengthen their own wait.
      */
-    long longPauseMillis() {
+    long longPauseOnTimerMillis() {
         return longPauseMillis * intervalNanos / meanTickNanos; // A late timer must not lengthen it further.
     }
 
-    /** Returns how long {@link #longPauseMillis} really lasts, although the ticks may be late. */
-    long longPauseRealMillis() {
+    /** Returns the real length of the long pause. If ticks are late, it exceeds the length on the timer. */
+    long longPauseMillis() {
         return longPauseMillis;
     }
 

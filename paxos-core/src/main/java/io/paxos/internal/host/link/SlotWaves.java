@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
  *    └── few commands wait, several times ─────┘ └── most slots are chosen, ────┘
  *                                                    or the time is up
  * </pre>
- * A pause is as long as the wave before it, so that the answered callers can join the next wave. Waves only delay
- * commands before they enter a core, so safety never depends on them. Thread-safe.
+ * A pause is as long as the wave before it, so that the answered callers can join the next wave. It lasts at most 20 ms.
+ * Waves only delay commands before they enter a core, so safety never depends on them. Thread-safe.
  */
 public final class SlotWaves {
     private static final long WAVE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
@@ -28,8 +28,8 @@ public final class SlotWaves {
     /** The pause if there is no finished wave whose length it could take. */
     private static final long SHORT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** Above this size, the fixed cost of a slot no longer dominates, and its commands do not wait. */
-    static final long HELD_BYTES_MAX = 64 << 10;
+    /** Commands beyond this size do not wait. */
+    static final long HELD_BYTES_MAX = SlotPace.SMALL_BATCH_BYTES;
 
     static final int THIN_WAVES_MAX = 4;
 

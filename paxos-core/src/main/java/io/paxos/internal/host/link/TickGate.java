@@ -135,12 +135,12 @@ public final class TickGate implements NodeTicks {
 
     private long planPause(Driver driver) {
         long shortMillis = ticks.pauseMillis(timing);
-        long longMillis = ticks.longPauseMillis();
+        long longMillis = ticks.longPauseOnTimerMillis();
         if (longMillis > shortMillis) {
             longMillis = Math.min(longMillis, driver.tickPort().tolerablePauseMillis());
         }
         hasLongPause = longMillis > shortMillis;
-        plannedMillis = ticks.longPauseRealMillis();
+        plannedMillis = ticks.longPauseMillis();
         return Math.max(shortMillis, longMillis);
     }
 

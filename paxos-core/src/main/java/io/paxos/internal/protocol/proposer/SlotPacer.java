@@ -29,9 +29,6 @@ final class SlotPacer {
     /** On a faster link, a slot closes before the core's clock could release a waiting command. */
     private static final long SLOT_MILLIS_MIN = 4;
 
-    /** From this size on, the fixed cost of a slot no longer dominates. */
-    private static final int SMALL_BATCH_BYTES = 64 << 10;
-
     /** If even the shortest slot takes this long, the quorum is in another region. */
     private static final long DISTANT_MICROS = 10_000;
 
@@ -75,7 +72,7 @@ final class SlotPacer {
      * @param open the open slots, by number
      */
     boolean mayOpen(NavigableMap<Long, OpenSlot> open, long queuedBytes, long nowMillis) {
-        if (isQueueing() && queuedBytes < SMALL_BATCH_BYTES) {
+        if (isQueueing() && queuedBytes < SlotPace.SMALL_BATCH_BYTES) {
             return open.isEmpty();
         }
         int half = windowSlots / 2;

@@ -78,7 +78,7 @@ class HostTicksTest {
         for (int more : List.of(60, 40, 9_900, -10_000)) {
             host.ticks.countAwake(more);
             tick(1);
-            pauses.add(host.ticks.longPauseMillis());
+            pauses.add(host.ticks.longPauseOnTimerMillis());
         }
         assertEquals(List.of(0L, 100L, 225L, 0L), pauses);
     }
@@ -89,8 +89,8 @@ class HostTicksTest {
         for (long tick = 0; tick < 1_000; tick++) {
             host.ticks.tick(tick * 8_000_000, Runnable::run);
         }
-        assertEquals(50, host.ticks.longPauseMillis());
-        assertEquals(200, host.ticks.longPauseRealMillis());
+        assertEquals(50, host.ticks.longPauseOnTimerMillis());
+        assertEquals(200, host.ticks.longPauseMillis());
     }
 
     @Test
