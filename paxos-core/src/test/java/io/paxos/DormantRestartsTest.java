@@ -190,6 +190,20 @@ class DormantRestartsTest {
     }
 
     @Test
+    void aReplicaThatWakesOftenKeepsFewSegments() throws IOException {
+        Path replica = PaxosHost.logDirectories(directory).get(USED_GROUP);
+        try (PaxosHost<?> host = start(builder().dormantAfter(Duration.ofMillis(1)))) {
+            for (int wakes = 0; Files.exists(replica.resolve(JournalInspection.fileOf(1))); wakes++) {
+                assertTrue(wakes < 20, "two snapshots have not trimmed the log");
+                assertEquals(3, balance(host));
+                eventually(
+                        "it is dormant", () -> Internals.dormantGroupsOf(host).contains(USED_GROUP));
+            }
+            assertEquals(3, balance(host));
+        }
+    }
+
+    @Test
     void aNegativeTimeIsRefused() {
         HostBuilder<Accounts> builder = builder().dormantAfter(Duration.ofSeconds(-1));
 

@@ -141,6 +141,11 @@ public record NodeHandle<M extends StateMachine>(
     }
 
     @Override
+    public void requestSnapshot() {
+        var unused = node.snapshot(); // The health reports a failure.
+    }
+
+    @Override
     public int release() {
         return runtime().clients().release();
     }

@@ -42,6 +42,12 @@ final class DormancySteps {
 
     private static final long REPLAYED_SLOTS_MAX = 10_000;
 
+    /** Each start adds a segment, which only snapshots delete. So a woken replica takes one at every eighth start. */
+    private static final int STARTS_PER_SNAPSHOT = 8;
+
+    /** A retention can keep the segments nevertheless. A replica with more files stays running, and adds no further. */
+    private static final int FILES_MAX = 128;
+
     /** The time between two checks of a directory, and between two tables with new rows, in election timeouts. */
     private static final int CHECK_TIMEOUTS = 20;
 
@@ -136,6 +142,7 @@ final class DormancySteps {
         if (!replica.isDormant()) {
             if (replica.hasFinishedStart(nowMillis)) {
                 dormant.remove(row.group());
+                trimIfDue(replica);
             }
         } else if (entry.state() != State.DORMANT || (wasPlacementRecent && !needsNothing(row, placement))) {
             dormant.wake(row.group());
@@ -144,6 +151,13 @@ final class DormancySteps {
                 dormant.store();
                 return work.close(row.directory(), null, "");
             });
+        }
+    }
+
+    private static void trimIfDue(LocalReplica replica) {
+        HostedNode node = replica.node();
+        if (node != null && node.status().boot() % STARTS_PER_SNAPSHOT == 0) {
+            node.requestSnapshot();
         }
     }
 
@@ -262,7 +276,9 @@ final class DormancySteps {
         ReplicaDirectory directory = replica.directory();
         activate(replica);
         replica.begin(() -> {
-            if (node != null && !work.ports().tryCloseUnused(row, node)) {
+            if (node != null
+                    && !(work.directories().hasFilesAtMost(FILES_MAX, row)
+                            && work.ports().tryCloseUnused(row, node))) {
                 return new ReplicaWork.Result(directory, node, "");
             }
             dormant.advance(row.group(), work.directories().matches(row) ? State.DORMANT : State.WAKING);

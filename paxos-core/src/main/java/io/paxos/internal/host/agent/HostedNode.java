@@ -101,6 +101,9 @@ public interface HostedNode {
         return "it cannot split";
     }
 
+    /** Begins a snapshot, unless one is in progress. */
+    default void requestSnapshot() {}
+
     /** Returns the release of the state machine. */
     default int release() {
         return 0;

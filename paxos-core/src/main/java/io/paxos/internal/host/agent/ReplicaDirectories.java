@@ -119,6 +119,15 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
                 row.claim().incarnation(), new GroupName(cluster, row.group(), row.hashSlotGroups()).toClusterId());
     }
 
+    /** Returns false also if the directory is unreadable. */
+    boolean hasFilesAtMost(int count, DormantTable.Row row) {
+        try {
+            return storage.directory(row.directory().name()).list().size() <= count;
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
     /** Reads the log and the snapshots of a closed replica. Returns whether they are intact, and fit the row. */
     boolean matches(DormantTable.Row row) {
         Storage files = storage.directory(row.directory().name());

@@ -100,6 +100,13 @@ record SimulatedHostedNode(HostCluster hosts, SimulatedCluster cluster, Simulate
     }
 
     @Override
+    public void requestSnapshot() {
+        process.enqueue(driver -> {
+            var unused = driver.snapshots().takeNow();
+        });
+    }
+
+    @Override
     public long appliedCommands() {
         return process.appliedCommands();
     }
