@@ -107,8 +107,10 @@ record OneSeed(RunOptions flags, Simulation<?, ?, ?> simulation, SimulationOptio
             long now = System.nanoTime();
             if (now - reportedNanos > PROGRESS_NANOS) {
                 reportedNanos = now;
-                String format = "%.1f s of virtual time (faults end at %.1f s)%n";
-                output.err().printf(Locale.ROOT, format, event.atMicros() / 1e6, options.safetyMillis() / 1e3);
+                double seconds = event.atMicros() / 1e6;
+                double endSeconds = options.safetyMillis() / 1e3;
+                output.err()
+                        .printf(Locale.ROOT, "%.1f s of virtual time (faults end at %.1f s)%n", seconds, endSeconds);
             }
             return null;
         }
