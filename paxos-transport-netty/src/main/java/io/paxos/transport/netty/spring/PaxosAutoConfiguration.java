@@ -24,7 +24,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @Import({ServerBeans.class, MonitoringBeans.class, Boot4Health.class, Boot3Health.class, Meters.class, Spans.class})
 final class PaxosAutoConfiguration {
 
-    /** Leaves an application alone if it starts its own server, or has no state machine or no setting. */
+    /** Leaves an application alone if it starts its own server, has no state machine, or has not asked for a start. */
     static final class IsWanted implements ConfigurationCondition {
         @Override
         public ConfigurationPhase getConfigurationPhase() {
@@ -36,7 +36,7 @@ final class PaxosAutoConfiguration {
             ListableBeanFactory beans = Objects.requireNonNull(context.getBeanFactory());
             return !has(beans, ResolvableType.forClass(PaxosServer.class))
                     && (has(beans, ResolvableType.forClass(StateMachine.class)) || has(beans, ServerBeans.FACTORY))
-                    && new PaxosProperties(context.getEnvironment()).isEnabled();
+                    && new PaxosProperties(context.getEnvironment()).startsServer();
         }
 
         private static boolean has(ListableBeanFactory beans, ResolvableType type) {

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -28,13 +29,17 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 record PaxosProperties(Environment environment) {
 
     /** {@code META-INF/spring-configuration-metadata.json} describes each of them. */
-    static final String NAMES = "enabled, cluster, node, voters, peers, directory, format, rejoin, join, groups, tls-ca"
-            + ", tls-certificate, tls-key, tls-mode, admin-host, admin-port, admin-secret, on-failed-command";
+    static final String NAMES = "auto-start, cluster, node, voters, peers, directory, format, rejoin, join, groups"
+            + ", tls-ca, tls-certificate, tls-key, tls-mode, admin-host, admin-port, admin-secret, on-failed-command";
 
-    boolean isEnabled() {
-        boolean isConfigured = writtenNames().findAny().isPresent()
-                || Stream.of("paxos.cluster", "paxos.node", "paxos.peers").anyMatch(environment::containsProperty);
-        return isConfigured && find("enabled", Boolean.class, identity()).orElse(true);
+    /** Needs an explicit setting, because an application may use the other properties to start its own node. */
+    boolean startsServer() {
+        Optional<Boolean> starts = find("auto-start", Boolean.class, identity());
+        if (starts.isEmpty() && environment.containsProperty("paxos.cluster")) {
+            LoggerFactory.getLogger(PaxosProperties.class)
+                    .warn("paxos.auto-start: missing, so no node starts. Set it to false if your own code starts one");
+        }
+        return starts.orElse(false);
     }
 
     void rejectUnknownNames() {

@@ -17,7 +17,8 @@ final class PropertyException extends IllegalArgumentException {
     static final class Analyzer extends AbstractFailureAnalyzer<PropertyException> {
         @Override
         protected FailureAnalysis analyze(Throwable failure, PropertyException cause) {
-            String action = "Correct the configuration. To start the node in your own code, set paxos.enabled=false.";
+            String action =
+                    "Correct the configuration. To start the node in your own code, set paxos.auto-start=false.";
             return new FailureAnalysis(cause.getMessage(), action, cause);
         }
     }

@@ -3,7 +3,7 @@
  * Starts a node or a host in a Spring Boot application, version 3.5 or 4. See {@code docs/one-log/spring-boot.md}. No
  * other package may use this one, because the library must run without Spring.
  *
- * <p>The auto-configuration needs a {@code paxos.*} property, and one of these beans:
+ * <p>The auto-configuration needs {@code paxos.auto-start=true}, and one of these beans:
  *
  * <ul>
  *   <li>A {@link io.paxos.StateMachine} gives a {@link io.paxos.PaxosNode}. The node closes a state machine on disk,
@@ -12,8 +12,8 @@
  *       function gets a group's number, and returns a new state machine each time.
  * </ul>
  *
- * <p>It adds no bean at all if the application declares its own node or host, or sets {@code paxos.enabled=false}.
- * Unknown properties stop the start, except in environment variables, because Kubernetes adds its own to those.
+ * <p>It adds no bean at all if the application declares its own node or host. Unknown properties stop the start,
+ * except in environment variables, because Kubernetes adds its own to those.
  *
  * <p>If the application has an {@code OpenTelemetry} bean, the injected {@link io.paxos.ReplicatedLog} or
  * {@link io.paxos.ReplicatedGroups} creates {@linkplain io.paxos.opentelemetry.PaxosTracing spans}. That bean is

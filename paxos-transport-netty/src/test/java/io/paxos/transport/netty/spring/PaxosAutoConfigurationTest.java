@@ -57,6 +57,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.BeansException;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -100,6 +102,7 @@ class PaxosAutoConfigurationTest {
 
     @BeforeEach
     void setProperties() {
+        properties.put("paxos.auto-start", "true");
         properties.put("paxos.cluster", "bank");
         properties.put("paxos.node", "n1");
         properties.put("paxos.voters", "n1");
@@ -365,7 +368,7 @@ class PaxosAutoConfigurationTest {
             format            |               | paxos.directory .* set paxos.format=true.* set paxos.rejoin=true .*
             formt             | true          | paxos.formt: unknown; the properties are .*format.*
             admin.port        | 1             | paxos.admin.port: unknown.*
-            enabled           | flase         | paxos.enabled: .*flase.*
+            auto-start        | flase         | paxos.auto-start: .*flase.*
             format            | perhaps       | paxos.format: .*perhaps.*
             cluster           | my bank       | paxos.cluster: .*my bank.*
             node              | orders-7      | paxos.node: 'orders-7' is no id.*
@@ -445,9 +448,12 @@ class PaxosAutoConfigurationTest {
         assertEquals(List.of(), beansOfLibrary());
     }
 
-    @Test
-    void applicationCanTurnTheAutoConfigurationOff() {
-        properties.put("paxos.enabled", "false");
+    /** Such an application may start its node inside another bean. */
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = "false")
+    void applicationThatHasNotAskedForAStartIsLeftAlone(String value) {
+        properties.compute("paxos.auto-start", (key, old) -> value);
         start(Accounts.class);
 
         assertEquals(List.of(), beansOfLibrary());
