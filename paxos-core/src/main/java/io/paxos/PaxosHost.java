@@ -96,11 +96,17 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * Returns the group's replica, or empty if none with a state runs here. {@link #log} reaches every group. If the
      * replica waits for its start, this call lets it start before the others.
      *
-     * <p>If the replica is {@linkplain HostBuilder#dormantAfter dormant}, the call starts it, and waits until it has a
-     * leader. The replica then never becomes dormant in this process, because the caller may keep the result.
+     * <p>If the replica is {@linkplain HostBuilder#dormantAfter dormant}, the call starts it. It then waits for a
+     * leader, for at most four election timeouts. The replica never becomes dormant again in this process, because the
+     * caller may keep the result.
      */
     public Optional<HostedGroup<M>> group(int number) {
         return running.lendGroup(number).map(NodeHandle::exported);
+    }
+
+    /** Like {@link #group}, but does not block, and lets the replica become dormant again once it is unused. */
+    public CompletableFuture<Optional<HostedGroup<M>>> wakeGroup(int number) {
+        return running.wakeGroup(number).thenApply(replica -> replica.map(NodeHandle::exported));
     }
 
     /**
@@ -489,14 +495,21 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     }
 
     /**
-     * Calls {@link PaxosNode#snapshot} on each replica. It first starts the dormant ones, and waits for them.
+     * Calls {@link PaxosNode#snapshot} on each replica. A dormant one starts first.
      *
      * @return the future of each snapshot's slot, by group
      */
     public Map<Integer, CompletableFuture<Long>> snapshot() {
         SortedMap<Integer, CompletableFuture<Long>> slots = new TreeMap<>();
-        running.wake(List.copyOf(runtime.placement().groups().keySet()));
         runningGroups().forEach(group -> slots.put(group.number(), group.node().snapshot()));
+        for (int number : runtime.configuration.agentSettings().isWitness()
+                ? List.<Integer>of()
+                : runtime.core.dormant().groups()) {
+            slots.computeIfAbsent(number, absent -> wakeGroup(number).thenCompose(replica -> replica.orElseThrow(
+                            () -> new IllegalStateException("the replica of group " + number + " has not started"))
+                    .node()
+                    .snapshot()));
+        }
         return Collections.unmodifiableSortedMap(slots);
     }
 

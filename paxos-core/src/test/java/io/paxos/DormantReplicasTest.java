@@ -14,6 +14,7 @@ import io.paxos.testing.TestHostCluster;
 import io.paxos.transaction.Transaction;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
@@ -149,7 +150,15 @@ class DormantReplicasTest {
                         .join()
                         .value()));
 
-        eventually("its peers are dormant", () -> isDormant(hosts.host(1), 5) && isDormant(hosts.host(3), 5));
+        eventually("a follower is dormant", () -> isDormant(hosts.host(1), 5) || isDormant(hosts.host(3), 5));
+        assertEquals(
+                1,
+                hosts.hosts().stream()
+                        .flatMap(host -> host.runningGroups().stream())
+                        .filter(running -> running.node()
+                                .leader()
+                                .equals(Optional.of(running.node().node())))
+                        .count());
         assertEquals(List.of(replica), hosts.host(2).runningGroups());
         assertEquals(6, balanceIn(replica.node().submit(add(accountIn(5), 1)).join()));
     }

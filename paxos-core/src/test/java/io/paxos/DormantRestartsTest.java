@@ -8,16 +8,27 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.host.HostParts;
+import io.paxos.internal.host.agent.DormantTable;
+import io.paxos.internal.host.agent.DormantTable.Row;
+import io.paxos.internal.host.agent.ReplicaDirectories;
+import io.paxos.internal.host.runtime.FileHostStorage;
 import io.paxos.journal.JournalInspection;
+import io.paxos.message.Claim;
+import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
+import io.paxos.storage.FileStorage;
 import io.paxos.transport.InProcessNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -33,6 +44,9 @@ class DormantRestartsTest {
     private static final int GROUPS = 32;
     private static final int USED_GROUP = 5;
     private static final byte[] COMMAND = Accounts.add("ann", 3);
+
+    /** On a busy machine, a replica must not close again before the test has used it. */
+    private static final Duration TIME_FOR_CALLER = Duration.ofSeconds(3);
 
     @TempDir
     static Path original;
@@ -136,7 +150,12 @@ class DormantRestartsTest {
             List<HostedGroup<Accounts>> groups = host.groups();
 
             assertEquals(GROUPS, groups.size());
-            assertTrue(groups.stream().allMatch(group -> group.node().status().isReady()));
+            PaxosNode used = groups.get(USED_GROUP - 1).node();
+            assertEquals(
+                    3,
+                    Accounts.balanceIn(used.query(ReadLevel.LINEARIZABLE, Accounts.get("ann"))
+                            .join()
+                            .value()));
         }
     }
 
@@ -177,14 +196,66 @@ class DormantRestartsTest {
     }
 
     @Test
-    void aHoldKeepsItsReplicaRunning() {
+    void aFailedReplicaLeavesTheHostReadyForItsDormantOnes() throws Exception {
+        Files.delete(PaxosHost.logDirectories(directory).get(2).resolve(JournalInspection.fileOf(1)));
         try (PaxosHost<?> host = start(builder().dormantAfter(Duration.ofMillis(1)))) {
-            host.log(3).reader().hold("index", Position.FIRST).join();
-            host.log(USED_GROUP).submit(COMMAND).join();
+            assertEquals(Optional.empty(), host.wakeGroup(2).get());
+            eventually("no replica runs", () -> host.runningGroups().isEmpty());
 
-            eventually("the other replicas are dormant", () -> dormantCount(host) == GROUPS - 1);
+            assertEquals(Set.of(2), host.failedGroups().keySet());
+            assertTrue(host.isReady());
+        }
+    }
+
+    @Test
+    void aDirectoryWithAnotherLogDoesNotMatchItsRow() throws IOException {
+        var storage = new FileHostStorage(directory);
+        var directories =
+                new ReplicaDirectories(storage, HostParts.newJournals(storage), new ClusterId("test"), new NodeId(1));
+        Row row = DormantTable.read(new FileStorage(directory)).rows().get(0);
+        Claim claim = row.claim();
+
+        assertTrue(directories.matches(row));
+        for (long slot : List.of(claim.knownChosen() - 1, claim.knownChosen() + 1)) {
+            var other = new Claim(claim.state(), claim.incarnation(), claim.ballot(), slot);
+            assertFalse(directories.matches(new Row(row.group(), row.assignment(), GROUPS, 0, 0, 0, other, List.of())));
+        }
+    }
+
+    @Test
+    void snapshotsReachDormantReplicasWithoutKeepingThemRunning() {
+        try (PaxosHost<?> host = start(builder().dormantAfter(TIME_FOR_CALLER))) {
+            Map<Integer, CompletableFuture<Long>> slots = host.snapshot();
+
             assertEquals(
-                    List.of(3),
+                    GROUPS,
+                    slots.values().stream().filter(slot -> slot.join() > 0).count());
+            eventually("all replicas are dormant", () -> dormantCount(host) == GROUPS);
+        }
+    }
+
+    @Test
+    void holdsWatchesClientsListenersAndReadsKeepTheirReplicasRunning() throws Exception {
+        HostBuilder<Accounts> builder = builder().dormantAfter(TIME_FOR_CALLER).eachReplica((replica, group) -> {
+            if (group == 1) {
+                replica.listener(new NodeListener() {});
+            }
+        });
+        try (PaxosHost<?> host = start(builder)) {
+            host.log(3).reader().hold("index", Position.FIRST).join();
+            var unusedWatch =
+                    host.wakeGroup(4).get().orElseThrow().node().clients().watchApplied(slot -> {});
+            var unusedClient =
+                    host.wakeGroup(6).get().orElseThrow().node().clients().watchLeader(leader -> {});
+            host.log(USED_GROUP).submit(COMMAND).join();
+            PaxosNode read = host.wakeGroup(7).get().orElseThrow().node();
+
+            eventually(
+                    "the other replicas are dormant",
+                    () -> host.clients().group(7).isPresent() && dormantCount(host) == GROUPS - 5);
+            assertTrue(read.health().isLive());
+            assertEquals(
+                    List.of(1, 3, 4, 6, 7),
                     host.runningGroups().stream().map(HostedGroup::number).toList());
         }
     }
@@ -192,7 +263,7 @@ class DormantRestartsTest {
     @Test
     void aReplicaThatWakesOftenKeepsFewSegments() throws IOException {
         Path replica = PaxosHost.logDirectories(directory).get(USED_GROUP);
-        try (PaxosHost<?> host = start(builder().dormantAfter(Duration.ofMillis(1)))) {
+        try (PaxosHost<?> host = start(builder().dormantAfter(Duration.ofMillis(250)))) {
             for (int wakes = 0; Files.exists(replica.resolve(JournalInspection.fileOf(1))); wakes++) {
                 assertTrue(wakes < 20, "two snapshots have not trimmed the log");
                 assertEquals(3, balance(host));

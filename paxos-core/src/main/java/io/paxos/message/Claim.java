@@ -26,7 +26,7 @@ public record Claim(State state, Incarnation incarnation, Ballot ballot, long kn
         SUSPENDED(1),
         /** It votes, and needs heartbeats. */
         ACTIVE(2),
-        /** It has no work, and leads or follows at the ballot. */
+        /** It has no work, and leads or follows at the ballot. Without a ballot, it is dormant. */
         IDLE(3),
         /** It votes, and waits until its host allows its first canvass. */
         QUEUED(4);
@@ -58,6 +58,11 @@ public record Claim(State state, Incarnation incarnation, Ballot ballot, long kn
 
     public Claim {
         Slots.requirePrefix(knownChosen);
+    }
+
+    /** Returns whether the replica is closed for lack of use. It then follows no ballot, and starts on demand. */
+    public boolean isDormant() {
+        return state == State.IDLE && ballot.isNone();
     }
 
     /** Returns whether the replica votes, and has work or lacks a leader. */

@@ -40,7 +40,7 @@ final class Election {
     private final MemberHealth health;
     private final LeaseGrants grants;
     private final PeerClaims peers;
-    private final IdleTime idleTime;
+
     private final SplittableRandom random;
     private final ElectionBackoff backoff;
     private boolean started;
@@ -84,7 +84,7 @@ final class Election {
 
     Election(SharedState shared, Proposer proposer) {
         this.peers = shared.peers;
-        this.idleTime = shared.idleTime;
+
         this.timing = shared.timing;
         this.memberships = shared.memberships;
         this.learner = shared.learner;
@@ -115,7 +115,7 @@ final class Election {
             postpone(now); // only an idle replica that is able to lead starts an election
             return;
         }
-        if ((acceptor.promised().isNone() || (idleTime.wasDormant() && peers.hasActiveVoter()))
+        if ((acceptor.promised().isNone() || isWokenWithPeer())
                 && followed.ballot().isNone()
                 && peers.view().needsPermit()
                 && isFirstToCanvass()) {
@@ -185,6 +185,10 @@ final class Election {
         return peers.view().hasOldHost() || peers.haveQuorum(learner.knownChosen() + 1)
                 ? ElectionNeed.WAITING
                 : ElectionNeed.WAITING_WITHOUT_QUORUM;
+    }
+
+    private boolean isWokenWithPeer() {
+        return peers.dormantMillisAt(learner.knownChosen()).isPresent() && peers.hasActiveVoter();
     }
 
     private boolean isFirstToCanvass() {

@@ -6,6 +6,7 @@ import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.VoterSet;
+import java.util.OptionalLong;
 
 /**
  * Decides which silence the {@link HostView} excuses. An excuse changes no time of contact. So when a claim ends, the
@@ -135,6 +136,16 @@ public final class PeerClaims {
         }
         return view.needsPermit()
                 && view.claims().headMap(self).values().stream().noneMatch(Claim::votes);
+    }
+
+    /** Returns for how long this replica was dormant, unless that was on another directory or at another prefix. */
+    public OptionalLong dormantMillisAt(long knownChosen) {
+        HostView.DormantTime time = view.dormantTime();
+        return time != null
+                        && time.claim().knownChosen() == knownChosen
+                        && time.claim().incarnation().equals(memberships.self().incarnation())
+                ? OptionalLong.of(time.millis())
+                : OptionalLong.empty();
     }
 
     /** Whether another voter certainly runs. An idle one may be dormant, and would then miss a canvass. */

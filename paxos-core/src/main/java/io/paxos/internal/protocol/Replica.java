@@ -243,9 +243,7 @@ public final class Replica {
 
     private void onHostView(HostView view, EffectsBuilder out) {
         shared.peers.setView(view, nowMillis);
-        if (view.dormantTime() != null) {
-            shared.idleTime.addDormantTime(view.dormantTime(), shared.memberships.self());
-        }
+
         if (voter != null) {
             voter.sleep().update(nowMillis);
             voter.onTime(out);

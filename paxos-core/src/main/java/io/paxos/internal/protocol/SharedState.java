@@ -42,7 +42,7 @@ public final class SharedState {
     public final Timestamps timestamps = new Timestamps();
     public final Memberships memberships;
     public final PeerClaims peers;
-    public final IdleTime idleTime;
+
     final OpenVotes votes;
     public final Learner learner;
     public final FollowedLeader followed;
@@ -72,7 +72,7 @@ public final class SharedState {
         votes = new OpenVotes(recovered.votes());
         learner = new Learner(recovered, memberships, votes, limits.openVotesMax(), health);
         peers = new PeerClaims(timing, memberships);
-        idleTime = new IdleTime(learner, peers);
+
         followed = new FollowedLeader(timing, peers);
         acceptor = new Acceptor(recovered, limits, votes, learner, followed, health, lostValues);
         catchUp = new CatchUp(timing, limits, recovered.self(), learner, random.split());

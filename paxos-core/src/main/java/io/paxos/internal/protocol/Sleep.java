@@ -58,7 +58,7 @@ final class Sleep {
     }
 
     void update(long nowMillis) {
-        shared.idleTime.update(nowMillis);
+
         boolean wasIdle = isIdle;
         isIdle = !peers.view().hasOldHost()
                 && nowMillis - activeMillis >= quietHeartbeats * heartbeatMillis
@@ -114,7 +114,9 @@ final class Sleep {
     private boolean allVotersAgree() {
         long slot = shared.learner.knownChosen() + 1;
         for (MemberId voter : shared.memberships.forSlot(slot).voters()) {
-            if (peers.of(voter).state() != Claim.State.ABSENT && !agrees(voter)) {
+            Claim claim = peers.of(voter);
+            boolean isDormantHere = claim.isDormant() && claim.knownChosen() == slot - 1;
+            if (claim.state() != Claim.State.ABSENT && !isDormantHere && !agrees(voter)) {
                 return false;
             }
         }

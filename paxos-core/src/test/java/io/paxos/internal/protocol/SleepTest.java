@@ -39,6 +39,10 @@ class SleepTest {
         return new Claim(Claim.State.IDLE, voter.incarnation(), ballot, knownChosen);
     }
 
+    private static Claim dormant(MemberId voter, long knownChosen) {
+        return new Claim(Claim.State.IDLE, voter.incarnation(), Ballot.NONE, knownChosen);
+    }
+
     private Claim active(MemberId voter) {
         return new Claim(Claim.State.ACTIVE, voter.incarnation(), ballot, 0);
     }
@@ -119,7 +123,7 @@ class SleepTest {
     }
 
     @Test
-    void theNextLeaderAddsItsDormantTimeOnce() {
+    void theNextLeaderAddsItsDormantTime() {
         startAfterDormancy(A, 0);
 
         assertEquals(List.of(HOUR_MILLIS), timestampsAfterElection());
@@ -148,11 +152,21 @@ class SleepTest {
     }
 
     @Test
-    void aFollowerAddsTheTimeThatItsDormantLeaderHasNotRecorded() {
-        unrecordedMillisMax = HOUR_MILLIS;
+    void aLeaderSleepsOnlyWithDormantVotersThatHaveItsLog() {
+        sleepAsLeader();
+
+        see(dormant(B, 1), dormant(C, 1));
+        assertTrue(a.replica.isAsleep());
+        see(dormant(B, 1), dormant(C, 0));
+        assertFalse(a.replica.isAsleep());
+    }
+
+    @Test
+    void aFollowerDoesNotSleepUnderADormantLeader() {
         sleepAsFollower();
 
-        assertEquals(List.of(HOUR_MILLIS), timestampsAfterElection());
+        see(dormant(B, 0), idle(C, 0));
+        assertFalse(a.replica.isAsleep());
     }
 
     @Test

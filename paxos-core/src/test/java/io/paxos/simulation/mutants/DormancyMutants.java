@@ -19,9 +19,9 @@ final class DormancyMutants {
                 Mutant.of("dormant-lag-unnoticed", "V8", "a dormant replica ignores a peer with a longer log")
                         .in("HostBeats", " || other.knownChosen() > claim.knownChosen()", "")
                         .caughtBy("HostBeatsTest#dormantReplicaWakesForAPeerWithALongerLog", REASON),
-                Mutant.of("dormant-leader-after-restart", "V8", "a new process claims the ballot of an earlier one")
-                        .in("DormantTable", "claim.incarnation(), Ballot.NONE,", "claim.incarnation(), claim.ballot(),")
-                        .caughtBy("DormantTableTest#aLeaderClaimsNoBallotAfterARestart", REASON),
+                Mutant.of("dormant-time-counted-twice", "P10", "the dormant time begins before the last command")
+                        .in("DormancySteps", " && last.prefix == prefix", "")
+                        .caughtBy(SCENES, REASON),
                 Mutant.of("older-table-trusted", "S20", "a table counts although another process has run since")
                         .in(REPLICAS, "loaded.boot() + 1 == ownBoot", "loaded.boot() < ownBoot")
                         .caughtBy("DormantTableTest#onlyTheNextProcessTrustsTheTable", REASON),

@@ -81,13 +81,15 @@ public final class HostReadiness {
         return hasLoaded;
     }
 
-    /** Returns whether a command is likely to succeed in a group. Without a running voter, the placement decides. */
+    /** Returns whether a command is likely to succeed in a group. For a dormant group, the placement decides. */
     boolean servesSomeCommands() {
         return hasLoaded
                 && (host.core.hasReplica(local ->
                                 local.status().ready() && local.node().status().isReady())
                         || (host.placementNode.status().isReady()
-                                && host.placement().groups().values().stream().noneMatch(this::isNeeded)));
+                                && (!host.core.dormant().isEmpty()
+                                        || host.placement().groups().values().stream()
+                                                .noneMatch(this::isNeeded))));
     }
 
     /** Returns whether a command is likely to succeed in every group that has not failed. */

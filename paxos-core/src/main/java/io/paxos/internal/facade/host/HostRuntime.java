@@ -61,7 +61,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -209,20 +208,18 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
     /** Starts the dormant ones among these replicas, and waits until each is ready or cannot become ready. */
     public void wakeAndAwait(Collection<Integer> groups) throws InterruptedException {
         groups.forEach(core.dormant()::onRequest);
-        List<Integer> dormant = groups.stream().filter(core.dormant()::contains).toList();
-        dormant.forEach(core.dormant()::wake);
-        if (!dormant.isEmpty() && !thread.isThreadOfAgent()) {
-            CallbackDispatcher.beforeBlocking();
-            for (int group : dormant) {
-                BooleanSupplier hasStarted = () -> {
-                    core.agent().onRequested(group);
-                    return !core.dormant().contains(group);
-                };
-                if (!thread.await(hasStarted, WAKE_MILLIS_MAX)) {
-                    return;
-                }
+        groups.forEach(core.dormant()::wake);
+        for (int group : groups) {
+            if (core.dormant().contains(group) && !thread.isThreadOfAgent()) {
+                CallbackDispatcher.beforeBlocking();
+                var unused = thread.await(() -> hasWoken(group), WAKE_MILLIS_MAX);
             }
         }
+    }
+
+    private boolean hasWoken(int group) {
+        core.agent().onRequested(group);
+        return !core.dormant().contains(group);
     }
 
     /** Implements {@link PaxosHost#waitingGroups}. */
@@ -498,7 +495,7 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
                     .<Runnable>map(replica -> replica::close)
                     .toList());
         } finally {
-            core.dormant().storeClock();
+            core.dormant().close();
             relay.requestClose();
             placementHandle.close();
             logWriter.close();

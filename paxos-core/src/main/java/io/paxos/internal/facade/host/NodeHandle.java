@@ -4,6 +4,7 @@ package io.paxos.internal.facade.host;
 import io.paxos.HostedGroup;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.facade.node.ListenerPair;
 import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.host.HostCore;
 import io.paxos.internal.host.agent.HostedNode;
@@ -158,6 +159,8 @@ public record NodeHandle<M extends StateMachine>(
     @Override
     public boolean hasDuty() {
         return runtime().isWatched()
+                || node.gateway.hasWatchers()
+                || !node.configuration().listener().equals(ListenerPair.NONE) // It may run work on the leader.
                 || !node.rules().exchange().isEmpty()
                 || !runtime().tasks().reasons().isEmpty();
     }

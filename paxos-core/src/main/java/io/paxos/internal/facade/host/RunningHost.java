@@ -76,16 +76,21 @@ public final class RunningHost<M extends StateMachine> {
 
     /** Keeps a replica running, because the application may keep its node. Waits for the start of a dormant one. */
     public Optional<NodeHandle<M>> lendGroup(int number) {
-        DormantReplicas dormant = runtime.core.dormant();
-        if (runtime.core.replica(number) == null && !dormant.contains(number)) {
-            runtime.core.requestStart(number);
-            return Optional.empty();
+        if (runtime.core.replica(number) != null || runtime.core.dormant().contains(number)) {
+            runtime.core.dormant().keepRunning(number);
         }
-        dormant.keepRunning(number);
-        if (dormant.contains(number)) {
+        return group(number).or(() -> {
             wake(List.of(number));
-        }
-        return runtime.group(number);
+            return runtime.group(number);
+        });
+    }
+
+    /** Implements {@link PaxosHost#wakeGroup}. */
+    public CompletableFuture<Optional<NodeHandle<M>>> wakeGroup(int number) {
+        CompletableFuture<Boolean> started = runtime.core.dormant().request(number);
+        return started.isDone()
+                ? CompletableFuture.completedFuture(group(number))
+                : started.thenApplyAsync(any -> runtime.group(number));
     }
 
     /** Like {@link #lendGroup}, for all replicas with a state. */
@@ -100,8 +105,7 @@ public final class RunningHost<M extends StateMachine> {
         return groups;
     }
 
-    /** See {@link HostRuntime#wakeAndAwait}. An interrupt ends the wait. */
-    public void wake(List<Integer> groups) {
+    private void wake(List<Integer> groups) {
         try {
             runtime.wakeAndAwait(groups);
         } catch (InterruptedException interrupted) {

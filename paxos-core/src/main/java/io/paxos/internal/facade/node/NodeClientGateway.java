@@ -34,6 +34,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -55,6 +57,7 @@ public final class NodeClientGateway implements ClientGateway {
     private final CheckedConfiguration configuration;
     private final Supplier<FoundingId> founding;
     private final ClientSessions sessions;
+    private final Set<Runnable> watchers = ConcurrentHashMap.newKeySet();
     private final Reader reader;
     private final CommandValidator validator;
     private final LogReader logReader;
@@ -261,7 +264,17 @@ public final class NodeClientGateway implements ClientGateway {
 
     @Override
     public Runnable watchLeader(Consumer<Optional<NodeId>> watcher) {
-        return sessions.watchLeader(leader -> watcher.accept(optional(leader)));
+        Runnable stop = sessions.watchLeader(leader -> watcher.accept(optional(leader)));
+        watchers.add(stop);
+        return () -> {
+            watchers.remove(stop);
+            stop.run();
+        };
+    }
+
+    /** Returns whether a remote client uses this node. After the node's end, that client would ask for it again. */
+    public boolean hasWatchers() {
+        return !watchers.isEmpty();
     }
 
     private static Optional<NodeId> optional(NodeId leader) {

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Closes unused replicas, and starts the {@link DormantReplicas} that are needed. Used only by the agent's thread.
  *
  * <p>A replica with a duty stays running: a hold, a watch, a lock, a message, a transaction, a move or a split. So a
- * dormant one has no deadline. Its sessions expire in the first slot after its start.
+ * dormant one has no deadline. Its sessions expire in the first slot after its start. A leader closes last, because
+ * a running follower would elect another one.
  */
 final class DormancySteps {
     /** Each step of the agent inspects this many replicas in turn. */
@@ -141,6 +142,10 @@ final class DormancySteps {
         Row row = entry.row();
         if (!replica.isDormant()) {
             if (replica.hasFinishedStart(nowMillis)) {
+                if (entry.state() == State.AWAITED && replica.node() == null) {
+                    dormant.awaitAll(); // The build may fail in the other groups too.
+                }
+                dormant.endClaim(row); // A close that has thrown leaves its claim.
                 dormant.remove(row.group());
                 trimIfDue(replica);
             }
@@ -190,7 +195,7 @@ final class DormancySteps {
                 : STORE_TIMEOUTS * timeoutMillis;
         if (nowMillis - storedMillis >= pauseMillis && storing.isDone()) {
             storedMillis = nowMillis;
-            if (!dormant.groups().isEmpty()) {
+            if (!dormant.isEmpty()) {
                 storing = work.ports().runInBackground(() -> {
                     dormant.storeClock();
                     return true;
@@ -207,7 +212,7 @@ final class DormancySteps {
                     .getValue();
             lastSwept = replica.group();
             Row row = active.containsKey(lastSwept) ? null : rowIfUnused(replica, placement, nowMillis);
-            if (row != null && needsNothing(row, placement)) {
+            if (row != null && needsNothing(row, placement) && !(row.leads() && dormant.hasRunningPeer(row))) {
                 steps++;
                 closeAndCheck(replica, row);
             }
@@ -281,7 +286,11 @@ final class DormancySteps {
                             && work.ports().tryCloseUnused(row, node))) {
                 return new ReplicaWork.Result(directory, node, "");
             }
-            dormant.advance(row.group(), work.directories().matches(row) ? State.DORMANT : State.WAKING);
+            boolean matches = work.directories().matches(row);
+            if (!matches) {
+                dormant.keepRunning(row.group()); // Damage that it tolerates would otherwise start it again and again.
+            }
+            dormant.advance(row.group(), matches ? State.DORMANT : State.WAKING);
             return new ReplicaWork.Result(row.directory(), null, "");
         });
     }

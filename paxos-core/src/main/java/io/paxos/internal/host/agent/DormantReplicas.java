@@ -6,11 +6,13 @@ import io.paxos.internal.host.link.GroupTable;
 import io.paxos.internal.host.link.HostBeats;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.message.Claim;
+import io.paxos.model.Ballot;
 import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -58,7 +60,8 @@ public final class DormantReplicas {
         AWAITED
     }
 
-    record Entry(Row row, State state) {}
+    /** @param started completes when the entry is removed */
+    record Entry(Row row, State state, CompletableFuture<Boolean> started) {}
 
     /** What callers have done with a group's replica. */
     private static final class Demand {
@@ -84,6 +87,7 @@ public final class DormantReplicas {
     private volatile long storedChanges;
     private volatile long clockOffsetMillis;
     private volatile long boot;
+    private volatile boolean isClosed;
 
     public DormantReplicas(DormancySettings settings, Storage root, HostBeats beats, Platform platform) {
         this.settings = settings;
@@ -100,6 +104,10 @@ public final class DormantReplicas {
         return entry != null && entry.state != State.AWAITED;
     }
 
+    public boolean isEmpty() {
+        return !entries.anyMatch(entry -> entry.state != State.AWAITED);
+    }
+
     /** Returns all groups for which {@link #contains} holds. */
     public List<Integer> groups() {
         return entries.toMap().keySet().stream().filter(this::contains).toList();
@@ -111,6 +119,14 @@ public final class DormantReplicas {
         if (entry != null && entry.state.compareTo(State.WAKING) < 0) {
             advance(group, State.WAKING);
         }
+    }
+
+    /** Records a request, and wakes the replica. A dependent action of the result must not run inline. */
+    public CompletableFuture<Boolean> request(int group) {
+        onRequest(group);
+        Entry entry = entries.get(group);
+        wake(group);
+        return entry == null || isClosed ? CompletableFuture.completedFuture(true) : entry.started;
     }
 
     /** Keeps the replica from becoming dormant in this process. It may be closing already, so wake it afterwards. */
@@ -148,7 +164,7 @@ public final class DormantReplicas {
         }
     }
 
-    private void awaitAll() {
+    void awaitAll() {
         groups().forEach(group -> advance(group, State.AWAITED));
     }
 
@@ -156,7 +172,7 @@ public final class DormantReplicas {
     synchronized void advance(int group, State next) {
         Entry entry = entries.get(group);
         if (entry != null && entry.state.compareTo(next) < 0) {
-            entries.set(group, new Entry(entry.row, next));
+            entries.set(group, new Entry(entry.row, next, entry.started));
             if (next == State.DORMANT || entry.state == State.DORMANT) {
                 changes.incrementAndGet();
             }
@@ -189,7 +205,7 @@ public final class DormantReplicas {
      * @param setVisible lets lookups find the replica, or not
      */
     public boolean tryBeginClose(Row row, Consumer<Boolean> setVisible) {
-        entries.set(row.group(), new Entry(row, State.CLOSING));
+        entries.set(row.group(), new Entry(row, State.CLOSING, new CompletableFuture<>()));
         setVisible.accept(false);
         Demand demand = demandOf(row.group());
         if (demand.isRequested || demand.isKept) {
@@ -197,18 +213,28 @@ public final class DormantReplicas {
             remove(row.group());
             return false;
         }
-        beginClaim(row, row.claim());
+        beginClaim(row);
         return true;
     }
 
     /** Adds a row of an earlier process. */
     void addStored(Row row) {
-        entries.set(row.group(), new Entry(row, State.DORMANT));
-        beginClaim(row, row.claimAfterRestart());
+        entries.set(row.group(), new Entry(row, State.DORMANT, new CompletableFuture<>()));
+        beginClaim(row);
     }
 
-    private void beginClaim(Row row, Claim claim) {
+    private void beginClaim(Row row) {
+        var claim = new Claim(
+                Claim.State.IDLE,
+                row.claim().incarnation(),
+                Ballot.NONE,
+                row.claim().knownChosen());
         beats.beginDormantClaim(row.group(), claim, row.peers(), () -> wake(row.group()));
+    }
+
+    boolean hasRunningPeer(Row row) {
+        return !beats.view(row.group(), row.peers(), List.of()).claims().values().stream()
+                .allMatch(Claim::isDormant);
     }
 
     void endClaim(Row row) {
@@ -217,7 +243,9 @@ public final class DormantReplicas {
     }
 
     synchronized void remove(int group) {
+        Entry entry = Objects.requireNonNull(entries.get(group));
         entries.set(group, null);
+        entry.started.complete(true);
     }
 
     // ---- the table ----
@@ -255,9 +283,16 @@ public final class DormantReplicas {
         return storedChanges == changes.get();
     }
 
+    /** Stores the table for the next process, and ends all waits. Blocks. */
+    public void close() {
+        storeClock();
+        isClosed = true;
+        entries.toMap().values().forEach(entry -> entry.started.complete(false));
+    }
+
     /** Stores the clock, which a restart would otherwise lose. Blocks. */
-    public void storeClock() {
-        if (boot != 0 && !groups().isEmpty()) {
+    void storeClock() {
+        if (boot != 0 && !isEmpty()) {
             changes.incrementAndGet();
         }
         store();

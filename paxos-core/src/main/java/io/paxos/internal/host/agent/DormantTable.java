@@ -40,7 +40,7 @@ public record DormantTable(long boot, long clockMillis, List<Row> rows) {
      * @param release that of its state machine
      * @param rangeVersion the version of its group's lineage
      * @param sinceMillis a time of the table's clock at which the replica's prefix was already chosen
-     * @param claim its last claim, which is idle
+     * @param claim its last claim as a running replica, which is idle
      * @param peers the other voters
      */
     public record Row(
@@ -57,11 +57,8 @@ public record DormantTable(long boot, long clockMillis, List<Row> rows) {
             return ReplicaDirectory.of(group, assignment);
         }
 
-        /** Returns the claim for a later process, which does not lead at any earlier ballot. */
-        Claim claimAfterRestart() {
-            return claim.ballot().owner().incarnation().equals(claim.incarnation())
-                    ? new Claim(claim.state(), claim.incarnation(), Ballot.NONE, claim.knownChosen())
-                    : claim;
+        boolean leads() {
+            return claim.ballot().owner().incarnation().equals(claim.incarnation());
         }
 
         private void writeTo(FieldBuffer out) {

@@ -51,6 +51,9 @@ final class LocalReplica {
     /** The same if most of the group's hosts run. A delay then means that they are busy, and more starts add to it. */
     private static final int BUSY_TIMEOUTS_MAX = 20;
 
+    /** How many election timeouts callers wait for a woken replica that is not ready. */
+    private static final int WAKE_TIMEOUTS_MAX = 4;
+
     private final int group;
     private final NodeId self;
     private final ReplicaWork work;
@@ -213,7 +216,9 @@ final class LocalReplica {
 
     /** Returns whether the replica is ready, has failed or is deleted, or has waited long enough for its group. */
     boolean hasFinishedStart(long nowMillis) {
-        return node != null ? !isStarting(nowMillis) : directory == null || !problem.isEmpty();
+        return node != null
+                ? !isStarting(nowMillis) || nowMillis - startedMillis > WAKE_TIMEOUTS_MAX * timeoutMillis
+                : directory == null || !problem.isEmpty();
     }
 
     /** Skips one {@link #advance}, and keeps the replica active. */

@@ -129,7 +129,7 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
     }
 
     /** Reads the log and the snapshots of a closed replica. Returns whether they are intact, and fit the row. */
-    boolean matches(DormantTable.Row row) {
+    public boolean matches(DormantTable.Row row) {
         Storage files = storage.directory(row.directory().name());
         Claim claim = row.claim();
         try {

@@ -33,6 +33,9 @@ public final class HostBeats {
     /** With more replicas, a wrong suspicion causes many elections. So a connected host gets a longer timeout. */
     private static final int FEW_REPLICAS_MAX = 64;
 
+    /** Each slot starts the dormant voters, so their leader records its time only this often. */
+    private static final long DORMANT_UNRECORDED_MILLIS_MAX = 3_600_000;
+
     /** A beat and its receiver. */
     public record Addressed(NodeId to, Message.Beat beat) {}
 
@@ -105,11 +108,12 @@ public final class HostBeats {
         onChange.run();
     }
 
-    /** Withdraws the claim, before the replica starts. */
+    /** Withdraws the claim before the replica starts. Idempotent. */
     public synchronized void endDormantClaim(int group, HostView.DormantTime time) {
-        dormant.remove(group);
-        dormantTimes.put(group, time);
-        publish(group, Claim.NONE, List.of(), () -> {});
+        if (dormant.remove(group)) {
+            dormantTimes.put(group, time);
+            publish(group, Claim.NONE, List.of(), () -> {});
+        }
     }
 
     /**
@@ -150,7 +154,7 @@ public final class HostBeats {
     }
 
     /** Group 0 needs no permit, so that other groups cannot stall the placement. */
-    synchronized HostView view(int group, List<NodeId> peers, List<NodeId> leaderOrder) {
+    public synchronized HostView view(int group, List<NodeId> peers, List<NodeId> leaderOrder) {
         SortedMap<NodeId, Claim> claims = new TreeMap<>();
         boolean hasOldHost = false;
         for (NodeId peer : peers) {
@@ -162,6 +166,9 @@ public final class HostBeats {
             }
         }
         long unrecordedMillisMax = HostView.unrecordedMillisMaxOf(group, running.size() + dormant.size());
+        if (claims.values().stream().anyMatch(Claim::isDormant)) {
+            unrecordedMillisMax = Math.max(unrecordedMillisMax, DORMANT_UNRECORDED_MILLIS_MAX);
+        }
         return new HostView(
                 claims, hasOldHost, load, leaderOrder, group != 0, unrecordedMillisMax, dormantTimes.get(group));
     }

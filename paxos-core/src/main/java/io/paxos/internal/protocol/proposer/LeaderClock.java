@@ -23,7 +23,10 @@ import io.paxos.internal.protocol.learner.Learner;
  * <p>The clock loses the time that the first rule cuts off. Making up for it later would be a jump too.
  *
  * <p>A new leader continues from the last timestamp in the log. So an idle leader records its time with a tick: at long
- * intervals, and before a transfer. The successor of a dormant leader adds its {@code IdleTime}.
+ * intervals, and before a transfer.
+ *
+ * <p>A new leader that was dormant adds that time. Every command of its prefix was submitted before. So the addition is
+ * safe if the leader inherits no value, because its first slot then follows the prefix directly.
  */
 public final class LeaderClock {
     /** Part of the protocol, and not a setting, because a leader relies on the bound of all earlier leaders. */
@@ -66,7 +69,7 @@ public final class LeaderClock {
     }
 
     /** Advances a clock that has started without inherited values. Returns the timestamp of the next slot. */
-    long addIdleTime(long millis) {
+    long addDormantTime(long millis) {
         timeMillis += millis;
         highestTimestampMillis = timeMillis;
         return timeMillis;

@@ -5,7 +5,6 @@ import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.ElectionBackoff;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.FollowedLeader;
-import io.paxos.internal.protocol.IdleTime;
 import io.paxos.internal.protocol.InvariantViolation;
 import io.paxos.internal.protocol.MemberHealth;
 import io.paxos.internal.protocol.MemberProgress;
@@ -81,7 +80,7 @@ public final class Proposer {
     private final PendingCommands pending;
     private final MemberHealth health;
     private final PeerClaims peers;
-    private final IdleTime idleTime;
+
     private final SessionExpiry expiry;
     private final Backlogs backlogs;
     private final Heartbeats heartbeats;
@@ -122,7 +121,7 @@ public final class Proposer {
 
     public Proposer(SharedState shared, PendingCommands pending, LearnerReplication replication) {
         this.peers = shared.peers;
-        this.idleTime = shared.idleTime;
+
         this.expiry = shared.expiry;
         this.timing = shared.timing;
         this.memberships = shared.memberships;
@@ -253,7 +252,8 @@ public final class Proposer {
         state = State.LEADING;
         clock.start(timestamp, out);
         if (last <= learner.knownChosen()) {
-            timestamp = clock.addIdleTime(idleTime.unrecordedMillis());
+            timestamp = clock.addDormantTime(
+                    peers.dormantMillisAt(learner.knownChosen()).orElse(0));
         }
         window.start(ballot, values, last + 1, timestamp);
     }

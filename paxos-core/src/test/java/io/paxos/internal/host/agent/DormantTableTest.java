@@ -114,11 +114,6 @@ class DormantTableTest {
     }
 
     @Test
-    void aLeaderClaimsNoBallotAfterARestart() {
-        assertEquals(new Claim(Claim.State.IDLE, SELF.incarnation(), Ballot.NONE, 42), rowOf(1).claimAfterRestart());
-    }
-
-    @Test
     void theClockContinuesWithoutTheDowntime() {
         close(1, 2);
         platform.nowMillis = 7_000;

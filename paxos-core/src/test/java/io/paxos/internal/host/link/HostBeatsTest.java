@@ -120,6 +120,14 @@ class HostBeatsTest {
     }
 
     @Test
+    void leaderOfADormantVoterRecordsItsTimeOnlyOnceAnHour() {
+        a.beginDormantClaim(GROUP, DORMANT, List.of(D), wakes::incrementAndGet);
+
+        assertEquals(DORMANT, settledClaimOfA());
+        assertEquals(3_600_000, d.view(GROUP, List.of(A), List.of()).unrecordedMillisMax());
+    }
+
+    @Test
     void dormantReplicaWakesForAnActivePeer() {
         a.beginDormantClaim(GROUP, DORMANT, List.of(D), wakes::incrementAndGet);
         claimOnD(Claim.State.ACTIVE);

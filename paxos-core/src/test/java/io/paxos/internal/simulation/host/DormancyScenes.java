@@ -33,6 +33,7 @@ public final class DormancyScenes {
     private static final int IDLE_TIMEOUTS_MAX = 12;
     private static final int DORMANT_TIMEOUTS = 10;
     private static final int DISTURBANCES = 16;
+    private static final int SPACED_COMMANDS = 4;
 
     private final HostCluster cluster;
     private final SplittableRandom random;
@@ -138,20 +139,30 @@ public final class DormancyScenes {
     }
 
     private void wakeAfterPause(SimulatedGroup<?, ?, ?> group, List<NodeId> voters) {
-        long beganMicros = cluster.nowMicros();
-        var unused = agreedMillisAfterWake(group, voters); // This records the time from before the scene.
-        long beforeMillis = awaitDormant(group, voters) ? agreedMillisAfterWake(group, voters) : -1;
+        long submittedMicros = 0;
+        long beforeMillis = agreedMillisAfterWake(group, voters);
+        for (int command = 0; command < SPACED_COMMANDS; command++) { // The group sleeps between them.
+            SimulatedNode leader = group.cluster().leaderExcept(null);
+            if (leader == null) {
+                return;
+            }
+            submittedMicros = cluster.nowMicros();
+            group.clients().submitExtra(leader, 0, isApplied -> {});
+            cluster.runUntil(submittedMicros + 1_500 * timeoutMillis);
+            beforeMillis = leader.isUp() ? leader.process().agreedTimeMillis() : -1;
+        }
         if (beforeMillis < 0 || !awaitDormant(group, voters)) {
             return;
         }
         long pauseMillis = DORMANT_TIMEOUTS * timeoutMillis;
         cluster.runUntil(cluster.nowMicros() + 1_000 * pauseMillis);
         long advanceMillis = agreedMillisAfterWake(group, voters) - beforeMillis;
-        long elapsedMillis = (cluster.nowMicros() - beganMicros) / 1_000;
+        long elapsedMillis = (cluster.nowMicros() - submittedMicros) / 1_000;
+        long driftMillis = elapsedMillis * cluster.config().driftPartsPerMillionMax() / 1_000_000;
         cluster.require(
-                advanceMillis >= pauseMillis / 2 && advanceMillis <= elapsedMillis,
+                advanceMillis >= pauseMillis / 2 && advanceMillis <= elapsedMillis + driftMillis,
                 "DormantTimeCounts",
-                "agreed time has advanced by " + advanceMillis + " ms in " + pauseMillis + " ms");
+                "agreed time has advanced by " + advanceMillis + " ms in " + elapsedMillis + " ms");
     }
 
     /** Returns -1 after a violation. */

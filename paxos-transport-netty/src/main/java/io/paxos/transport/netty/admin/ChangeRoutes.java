@@ -3,7 +3,6 @@ package io.paxos.transport.netty.admin;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
-import io.paxos.HostedGroup;
 import io.paxos.InvalidCommandException;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
@@ -14,6 +13,7 @@ import io.paxos.transport.netty.internal.operator.MemberListing;
 import io.paxos.transport.netty.internal.operator.MemberReply;
 import io.paxos.transport.netty.internal.operator.MemberRequest;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -81,9 +81,7 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
                 node.members().change(MemberRequest.parse(words), client).thenApply(ChangeRoutes::replyOf);
             case "/release" -> confirmRelease(node.node(), words, client);
             case "/leader" -> transfer(node.node(), words, client);
-            case "/snapshot" ->
-                snapshot(node.node().configuration().node(), List.of(node.node()), client)
-                        .now();
+            case "/snapshot" -> snapshot(node.node(), client).now();
             default -> replyOf(MemberReply.HAS_ONE_LOG).now();
         };
     }
@@ -198,23 +196,25 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
     }
 
     private static HttpReply snapshotAll(PaxosHost<?> host, String client) {
-        return snapshot(
-                host.node(), host.groups().stream().map(HostedGroup::node).toList(), client);
+        return reportSnapshots(host.node(), host.snapshot().values(), client);
+    }
+
+    private static HttpReply snapshot(PaxosNode node, String client) {
+        boolean isAble = node.health().isLive()
+                && node.status().applied() > 0
+                && node.failedCommand().isEmpty();
+        return reportSnapshots(node.node(), isAble ? List.of(node.snapshot()) : List.of(), client);
     }
 
     /** Does not wait, because a large snapshot takes minutes. The field {@code snapshot_slot} shows the result. */
-    private static HttpReply snapshot(NodeId self, List<PaxosNode> nodes, String client) {
-        List<PaxosNode> able = nodes.stream()
-                .filter(node -> node.health().isLive()
-                        && node.status().applied() > 0
-                        && node.failedCommand().isEmpty())
-                .toList();
-        if (able.isEmpty()) {
+    private static HttpReply reportSnapshots(
+            NodeId self, Collection<CompletableFuture<Long>> snapshots, String client) {
+        if (snapshots.isEmpty()) {
             return HttpReply.unavailable("TRYAGAIN this node has stopped, or has applied nothing yet");
         }
         LOG.info("{}: {} requests a snapshot", self, client);
-        for (PaxosNode node : able) {
-            var unused = node.snapshot().whenComplete((slot, failure) -> {
+        for (CompletableFuture<Long> snapshot : snapshots) {
+            var unused = snapshot.whenComplete((slot, failure) -> {
                 if (failure != null) {
                     LOG.warn("{}: the requested snapshot failed: {}", self, failure.toString());
                 }

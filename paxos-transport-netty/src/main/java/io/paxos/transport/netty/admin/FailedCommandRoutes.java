@@ -3,10 +3,12 @@ package io.paxos.transport.netty.admin;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.HostedGroup;
 import io.paxos.PaxosNode;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.report.FailedCommandText;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
@@ -59,7 +61,11 @@ final class FailedCommandRoutes {
         Position position = Position.parse(body.group(1));
         PaxosNode node = waitingIn(subject).get(group);
         if (node == null && subject instanceof AttachedHost host) { // A repeated request finds the group running again.
-            node = host.host().group(group).map(replica -> replica.node()).orElse(null);
+            node = host.host()
+                    .wakeGroup(group)
+                    .getNow(Optional.empty())
+                    .map(HostedGroup::node)
+                    .orElse(null);
         }
         if (node == null) {
             throw new IllegalArgumentException(

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.operator;
 
-import io.paxos.HostedGroup;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import java.time.Duration;
@@ -45,10 +44,11 @@ final class SnapshotJobs {
     }
 
     private CompletableFuture<MemberReply> start(LayoutGoal.SnapshotGroup goal) {
-        PaxosNode node = host.group(goal.group()).map(HostedGroup::node).orElse(null);
-        if (node == null) {
-            return CompletableFuture.completedFuture(stale("its replica does not run"));
-        }
+        return host.wakeGroup(goal.group()).thenCompose(replica -> replica.map(running -> start(running.node(), goal))
+                .orElseGet(() -> CompletableFuture.completedFuture(stale("its replica does not run"))));
+    }
+
+    private static CompletableFuture<MemberReply> start(PaxosNode node, LayoutGoal.SnapshotGroup goal) {
         if (goal.allowsStale()) {
             return snapshot(node);
         }
