@@ -334,9 +334,9 @@ public final class HostBuilder<M extends StateMachine> {
     }
 
     /**
-     * Sets after how long without a command or a read a replica becomes <em>dormant</em>, up to 1 day. The default is
-     * 10 minutes, and zero keeps all replicas running. A dormant replica has no node and no state machine, and a
-     * restart of the host does not read it. The next request starts it, and waits for an election.
+     * Sets after how long without a command or a read a replica becomes <em>dormant</em>, up to 30 minutes. The
+     * default is 10 minutes, and zero keeps all replicas running. A dormant replica has no node and no state machine,
+     * and a restart of the host does not read it. The next request starts it, and waits for an election.
      *
      * <p>A host with fewer than 32 replicas, or with {@linkplain #whileLeading(BiFunction) leader tasks}, keeps all
      * running. These replicas keep running too:

@@ -58,6 +58,9 @@ final class HostSetup implements HostConfiguration.Nodes {
     /** Fewer replicas start within seconds, so their first requests should not pay for dormancy. */
     private static final int DORMANCY_REPLICAS_MIN = 32;
 
+    /** With a longer time, the leader's rare slots could wake one follower before the other becomes dormant. */
+    private static final Duration DORMANT_AFTER_MAX = Duration.ofMinutes(30);
+
     private static final int CONCURRENT_MAX = 64;
     private static final Duration RELAY_SESSION_TIMEOUT = Duration.ofMinutes(20);
     private static final int RELAY_CHUNK_BYTES_MAX = 64 << 10;
@@ -164,9 +167,9 @@ final class HostSetup implements HostConfiguration.Nodes {
                 dormancyOf(builder));
     }
 
-    private static DormancySettings dormancyOf(HostBuilder<?> builder) {
-        Duration unused = AllowedRange.require("dormantAfter", builder.dormantAfter, Duration.ZERO, Duration.ofDays(1));
-        return unused.isZero() || !builder.leaderTasks.isEmpty()
+    private DormancySettings dormancyOf(HostBuilder<?> builder) {
+        Duration unused = AllowedRange.require("dormantAfter", builder.dormantAfter, Duration.ZERO, DORMANT_AFTER_MAX);
+        return unused.isZero() || !builder.leaderTasks.isEmpty() || !template.listener.equals(ListenerPair.NONE)
                 ? DormancySettings.OFF
                 : new DormancySettings(unused.toMillis(), DORMANCY_REPLICAS_MIN);
     }

@@ -96,9 +96,9 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * Returns the group's replica, or empty if none with a state runs here. {@link #log} reaches every group. If the
      * replica waits for its start, this call lets it start before the others.
      *
-     * <p>If the replica is {@linkplain HostBuilder#dormantAfter dormant}, the call starts it. It then waits for a
-     * leader, for at most four election timeouts. The replica never becomes dormant again in this process, because the
-     * caller may keep the result.
+     * <p>If the replica is {@linkplain HostBuilder#dormantAfter dormant}, the call waits up to a minute for its start,
+     * and up to four election timeouts for a leader. The replica never becomes dormant again in this process, because
+     * the caller may keep the result.
      */
     public Optional<HostedGroup<M>> group(int number) {
         return running.lendGroup(number).map(NodeHandle::exported);
@@ -500,17 +500,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @return the future of each snapshot's slot, by group
      */
     public Map<Integer, CompletableFuture<Long>> snapshot() {
-        SortedMap<Integer, CompletableFuture<Long>> slots = new TreeMap<>();
-        runningGroups().forEach(group -> slots.put(group.number(), group.node().snapshot()));
-        for (int number : runtime.configuration.agentSettings().isWitness()
-                ? List.<Integer>of()
-                : runtime.core.dormant().groups()) {
-            slots.computeIfAbsent(number, absent -> wakeGroup(number).thenCompose(replica -> replica.orElseThrow(
-                            () -> new IllegalStateException("the replica of group " + number + " has not started"))
-                    .node()
-                    .snapshot()));
-        }
-        return Collections.unmodifiableSortedMap(slots);
+        return Collections.unmodifiableSortedMap(running.snapshot());
     }
 
     /**

@@ -40,7 +40,6 @@ final class Election {
     private final MemberHealth health;
     private final LeaseGrants grants;
     private final PeerClaims peers;
-
     private final SplittableRandom random;
     private final ElectionBackoff backoff;
     private boolean started;
@@ -84,7 +83,6 @@ final class Election {
 
     Election(SharedState shared, Proposer proposer) {
         this.peers = shared.peers;
-
         this.timing = shared.timing;
         this.memberships = shared.memberships;
         this.learner = shared.learner;

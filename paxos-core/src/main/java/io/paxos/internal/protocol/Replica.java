@@ -243,7 +243,6 @@ public final class Replica {
 
     private void onHostView(HostView view, EffectsBuilder out) {
         shared.peers.setView(view, nowMillis);
-
         if (voter != null) {
             voter.sleep().update(nowMillis);
             voter.onTime(out);

@@ -58,7 +58,6 @@ final class Sleep {
     }
 
     void update(long nowMillis) {
-
         boolean wasIdle = isIdle;
         isIdle = !peers.view().hasOldHost()
                 && nowMillis - activeMillis >= quietHeartbeats * heartbeatMillis

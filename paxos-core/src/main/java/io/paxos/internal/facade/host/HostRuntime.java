@@ -212,7 +212,9 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
         for (int group : groups) {
             if (core.dormant().contains(group) && !thread.isThreadOfAgent()) {
                 CallbackDispatcher.beforeBlocking();
-                var unused = thread.await(() -> hasWoken(group), WAKE_MILLIS_MAX);
+                if (!thread.await(() -> hasWoken(group), WAKE_MILLIS_MAX)) {
+                    return;
+                }
             }
         }
     }

@@ -76,21 +76,39 @@ public final class RunningHost<M extends StateMachine> {
 
     /** Keeps a replica running, because the application may keep its node. Waits for the start of a dormant one. */
     public Optional<NodeHandle<M>> lendGroup(int number) {
-        if (runtime.core.replica(number) != null || runtime.core.dormant().contains(number)) {
-            runtime.core.dormant().keepRunning(number);
+        DormantReplicas dormant = runtime.core.dormant();
+        if (group(number).isEmpty() && !dormant.contains(number) && runtime.core.replica(number) == null) {
+            return Optional.empty();
         }
-        return group(number).or(() -> {
+        dormant.keepRunning(number);
+        if (dormant.contains(number)) {
             wake(List.of(number));
-            return runtime.group(number);
-        });
+        }
+        return runtime.group(number);
     }
 
-    /** Implements {@link PaxosHost#wakeGroup}. */
+    /** Implements {@link PaxosHost#wakeGroup}. The lookup comes first, so that no close can begin after it. */
     public CompletableFuture<Optional<NodeHandle<M>>> wakeGroup(int number) {
-        CompletableFuture<Boolean> started = runtime.core.dormant().request(number);
+        Optional<NodeHandle<M>> replica = group(number);
+        CompletableFuture<Boolean> started = runtime.core.dormant().startOf(number);
         return started.isDone()
-                ? CompletableFuture.completedFuture(group(number))
-                : started.thenApplyAsync(any -> runtime.group(number));
+                ? CompletableFuture.completedFuture(replica.or(() -> runtime.group(number)))
+                : started.thenApplyAsync(any -> runtime.group(number), runtime.relay::runCallback);
+    }
+
+    /** Implements {@link PaxosHost#snapshot}. A replica may close or wake between two listings, so there are three. */
+    public SortedMap<Integer, CompletableFuture<Long>> snapshot() {
+        SortedMap<Integer, CompletableFuture<Long>> slots = new TreeMap<>();
+        if (!runtime.configuration.agentSettings().isWitness()) {
+            Set<Integer> groups = new TreeSet<>(runtime.core.dormant().groups());
+            runtime.groups().forEach(replica -> groups.add(replica.number()));
+            groups.addAll(runtime.core.dormant().groups());
+            groups.forEach(number -> slots.put(number, wakeGroup(number).thenCompose(replica -> replica.orElseThrow(
+                            () -> new IllegalStateException("group " + number + " does not run"))
+                    .node()
+                    .snapshot())));
+        }
+        return slots;
     }
 
     /** Like {@link #lendGroup}, for all replicas with a state. */

@@ -136,7 +136,9 @@ final class DormancySteps {
     /** Starts a dormant replica if it is needed, and forgets its row after that start. */
     void follow(LocalReplica replica, Placement placement, long nowMillis) {
         DormantReplicas.Entry entry = dormant.entryOf(replica.group());
-        if (entry == null || replica.hasPendingStep()) {
+        if (entry == null
+                || (replica.hasPendingStep()
+                        && (replica.isDormant() || replica.problem().isEmpty()))) {
             return;
         }
         Row row = entry.row();
@@ -286,11 +288,7 @@ final class DormancySteps {
                             && work.ports().tryCloseUnused(row, node))) {
                 return new ReplicaWork.Result(directory, node, "");
             }
-            boolean matches = work.directories().matches(row);
-            if (!matches) {
-                dormant.keepRunning(row.group()); // Damage that it tolerates would otherwise start it again and again.
-            }
-            dormant.advance(row.group(), matches ? State.DORMANT : State.WAKING);
+            dormant.onChecked(row.group(), work.directories().matches(row));
             return new ReplicaWork.Result(row.directory(), null, "");
         });
     }

@@ -63,10 +63,11 @@ public final class DormantReplicas {
     /** @param started completes when the entry is removed */
     record Entry(Row row, State state, CompletableFuture<Boolean> started) {}
 
-    /** What callers have done with a group's replica. */
+    /** The reasons why a group's replica must keep running. */
     private static final class Demand {
         volatile boolean isRequested;
         volatile boolean isKept;
+        volatile boolean hasMismatch;
     }
 
     final DormancySettings settings;
@@ -121,11 +122,9 @@ public final class DormantReplicas {
         }
     }
 
-    /** Records a request, and wakes the replica. A dependent action of the result must not run inline. */
-    public CompletableFuture<Boolean> request(int group) {
-        onRequest(group);
+    /** Completes when a woken replica has finished its start. A dependent action must not run inline. */
+    public CompletableFuture<Boolean> startOf(int group) {
         Entry entry = entries.get(group);
-        wake(group);
         return entry == null || isClosed ? CompletableFuture.completedFuture(true) : entry.started;
     }
 
@@ -217,6 +216,19 @@ public final class DormantReplicas {
         return true;
     }
 
+    /**
+     * Takes the result of a check of the files. One mismatch can be a frame that has met the close. After two in a row,
+     * the replica keeps running, because damage that it tolerates would start it again and again.
+     */
+    void onChecked(int group, boolean matches) {
+        Demand demand = demandOf(group);
+        if (!matches && demand.hasMismatch) {
+            keepRunning(group);
+        }
+        demand.hasMismatch = !matches;
+        advance(group, matches ? State.DORMANT : State.WAKING);
+    }
+
     /** Adds a row of an earlier process. */
     void addStored(Row row) {
         entries.set(row.group(), new Entry(row, State.DORMANT, new CompletableFuture<>()));
@@ -242,9 +254,11 @@ public final class DormantReplicas {
         beats.endDormantClaim(row.group(), new HostView.DormantTime(row.claim(), millis));
     }
 
-    synchronized void remove(int group) {
+    void remove(int group) {
         Entry entry = Objects.requireNonNull(entries.get(group));
-        entries.set(group, null);
+        synchronized (this) {
+            entries.set(group, null);
+        }
         entry.started.complete(true);
     }
 

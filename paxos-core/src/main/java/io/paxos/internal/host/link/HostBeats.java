@@ -33,8 +33,8 @@ public final class HostBeats {
     /** With more replicas, a wrong suspicion causes many elections. So a connected host gets a longer timeout. */
     private static final int FEW_REPLICAS_MAX = 64;
 
-    /** Each slot starts the dormant voters, so their leader records its time only this often. */
-    private static final long DORMANT_UNRECORDED_MILLIS_MAX = 3_600_000;
+    /** Each slot starts the dormant voters. So their leader records its time as rarely as on a host of this size. */
+    private static final int REPLICAS_OF_HOURLY_TIME = 1_800;
 
     /** A beat and its receiver. */
     public record Addressed(NodeId to, Message.Beat beat) {}
@@ -165,10 +165,9 @@ public final class HostBeats {
                 claims.put(peer, claim);
             }
         }
-        long unrecordedMillisMax = HostView.unrecordedMillisMaxOf(group, running.size() + dormant.size());
-        if (claims.values().stream().anyMatch(Claim::isDormant)) {
-            unrecordedMillisMax = Math.max(unrecordedMillisMax, DORMANT_UNRECORDED_MILLIS_MAX);
-        }
+        int replicasMin = claims.values().stream().anyMatch(Claim::isDormant) ? REPLICAS_OF_HOURLY_TIME : 0;
+        long unrecordedMillisMax =
+                HostView.unrecordedMillisMaxOf(group, Math.max(replicasMin, running.size() + dormant.size()));
         return new HostView(
                 claims, hasOldHost, load, leaderOrder, group != 0, unrecordedMillisMax, dormantTimes.get(group));
     }

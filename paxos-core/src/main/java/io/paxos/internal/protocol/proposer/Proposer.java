@@ -80,7 +80,6 @@ public final class Proposer {
     private final PendingCommands pending;
     private final MemberHealth health;
     private final PeerClaims peers;
-
     private final SessionExpiry expiry;
     private final Backlogs backlogs;
     private final Heartbeats heartbeats;
@@ -121,7 +120,6 @@ public final class Proposer {
 
     public Proposer(SharedState shared, PendingCommands pending, LearnerReplication replication) {
         this.peers = shared.peers;
-
         this.expiry = shared.expiry;
         this.timing = shared.timing;
         this.memberships = shared.memberships;

@@ -94,6 +94,16 @@ class DormantTableTest {
     }
 
     @Test
+    void onlyTwoMismatchesInARowKeepAReplicaRunning() {
+        for (boolean matches : List.of(false, true, false)) {
+            dormant.onChecked(1, matches);
+            assertFalse(dormant.takeDemand(1));
+        }
+        dormant.onChecked(1, false);
+        assertTrue(dormant.takeDemand(1));
+    }
+
+    @Test
     void onlyTheNextProcessTrustsTheTable() {
         close(1, 2, 3);
 

@@ -3,6 +3,7 @@ package io.paxos.internal.host.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.Timing;
@@ -120,11 +121,12 @@ class HostBeatsTest {
     }
 
     @Test
-    void leaderOfADormantVoterRecordsItsTimeOnlyOnceAnHour() {
+    void leaderOfADormantVoterRecordsItsTimeAtMostTwiceAnHour() {
         a.beginDormantClaim(GROUP, DORMANT, List.of(D), wakes::incrementAndGet);
 
         assertEquals(DORMANT, settledClaimOfA());
-        assertEquals(3_600_000, d.view(GROUP, List.of(A), List.of()).unrecordedMillisMax());
+        long millis = d.view(GROUP, List.of(A), List.of()).unrecordedMillisMax();
+        assertTrue(millis >= 1_800_000 && millis <= 3_600_000, () -> millis + " ms");
     }
 
     @Test

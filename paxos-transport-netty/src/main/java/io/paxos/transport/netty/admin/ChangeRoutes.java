@@ -196,14 +196,18 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
     }
 
     private static HttpReply snapshotAll(PaxosHost<?> host, String client) {
-        return reportSnapshots(host.node(), host.snapshot().values(), client);
+        boolean isAble = host.isReady() || host.runningGroups().stream().anyMatch(group -> canSnapshot(group.node()));
+        return reportSnapshots(host.node(), isAble ? host.snapshot().values() : List.of(), client);
     }
 
     private static HttpReply snapshot(PaxosNode node, String client) {
-        boolean isAble = node.health().isLive()
+        return reportSnapshots(node.node(), canSnapshot(node) ? List.of(node.snapshot()) : List.of(), client);
+    }
+
+    private static boolean canSnapshot(PaxosNode node) {
+        return node.health().isLive()
                 && node.status().applied() > 0
                 && node.failedCommand().isEmpty();
-        return reportSnapshots(node.node(), isAble ? List.of(node.snapshot()) : List.of(), client);
     }
 
     /** Does not wait, because a large snapshot takes minutes. The field {@code snapshot_slot} shows the result. */
