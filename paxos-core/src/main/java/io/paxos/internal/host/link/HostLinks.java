@@ -78,7 +78,7 @@ public final class HostLinks implements Transport.Receiver {
         relay = receiver;
     }
 
-    /** @param listener gets the group of each frame that no replica receives; must not block */
+    /** Passes the group of each frame without a receiver to the listener, which must not block. */
     public void reportUnroutedTo(IntConsumer listener) {
         unroutedListener = listener;
     }
