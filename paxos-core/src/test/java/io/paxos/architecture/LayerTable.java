@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  *   <li>{@code store.rocksdb} uses {@code node.callback} for the thread that frees disk space after a split.
  *   <li>{@code journal} uses {@code hostlog}. Groups share forces, but repair and retention stay per replica.
  *   <li>{@code host} uses {@code node.work} and {@code transport}, so that the simulator runs what groups share.
+ *   <li>{@code host} uses {@code snapshot} to check the files of a dormant replica.
  *   <li>{@code host.link} uses {@code node.driver} to read the state of each replica.
  *   <li>{@code host.relay} uses {@code node.apply} and {@code node.work} for the values of reads and pages.
  *   <li>{@code testing} uses {@code facade} for the hidden members of the API types, and {@code storage} to delete
@@ -99,7 +100,7 @@ final class LayerTable {
         row("host.link", "base base.jvm model message transport protocol node.driver node.work host");
         row(
                 "host",
-                "base model message storage hostlog journal transport protocol",
+                "base model message storage hostlog journal snapshot transport protocol",
                 "node.apply node.driver node.time node.work group host.placement host.relay host.link");
         row("host.backup", "base base.jvm model storage journal snapshot node.backup group.sender host.placement");
         rowForAllAbove("host.runtime");

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,8 +80,8 @@ public final class DormantReplicas {
     private final GroupTable<Entry> entries = new GroupTable<>();
     private final GroupTable<Demand> demands = new GroupTable<>();
 
-    /** Rises with each change of the rows that belong into the table. */
-    private final AtomicLong changes = new AtomicLong();
+    /** Rises with each change of the rows that belong into the table. Guarded by this object. */
+    private long changes;
 
     private final Object fileLock = new Object();
     private volatile long storedChanges;
@@ -173,7 +172,7 @@ public final class DormantReplicas {
         if (entry != null && entry.state.compareTo(next) < 0) {
             entries.set(group, new Entry(entry.row, next, entry.started));
             if (next == State.DORMANT || entry.state == State.DORMANT) {
-                changes.incrementAndGet();
+                changes++;
             }
             woken.add(group);
             platform.wakeAgent();
@@ -293,8 +292,8 @@ public final class DormantReplicas {
         return clockOffsetMillis + TimeUnit.NANOSECONDS.toMillis(platform.nowNanos());
     }
 
-    boolean isStored() {
-        return storedChanges == changes.get();
+    synchronized boolean isStored() {
+        return storedChanges == changes;
     }
 
     /** Stores the table for the next process, and ends all waits. Blocks. */
@@ -306,8 +305,8 @@ public final class DormantReplicas {
 
     /** Stores the clock, which a restart would otherwise lose. Blocks. */
     void storeClock() {
-        if (boot != 0 && !isEmpty()) {
-            changes.incrementAndGet();
+        synchronized (this) {
+            changes += boot == 0 || isEmpty() ? 0 : 1;
         }
         store();
     }
@@ -315,7 +314,7 @@ public final class DormantReplicas {
     /** Makes all earlier changes durable. Blocks. If the disk refuses the table, this method deletes the old one. */
     void store() {
         synchronized (fileLock) {
-            long current = changes.get();
+            long current = changes();
             if (current == storedChanges) {
                 return;
             }
@@ -325,6 +324,10 @@ public final class DormantReplicas {
             }
             storedChanges = current;
         }
+    }
+
+    private synchronized long changes() {
+        return changes;
     }
 
     private synchronized List<Row> dormantRows() {

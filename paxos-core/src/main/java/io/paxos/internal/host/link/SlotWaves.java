@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
  *    └── few commands wait, several times ─────┘ └── most slots are chosen, ────┘
  *                                                    or the time is up
  * </pre>
- * A pause is as long as the wave before it, so that the answered callers can join the next wave. It lasts at most 20 ms.
- * Waves only delay commands before they enter a core, so safety never depends on them. Thread-safe.
+ * A pause is as long as the wave before it, so that the answered callers can join the next wave. It lasts at most
+ * 20 ms. Waves only delay commands before they enter a core, so safety never depends on them. Thread-safe.
  */
 public final class SlotWaves {
     private static final long WAVE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
