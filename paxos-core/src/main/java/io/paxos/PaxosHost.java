@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  * stores the layout, does not answer within the timeout.
  *
  * <p>A host starts 64 replicas at a time, and first those that clients request. An idle group sleeps. {@link
- * ReadResult#age} grows meanwhile, and the first leased read after a sleep takes a round trip. After a longer time,
- * it becomes {@linkplain HostBuilder#dormantAfter dormant}.
+ * ReadResult#age} grows meanwhile, and the first leased read after a sleep takes a round trip. A replica that stays
+ * unused becomes {@linkplain HostBuilder#dormantAfter dormant}.
  *
  * @param <M> the type of the state machines
  */
@@ -101,7 +101,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * the caller may keep the result.
      */
     public Optional<HostedGroup<M>> group(int number) {
-        return running.lendGroup(number).map(NodeHandle::exported);
+        return running.keepGroup(number).map(NodeHandle::exported);
     }
 
     /** Like {@link #group}, but does not block, and lets the replica become dormant again once it is unused. */
@@ -175,7 +175,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * ones, and keeps them all running. Use {@link #runningGroups} for monitoring.
      */
     public List<HostedGroup<M>> groups() {
-        return running.lendGroups().stream().map(NodeHandle::exported).toList();
+        return running.keepGroups().stream().map(NodeHandle::exported).toList();
     }
 
     /** Like {@link #groups}, without the dormant replicas. Never waits. A returned replica may become dormant later. */

@@ -41,8 +41,8 @@ class SpringBootPageIT {
             SnippetCompiler.CLASS_PATH,
             SnippetCompiler.classPath(
                     "(?!.*(redis|spring-data|spring-boot-(data|netty))).*/(spring|tomcat|jackson|jakarta|"
-                            + "jspecify|commons-logging|micrometer-(observation|commons|core|jakarta)|HdrHistogram|logback|junit-jupiter-api|"
-                            + "apiguardian|opentest4j)[^/]*\\.jar"));
+                            + "jspecify|commons-logging|micrometer-(observation|commons|core|jakarta)|"
+                            + "HdrHistogram|logback|junit-jupiter-api|apiguardian|opentest4j)[^/]*\\.jar"));
 
     @TempDir
     static Path project;

@@ -81,15 +81,18 @@ public final class HostReadiness {
         return hasLoaded;
     }
 
-    /** Returns whether a command is likely to succeed in a group. For a dormant group, the placement decides. */
+    /** Returns whether a command is likely to succeed in some group. */
     boolean servesSomeCommands() {
         return hasLoaded
                 && (host.core.hasReplica(local ->
                                 local.status().ready() && local.node().status().isReady())
-                        || (host.placementNode.status().isReady()
-                                && (!host.core.dormant().isEmpty()
-                                        || host.placement().groups().values().stream()
-                                                .noneMatch(this::isNeeded))));
+                        || (host.placementNode.status().isReady() && needsOnlyPlacement()));
+    }
+
+    /** A command starts a dormant replica by itself, and a host without a vote passes its commands on. */
+    private boolean needsOnlyPlacement() {
+        return !host.core.dormant().isEmpty()
+                || host.placement().groups().values().stream().noneMatch(this::isNeeded);
     }
 
     /** Returns whether a command is likely to succeed in every group that has not failed. */

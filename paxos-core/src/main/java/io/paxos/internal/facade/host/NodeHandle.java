@@ -159,7 +159,7 @@ public record NodeHandle<M extends StateMachine>(
     @Override
     public boolean hasDuty() {
         return runtime().isWatched()
-                || node.gateway.hasWatchers()
+                || node.gateway.hasRemoteClients()
                 || !node.configuration().listener().equals(ListenerPair.NONE) // It may run work on the leader.
                 || !node.rules().exchange().isEmpty()
                 || !runtime().tasks().reasons().isEmpty();

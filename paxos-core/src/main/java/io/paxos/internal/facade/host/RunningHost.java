@@ -75,10 +75,10 @@ public final class RunningHost<M extends StateMachine> {
     // ---- groups and keys ----
 
     /** Keeps a replica running, because the application may keep its node. Waits for the start of a dormant one. */
-    public Optional<NodeHandle<M>> lendGroup(int number) {
+    public Optional<NodeHandle<M>> keepGroup(int number) {
         DormantReplicas dormant = runtime.core.dormant();
         if (group(number).isEmpty() && !dormant.contains(number) && runtime.core.replica(number) == null) {
-            return Optional.empty();
+            return Optional.empty(); // This host has no replica of the group.
         }
         dormant.keepRunning(number);
         if (dormant.contains(number)) {
@@ -111,8 +111,8 @@ public final class RunningHost<M extends StateMachine> {
         return slots;
     }
 
-    /** Like {@link #lendGroup}, for all replicas with a state. */
-    public List<NodeHandle<M>> lendGroups() {
+    /** Like {@link #keepGroup}, for all replicas with a state. */
+    public List<NodeHandle<M>> keepGroups() {
         DormantReplicas dormant = runtime.core.dormant();
         runtime.core.replicas().forEach(replica -> dormant.keepRunning(replica.number()));
         List<Integer> others = dormant.groups();

@@ -273,7 +273,7 @@ public final class NodeClientGateway implements ClientGateway {
     }
 
     /** Returns whether a remote client uses this node. After the node's end, that client would ask for it again. */
-    public boolean hasWatchers() {
+    public boolean hasRemoteClients() {
         return !watchers.isEmpty();
     }
 

@@ -127,7 +127,6 @@ final class LocalReplica {
         this.group = group;
         this.self = self;
         this.directory = found;
-
         this.work = work;
         this.starts = starts;
         this.timeoutMillis = timeoutMillis;

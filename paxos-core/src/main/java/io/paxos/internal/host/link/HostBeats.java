@@ -33,8 +33,8 @@ public final class HostBeats {
     /** With more replicas, a wrong suspicion causes many elections. So a connected host gets a longer timeout. */
     private static final int FEW_REPLICAS_MAX = 64;
 
-    /** Each slot starts the dormant voters. So their leader records its time as rarely as on a host of this size. */
-    private static final int REPLICAS_OF_HOURLY_TIME = 1_800;
+    /** Recording the time wakes dormant voters. Their leader does it as rarely as a host with this many replicas. */
+    private static final int DORMANT_PEER_REPLICAS_MIN = 1_800;
 
     /** A beat and its receiver. */
     public record Addressed(NodeId to, Message.Beat beat) {}
@@ -165,7 +165,7 @@ public final class HostBeats {
                 claims.put(peer, claim);
             }
         }
-        int replicasMin = claims.values().stream().anyMatch(Claim::isDormant) ? REPLICAS_OF_HOURLY_TIME : 0;
+        int replicasMin = claims.values().stream().anyMatch(Claim::isDormant) ? DORMANT_PEER_REPLICAS_MIN : 0;
         long unrecordedMillisMax =
                 HostView.unrecordedMillisMaxOf(group, Math.max(replicasMin, running.size() + dormant.size()));
         return new HostView(
