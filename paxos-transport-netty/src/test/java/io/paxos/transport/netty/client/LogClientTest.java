@@ -28,6 +28,7 @@ import io.paxos.transport.netty.internal.client.NodeLink;
 import io.paxos.transport.netty.internal.client.PendingRead;
 import io.paxos.transport.netty.internal.client.ReaderBinding;
 import io.paxos.transport.netty.internal.client.RemoteWatch;
+import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LogStatus;
@@ -55,25 +56,20 @@ class LogClientTest {
     private final LogClient client = new LogClient(settings, links, new InFlightLimiter(settings), completer, () -> "");
 
     /** An open link to a node that reports n2 as the leader. */
-    private record RecordingLink(NodeId node, boolean isIncoming, List<String> sent, List<SessionId> attached)
-            implements NodeLink {
-        RecordingLink(NodeId node, boolean isIncoming, List<String> sent) {
-            this(node, isIncoming, sent, new ArrayList<>());
+    private final class RecordingLink extends NodeLink {
+        private final boolean isIncoming;
+        private final List<SessionId> attached = new ArrayList<>();
+
+        RecordingLink(NodeId node, boolean isIncoming) {
+            super(State.OPEN, node, settings);
+            this.isIncoming = isIncoming;
+            limits = new NodeLimits(64, LIMIT, 64, 1_024, LIMIT);
+            reportedLeader = new LeaderHint(new NodeId(2), "", 0);
         }
 
         @Override
-        public boolean isOpen() {
-            return true;
-        }
-
-        @Override
-        public boolean supportsCommitTime() {
-            return false;
-        }
-
-        @Override
-        public boolean isClosed() {
-            return false;
+        public boolean isIncoming() {
+            return isIncoming;
         }
 
         @Override
@@ -82,33 +78,8 @@ class LogClientTest {
         }
 
         @Override
-        public long lastOpenMillis() {
-            return 0;
-        }
-
-        @Override
-        public NodeLimits limits() {
-            return new NodeLimits(64, LIMIT, 64, 1_024, LIMIT);
-        }
-
-        @Override
-        public LeaderHint reportedLeader() {
-            return new LeaderHint(new NodeId(2), "", 0);
-        }
-
-        @Override
-        public boolean supportsWatches() {
-            return true;
-        }
-
-        @Override
-        public boolean supportsTransactions() {
-            return false;
-        }
-
-        @Override
-        public boolean supportsLog() {
-            return true;
+        public int version() {
+            return ClientCodec.VERSION_WITH_GROUPS;
         }
 
         @Override
@@ -118,12 +89,6 @@ class LogClientTest {
                 attached.add(attach.session());
             }
         }
-
-        @Override
-        public void onSessionLeft(String reason) {}
-
-        @Override
-        public void onSessionArrived() {}
 
         @Override
         public String describe() {
@@ -137,7 +102,7 @@ class LogClientTest {
     }
 
     private void openNextNode(boolean isIncoming) {
-        links.add(new RecordingLink(new NodeId(links.size() + 1), isIncoming, sent));
+        links.add(new RecordingLink(new NodeId(links.size() + 1), isIncoming));
         client.addNode();
         client.onOpened(links.size() - 1);
         flush();
@@ -177,7 +142,7 @@ class LogClientTest {
         openNextNode(false);
         client.submit(new PendingCommand(Command.Kind.TRANSACTION, BYTES, deadlineMillis, outcomes::add));
         submit();
-        SessionId session = links.get(0).attached().get(0);
+        SessionId session = links.get(0).attached.get(0);
 
         client.onMessage(0, new ClientMessage.Attached(session, 2, 0));
         var opened = new SessionResult(1, SessionResult.Status.APPLIED, Position.FIRST, BYTES);
@@ -201,7 +166,7 @@ class LogClientTest {
         offer(new Call.WatchUpdate(new RemoteWatch(BYTES, result -> {}, watch -> {})));
         assertEquals(List.of(), sent);
 
-        links.set(0, new RecordingLink(new NodeId(1), false, sent));
+        links.set(0, new RecordingLink(new NodeId(1), false));
         client.onOpened(0);
         flush();
         assertEquals(List.of("n1 ATTACH", "n1 SUBSCRIBE", "n1 READS"), sent);

@@ -12,7 +12,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.paxos.internal.node.client.NodeLimits;
-import io.paxos.internal.node.client.RetryBackoff;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -52,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
-public final class NodeConnection implements NodeLink {
+public final class NodeConnection extends NodeLink {
     private static final Logger LOG = LoggerFactory.getLogger(NodeConnection.class);
 
     private static final String PORT_HINT =
@@ -79,14 +78,6 @@ public final class NodeConnection implements NodeLink {
         void onReadComplete();
     }
 
-    private enum State {
-        WAITING,
-        CONNECTING,
-        GREETING,
-        OPEN,
-        CLOSED
-    }
-
     private final int index;
     private final Address address;
     private final ClientSettings settings;
@@ -95,27 +86,17 @@ public final class NodeConnection implements NodeLink {
     private final HandshakeExecutor handshakes;
     private final HostAddresses hostAddresses = new HostAddresses();
     private final Owner owner;
-    private final RetryBackoff backoff;
     private final OutgoingFrames frames = new OutgoingFrames();
 
-    private State state = State.WAITING;
     private @Nullable Channel channel;
-    private NodeId node = NodeId.NONE;
-    private LeaderHint reportedLeader = LeaderHint.NONE;
     private int version;
     private boolean isHost;
     private ClientRight right = ClientRight.ADMIN;
     private boolean isLoginRefused;
-    private NodeLimits limits = NodeLimits.NONE;
 
-    /** Why the client moved its session away from this node, or null if it has not. */
-    private @Nullable String leaveReason;
-
-    private long nextAttemptMillis = Long.MIN_VALUE;
     private long attemptStartMillis;
     private long lastReceivedMillis;
     private long lastPingMillis;
-    private long lastOpenMillis;
     private long lastPingNonce;
     private boolean outageLogged;
 
@@ -127,6 +108,7 @@ public final class NodeConnection implements NodeLink {
             Executor resolver,
             HandshakeExecutor handshakes,
             Owner owner) {
+        super(State.WAITING, NodeId.NONE, settings);
         this.index = index;
         this.address = address;
         this.settings = settings;
@@ -134,8 +116,6 @@ public final class NodeConnection implements NodeLink {
         this.resolver = resolver;
         this.handshakes = handshakes;
         this.owner = owner;
-        this.backoff = settings.newReconnectBackoff();
-        this.lastOpenMillis = settings.nowMillis();
     }
 
     public Address address() {
@@ -147,28 +127,13 @@ public final class NodeConnection implements NodeLink {
     }
 
     @Override
-    public LeaderHint reportedLeader() {
-        return reportedLeader;
+    public int version() {
+        return version;
     }
 
     @Override
-    public boolean supportsWatches() {
-        return version >= ClientCodec.VERSION_WITH_WATCHES;
-    }
-
-    @Override
-    public boolean supportsLog() {
-        return version >= ClientCodec.VERSION_WITH_LOG && !isHost;
-    }
-
-    @Override
-    public boolean supportsTransactions() {
-        return version >= ClientCodec.VERSION_WITH_TRANSACTIONS;
-    }
-
-    @Override
-    public boolean supportsCommitTime() {
-        return version >= ClientCodec.VERSION_WITH_COMMIT_TIME;
+    boolean supportsLog() {
+        return super.supportsLog() && !isHost;
     }
 
     /** Returns the right of the latest login. A node without users allows everything. */
@@ -184,45 +149,6 @@ public final class NodeConnection implements NodeLink {
     @Override
     public boolean isInFirstAttempt() {
         return !isOpen() && !isClosed() && !outageLogged;
-    }
-
-    @Override
-    public long lastOpenMillis() {
-        return lastOpenMillis;
-    }
-
-    @Override
-    public boolean isClosed() {
-        return state == State.CLOSED;
-    }
-
-    @Override
-    public boolean isOpen() {
-        return state == State.OPEN;
-    }
-
-    @Override
-    public NodeId node() {
-        return node;
-    }
-
-    @Override
-    public NodeLimits limits() {
-        return limits;
-    }
-
-    /**
-     * If the host name has several IP addresses, the next tick
-     * reconnects, because another address may lead to another node.
-     */
-    @Override
-    public void onSessionLeft(String reason) {
-        leaveReason = reason;
-    }
-
-    @Override
-    public void onSessionArrived() {
-        leaveReason = null;
     }
 
     @Override

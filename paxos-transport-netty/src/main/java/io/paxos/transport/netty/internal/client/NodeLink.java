@@ -2,55 +2,116 @@
 package io.paxos.transport.netty.internal.client;
 
 import io.paxos.internal.node.client.NodeLimits;
+import io.paxos.internal.node.client.RetryBackoff;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.client.PaxosClient;
+import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
+import org.jspecify.annotations.Nullable;
 
 /** A client's way to one node of a log: a {@link NodeConnection}, or a {@code ReplicaLink}. Runs on the event loop. */
-public interface NodeLink {
-    boolean isOpen();
+public abstract class NodeLink {
+
+    /** The comments of the subclasses show the transitions. */
+    protected enum State {
+        WAITING,
+        CONNECTING,
+        GREETING,
+        OPEN,
+        CLOSED
+    }
+
+    protected final RetryBackoff backoff;
+    protected State state;
+    protected NodeId node;
+    protected NodeLimits limits = NodeLimits.NONE;
+    protected LeaderHint reportedLeader = LeaderHint.NONE;
+    protected long nextAttemptMillis = Long.MIN_VALUE;
+    protected long lastOpenMillis;
+
+    /** Why the client moved its session away from this node, or null if it has not. */
+    protected @Nullable String leaveReason;
+
+    protected NodeLink(State state, NodeId node, ClientSettings settings) {
+        this.state = state;
+        this.node = node;
+        this.backoff = settings.newReconnectBackoff();
+        this.lastOpenMillis = settings.nowMillis();
+    }
+
+    public boolean isOpen() {
+        return state == State.OPEN;
+    }
 
     /** Returns whether the client no longer uses the link. */
-    boolean isClosed();
+    public boolean isClosed() {
+        return state == State.CLOSED;
+    }
 
     /** Returns whether the first attempt to connect is still in progress. */
-    boolean isInFirstAttempt();
+    public abstract boolean isInFirstAttempt();
 
     /** Returns when the link was last open, or else when it was created. */
-    long lastOpenMillis();
+    public long lastOpenMillis() {
+        return lastOpenMillis;
+    }
 
     /** Returns the node, or {@link NodeId#NONE} before it is known. */
-    NodeId node();
+    public NodeId node() {
+        return node;
+    }
 
-    NodeLimits limits();
+    public NodeLimits limits() {
+        return limits;
+    }
 
-    LeaderHint reportedLeader();
+    public LeaderHint reportedLeader() {
+        return reportedLeader;
+    }
+
+    /** Returns the agreed version of the protocol. */
+    public abstract int version();
 
     /**
      * Returns whether the node supports {@linkplain PaxosClient#watch watches}. The same protocol version introduced
      * {@code ReadLevel.notOlderThan}.
      */
-    boolean supportsWatches();
+    boolean supportsWatches() {
+        return version() >= ClientCodec.VERSION_WITH_WATCHES;
+    }
 
-    boolean supportsLog();
+    boolean supportsLog() {
+        return version() >= ClientCodec.VERSION_WITH_LOG;
+    }
 
-    boolean supportsTransactions();
+    boolean supportsTransactions() {
+        return version() >= ClientCodec.VERSION_WITH_TRANSACTIONS;
+    }
 
-    boolean supportsCommitTime();
+    boolean supportsCommitTime() {
+        return version() >= ClientCodec.VERSION_WITH_COMMIT_TIME;
+    }
 
     /** Returns whether the node is a new replica of a group. It may lag, so only the log's reader uses it. */
-    default boolean isIncoming() {
+    public boolean isIncoming() {
         return false;
     }
 
-    void send(ClientMessage message);
+    public abstract void send(ClientMessage message);
 
-    /** Records that the node could not serve the session. */
-    void onSessionLeft(String reason);
+    /**
+     * Records that the node could not serve the session. If its host name has several IP addresses, a connection then
+     * reconnects, because another address may lead to another node.
+     */
+    void onSessionLeft(String reason) {
+        leaveReason = reason;
+    }
 
-    void onSessionArrived();
+    void onSessionArrived() {
+        leaveReason = null;
+    }
 
     /** Describes the link, and its state or last failure, for an error message. */
-    String describe();
+    public abstract String describe();
 }

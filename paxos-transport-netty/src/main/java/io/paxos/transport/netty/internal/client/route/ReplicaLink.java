@@ -2,12 +2,12 @@
 package io.paxos.transport.netty.internal.client.route;
 
 import io.paxos.internal.node.client.NodeLimits;
-import io.paxos.internal.node.client.RetryBackoff;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.client.ClientSettings;
 import io.paxos.transport.netty.internal.client.NodeConnection;
 import io.paxos.transport.netty.internal.client.NodeLink;
+import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Join;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Joined;
@@ -18,43 +18,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * The link to one replica of a group, over the connection to its host. Runs on the event loop.
  * <pre>
- * WAITING ── pause over, and the host is connected ──▶ JOINING ── Joined ──▶ OPEN
+ * WAITING ── pause over, and the host is connected ──▶ GREETING ── Joined ──▶ OPEN
  *
  * any state ── NotHosted, connection lost, or the log was replaced ──▶ WAITING
  * any state ── the host has no replica ──▶ CLOSED ── it has one again ──▶ WAITING
  * </pre>
  */
-final class ReplicaLink implements NodeLink {
-    private enum State {
-        WAITING,
-        JOINING,
-        OPEN,
-        CLOSED
-    }
+final class ReplicaLink extends NodeLink {
 
     private final int group;
-    private final NodeId node;
     private final HostConnections hosts;
-    private final RetryBackoff backoff;
-    private State state = State.CLOSED;
 
     /** Null unless the link is joining or open. */
     private @Nullable NodeConnection connection;
 
-    private NodeLimits limits = NodeLimits.NONE;
-    private LeaderHint reportedLeader = LeaderHint.NONE;
-    private @Nullable String leaveReason;
     private boolean hasFailed;
     private boolean isIncoming;
-    private long nextAttemptMillis = Long.MIN_VALUE;
-    private long lastOpenMillis;
 
     ReplicaLink(int group, NodeId node, HostConnections hosts, ClientSettings settings) {
+        super(State.CLOSED, node, settings);
         this.group = group;
-        this.node = node;
         this.hosts = hosts;
-        this.backoff = settings.newReconnectBackoff();
-        this.lastOpenMillis = settings.nowMillis();
     }
 
     /** Sets the replica's role, and begins to use the link if it is closed. */
@@ -75,7 +59,7 @@ final class ReplicaLink implements NodeLink {
     void join(FoundingId founding, long nowMillis) {
         NodeConnection host = state == State.WAITING && nowMillis >= nextAttemptMillis ? hosts.linkTo(node) : null;
         if (host != null && host.isOpen() && host.node().equals(node)) {
-            state = State.JOINING;
+            state = State.GREETING;
             connection = host;
             host.send(group, new Join(founding));
         }
@@ -120,16 +104,6 @@ final class ReplicaLink implements NodeLink {
     }
 
     @Override
-    public boolean isOpen() {
-        return state == State.OPEN;
-    }
-
-    @Override
-    public boolean isClosed() {
-        return state == State.CLOSED;
-    }
-
-    @Override
     public boolean isInFirstAttempt() {
         if (hasFailed || isOpen() || isClosed()) {
             return false;
@@ -139,43 +113,8 @@ final class ReplicaLink implements NodeLink {
     }
 
     @Override
-    public long lastOpenMillis() {
-        return lastOpenMillis;
-    }
-
-    @Override
-    public NodeId node() {
-        return node;
-    }
-
-    @Override
-    public NodeLimits limits() {
-        return limits;
-    }
-
-    @Override
-    public LeaderHint reportedLeader() {
-        return reportedLeader;
-    }
-
-    @Override
-    public boolean supportsWatches() {
-        return true;
-    }
-
-    @Override
-    public boolean supportsLog() {
-        return true;
-    }
-
-    @Override
-    public boolean supportsCommitTime() {
-        return connection != null && connection.supportsCommitTime();
-    }
-
-    @Override
-    public boolean supportsTransactions() {
-        return connection != null && connection.supportsTransactions();
+    public int version() {
+        return connection == null ? ClientCodec.VERSION_WITH_GROUPS : connection.version();
     }
 
     @Override
@@ -186,16 +125,6 @@ final class ReplicaLink implements NodeLink {
     @Override
     public void send(ClientMessage message) {
         Objects.requireNonNull(connection).send(group, message);
-    }
-
-    @Override
-    public void onSessionLeft(String reason) {
-        leaveReason = reason;
-    }
-
-    @Override
-    public void onSessionArrived() {
-        leaveReason = null;
     }
 
     @Override
