@@ -15,7 +15,6 @@ import io.paxos.internal.node.runtime.report.StatusObserver;
 import io.paxos.internal.protocol.ReplicaStatus;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * A watch inside a node. It repeats its query after the node has applied a slot, at most once per published status.
  * Busy nodes therefore spend little time on it, and the watch of an idle node reacts at once. Thread-safe.
  */
-public final class NodeWatch implements Watch, StatusObserver {
+public final class NodeWatch extends WatchDelivery<ReadResult<byte[]>> implements Watch, StatusObserver {
 
     public static final int WATCHES_MAX = 1_024;
     private static final long READ_TIMEOUT_MILLIS = 2_000;
@@ -34,7 +33,6 @@ public final class NodeWatch implements Watch, StatusObserver {
     private final NodeRuntime runtime;
     private final OutcomeMapper outcomeMapper;
     private final Supplier<byte[]> query;
-    private final WatchDelivery<ReadResult<byte[]>> delivery;
 
     /** Whether the state may have changed since the last read began. */
     private volatile boolean stale = true;
@@ -53,30 +51,31 @@ public final class NodeWatch implements Watch, StatusObserver {
             OutcomeMapper outcomeMapper,
             Supplier<byte[]> query,
             Consumer<ReadResult<byte[]>> listener) {
+        super(ReadResult::value, listener);
         this.runtime = runtime;
         this.outcomeMapper = outcomeMapper;
         this.query = query;
-        this.delivery = new WatchDelivery<>(ReadResult::value, listener, this::unregister);
     }
 
     /** @param capacity the node's free places for watches */
     Watch start(Semaphore capacity) {
         if (!capacity.tryAcquire()) {
-            delivery.end(api().overloaded("this node has its maximum of " + WATCHES_MAX + " watches"));
+            end(api().overloaded("this node has its maximum of " + WATCHES_MAX + " watches"));
             return this;
         }
         knowsLeader = !runtime.status().replica().leader().isNone();
         cleanups.add(capacity::release);
         cleanups.add(runtime.clients().watchApplied(slot -> onApplied()));
         cleanups.add(runtime.observeStatus(this));
-        if (delivery.isClosed()) { // The node has stopped meanwhile.
-            unregister();
+        if (isClosed()) { // The node has stopped meanwhile.
+            onClose();
         }
         readIfDue();
         return this;
     }
 
-    private void unregister() {
+    @Override
+    protected void onClose() {
         for (Runnable cleanup = cleanups.poll(); cleanup != null; cleanup = cleanups.poll()) {
             cleanup.run();
         }
@@ -93,7 +92,7 @@ public final class NodeWatch implements Watch, StatusObserver {
     public void onStatus(DriverStatus status) {
         knowsLeader = !status.replica().leader().isNone();
         if (status.replica().role() == ReplicaStatus.Role.REMOVED) {
-            end(api().closed("this node was removed from the cluster", true));
+            endInCallback(api().closed("this node was removed from the cluster", true));
             return;
         }
         synchronized (this) {
@@ -105,7 +104,7 @@ public final class NodeWatch implements Watch, StatusObserver {
     @Override
     public void onStop() {
         PaxosException reason = OutcomeMapper.stopExceptionOf(Objects.requireNonNull(runtime.stopOutcome()));
-        end(reason instanceof NodeFailedException ? reason : null);
+        endInCallback(reason instanceof NodeFailedException ? reason : null);
     }
 
     private void readIfDue() {
@@ -127,13 +126,13 @@ public final class NodeWatch implements Watch, StatusObserver {
     private void onRead(@Nullable ReadResult<byte[]> result, @Nullable Throwable failure) {
         if (result != null) {
             answered = true;
-            if (delivery.offer(result)) {
-                runtime.runCallback(delivery::deliver);
+            if (offer(result)) {
+                runtime.runCallback(this::deliver);
             }
         } else if (failure instanceof PaxosException) {
             stale = true; // The next status repeats the read, unless the node has stopped.
         } else {
-            end(failure);
+            endInCallback(failure);
             return;
         }
         synchronized (this) {
@@ -141,22 +140,12 @@ public final class NodeWatch implements Watch, StatusObserver {
         }
     }
 
-    private void end(@Nullable Throwable failure) {
-        runtime.runCallback(() -> delivery.end(failure));
+    private void endInCallback(@Nullable Throwable failure) {
+        runtime.runCallback(() -> end(failure));
     }
 
     @Override
     public boolean isConnected() {
-        return answered && knowsLeader && !delivery.isClosed();
-    }
-
-    @Override
-    public CompletableFuture<Void> ended() {
-        return delivery.ended();
-    }
-
-    @Override
-    public void close() {
-        delivery.end(null);
+        return answered && knowsLeader && !isClosed();
     }
 }

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Watches a query through the relay. After each answer, it asks a replica to wait for a different one. */
-final class RelayedWatch implements Watch {
+final class RelayedWatch extends WatchDelivery<ReadResult<byte[]>> implements Watch {
 
     /** Each wait begins with a linearizable read, which wakes a sleeping group. */
     private static final long WAIT_MILLIS = 20_000;
@@ -41,16 +41,15 @@ final class RelayedWatch implements Watch {
     private final Target target;
     private final Semaphore capacity;
     private final byte[] query;
-    private final WatchDelivery<ReadResult<byte[]>> delivery;
     private final AtomicBoolean hasCapacity = new AtomicBoolean();
     private volatile @Nullable CompletableFuture<?> openCall;
     private volatile boolean isConnected;
 
     RelayedWatch(Target target, Semaphore capacity, byte[] query, Consumer<ReadResult<byte[]>> listener) {
+        super(ReadResult::value, listener);
         this.target = target;
         this.capacity = capacity;
         this.query = query;
-        this.delivery = new WatchDelivery<>(ReadResult::value, listener, this::release);
     }
 
     Watch start() {
@@ -58,14 +57,14 @@ final class RelayedWatch implements Watch {
             hasCapacity.set(true);
             call(null);
         } else {
-            delivery.end(api().overloaded("this host has its maximum of " + NodeWatch.WATCHES_MAX + " watches"));
+            end(api().overloaded("this host has its maximum of " + NodeWatch.WATCHES_MAX + " watches"));
         }
         return this;
     }
 
     /** @param known the latest answer, or null to ask for the current one */
     private void call(byte @Nullable [] known) {
-        if (delivery.isClosed()) {
+        if (isClosed()) {
             return;
         }
         ReplicaCall<ReplicaCall.QueryAnswer> call = known == null
@@ -76,7 +75,7 @@ final class RelayedWatch implements Watch {
                 log.call(FoundingId.NONE, NodeId.NONE, call.map(CallValues::resultOf), log.defaultTimeout);
         openCall = answer;
         var unused = answer.whenComplete(this::onAnswer);
-        if (delivery.isClosed()) { // A concurrent close may have missed this call.
+        if (isClosed()) { // A concurrent close may have missed this call.
             answer.cancel(false);
         }
     }
@@ -85,18 +84,19 @@ final class RelayedWatch implements Watch {
         isConnected = result != null;
         if (result != null) {
             byte[] known = result.value().clone(); // The listener owns the original.
-            if (delivery.offer(result)) {
-                target.log.get().runCallback(delivery::deliver);
+            if (offer(result)) {
+                target.log.get().runCallback(this::deliver);
             }
             call(known);
         } else if (thrown != null && (LogReader.canRetry(thrown) || target.follows.test(thrown))) {
             RetryTimer.schedule(RETRY_MILLIS, RetryTimer.POOL, () -> call(null));
         } else {
-            delivery.end(thrown instanceof NodeClosedException ? null : thrown);
+            end(thrown instanceof NodeClosedException ? null : thrown);
         }
     }
 
-    private void release() {
+    @Override
+    protected void onClose() {
         if (hasCapacity.getAndSet(false)) {
             capacity.release();
         }
@@ -108,16 +108,6 @@ final class RelayedWatch implements Watch {
 
     @Override
     public boolean isConnected() {
-        return isConnected && !delivery.isClosed() && target.log.get().seemsConnected();
-    }
-
-    @Override
-    public CompletableFuture<Void> ended() {
-        return delivery.ended();
-    }
-
-    @Override
-    public void close() {
-        delivery.end(null);
+        return isConnected && !isClosed() && target.log.get().seemsConnected();
     }
 }

@@ -10,18 +10,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the answers of one watch to its listener, one at a time. A newer answer replaces one that still waits, and an
- * answer with unchanged bytes is dropped. Thread-safe.
+ * The base of every watch. Passes the answers to the listener, one at a time. A newer answer replaces one that still
+ * waits, and an answer with unchanged bytes is dropped. Thread-safe.
  *
  * @param <T> an answer with its position
  */
-public final class WatchDelivery<T> {
+public abstract class WatchDelivery<T> {
 
     private static final Logger LOG = LoggerFactory.getLogger(WatchDelivery.class);
 
     private final Function<T, byte[]> bytesOf;
     private final Consumer<T> listener;
-    private final Runnable onClose;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Object lock = new Object();
 
@@ -33,12 +32,13 @@ public final class WatchDelivery<T> {
     /** The last answer passed to the listener. Only the thread that runs {@link #deliver} uses it. */
     private byte @Nullable [] lastDelivered;
 
-    /** @param onClose runs once, before {@link #ended} completes */
-    public WatchDelivery(Function<T, byte[]> bytesOf, Consumer<T> listener, Runnable onClose) {
+    protected WatchDelivery(Function<T, byte[]> bytesOf, Consumer<T> listener) {
         this.bytesOf = bytesOf;
         this.listener = listener;
-        this.onClose = onClose;
     }
+
+    /** Runs once, before {@link #ended} completes. */
+    protected abstract void onClose();
 
     public CompletableFuture<Void> ended() {
         return ended;
@@ -50,6 +50,10 @@ public final class WatchDelivery<T> {
         }
     }
 
+    public void close() {
+        end(null);
+    }
+
     /** Ends the deliveries, and completes {@link #ended} on the calling thread. Only the first call has an effect. */
     public void end(@Nullable Throwable failure) {
         synchronized (lock) {
@@ -59,7 +63,7 @@ public final class WatchDelivery<T> {
             closed = true;
             pending = null;
         }
-        onClose.run();
+        onClose();
         if (failure == null) {
             ended.complete(null);
         } else {

@@ -14,7 +14,10 @@ class WatchDeliveryTest {
     @Test
     void anAnswerThatEqualsThePreviousOneIsDropped() {
         List<String> delivered = new ArrayList<>();
-        var delivery = new WatchDelivery<String>(answer -> answer.getBytes(UTF_8), delivered::add, () -> {});
+        var delivery = new WatchDelivery<String>(answer -> answer.getBytes(UTF_8), delivered::add) {
+            @Override
+            protected void onClose() {}
+        };
 
         for (String answer : List.of("a", "a", "b", "b", "a")) {
             assertTrue(delivery.offer(answer));

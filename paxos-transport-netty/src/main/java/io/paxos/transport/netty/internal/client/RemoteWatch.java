@@ -6,23 +6,23 @@ import io.paxos.Watch;
 import io.paxos.internal.node.callback.WatchDelivery;
 import io.paxos.transport.netty.client.QueryWatch;
 import io.paxos.transport.netty.internal.client.route.FollowedKey;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a {@link QueryWatch}. Thread-safe. */
-public final class RemoteWatch implements Watch {
+public final class RemoteWatch extends WatchDelivery<ReadResult<byte[]>> implements Watch {
 
     private final byte[] query;
-    private final WatchDelivery<ReadResult<byte[]>> delivery;
+    private final Consumer<RemoteWatch> onClose;
     private volatile boolean connected;
 
     /** Null unless the watch follows its key through a split. Only the event loop uses it. */
     private @Nullable FollowedKey key;
 
     public RemoteWatch(byte[] query, Consumer<ReadResult<byte[]>> listener, Consumer<RemoteWatch> onClose) {
+        super(ReadResult::value, listener);
         this.query = query;
-        this.delivery = new WatchDelivery<>(ReadResult::value, listener, () -> onClose.accept(this));
+        this.onClose = onClose;
     }
 
     @Override
@@ -31,17 +31,8 @@ public final class RemoteWatch implements Watch {
     }
 
     @Override
-    public CompletableFuture<Void> ended() {
-        return delivery.ended();
-    }
-
-    @Override
-    public void close() {
-        end(null);
-    }
-
-    void end(@Nullable Throwable failure) {
-        delivery.end(failure);
+    protected void onClose() {
+        onClose.accept(this);
     }
 
     byte[] query() {
@@ -57,20 +48,7 @@ public final class RemoteWatch implements Watch {
         key = followed;
     }
 
-    boolean isClosed() {
-        return delivery.isClosed();
-    }
-
     void setConnected(boolean value) {
         connected = value;
-    }
-
-    /** Replaces any undelivered answer. Returns true if the caller must schedule {@link #deliver}. */
-    public boolean offer(ReadResult<byte[]> result) {
-        return delivery.offer(result);
-    }
-
-    public void deliver() {
-        delivery.deliver();
     }
 }
