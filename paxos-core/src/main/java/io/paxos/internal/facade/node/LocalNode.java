@@ -62,7 +62,7 @@ public final class LocalNode {
     private final NodeRuntime runtime;
     private final GroupRules rules;
     private final boolean isHosted;
-    private final OutcomeMapper outcomeMapper;
+    final OutcomeMapper outcomeMapper;
     public final CommandSubmitter submitter;
     public final MachineKeys keys;
     public final CommandValidator validator;
@@ -79,31 +79,11 @@ public final class LocalNode {
         this.rules = started.rules();
         this.statusSource = new StatusSource(runtime, configuration.transport());
         this.outcomeMapper = new OutcomeMapper(this::health);
-        this.keys = new MachineKeys(
-                configuration.stateMachine(),
-                configuration.cluster(),
-                rules.ranges(),
-                rules.exchange().reads(),
-                runtime.inFlight(),
-                runtime::agreedRelease);
+        this.keys = new MachineKeys(configuration, runtime, rules);
         this.validator = new CommandValidator(configuration.stateMachine(), keys, runtime);
         this.submitter = new CommandSubmitter(configuration, runtime, outcomeMapper, validator);
-        this.logReader = new NodeLogReader(this, runtime, outcomeMapper);
-        this.gateway = new NodeClientGateway(
-                configuration,
-                () -> runtime.status().replica().founding(),
-                runtime.clients(),
-                validator,
-                logReader,
-                rules.exchange(),
-                runtime.commitClock(),
-                (level, queries, timeoutMillis, receiver) -> runtime.read(
-                        LocalRead.taskOf(
-                                level,
-                                keys.hashSlotsToPause(level, queries),
-                                timeoutMillis,
-                                new QueryBatch(keys, queries, receiver, outcomeMapper)),
-                        false));
+        this.logReader = new NodeLogReader(this);
+        this.gateway = new NodeClientGateway(this);
         runtime.tasks().include(MonitoredTask.ENDPOINT, gateway::endpointProblems);
     }
 

@@ -10,16 +10,16 @@ import io.paxos.StateMachine;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.base.UncheckedKeys;
 import io.paxos.internal.facade.ReleaseQuery;
+import io.paxos.internal.group.GroupRules;
 import io.paxos.internal.group.RangeKeeper;
 import io.paxos.internal.group.exchange.ReadGuard;
 import io.paxos.internal.host.placement.KeyRanges;
 import io.paxos.internal.node.apply.InFlightGuard;
-import io.paxos.model.ClusterId;
+import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.model.GroupName;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import java.util.List;
-import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /** Checks the keys of a replica's commands and queries. Thread-safe. */
@@ -29,24 +29,18 @@ public final class MachineKeys {
     private final RangeKeeper ranges;
     private final ReadGuard reads;
     private final InFlightGuard inFlight;
-    private final IntSupplier agreedRelease;
+    private final NodeRuntime runtime;
 
     /** The group's hash slots at the cluster's founding. Empty for a later group, and for a cluster with one log. */
     private final HashSlotRange atFounding;
 
-    MachineKeys(
-            StateMachine machine,
-            ClusterId cluster,
-            RangeKeeper ranges,
-            ReadGuard reads,
-            InFlightGuard inFlight,
-            IntSupplier agreedRelease) {
-        this.agreedRelease = agreedRelease;
-        this.inFlight = inFlight;
-        this.machine = machine;
-        this.ranges = ranges;
-        this.reads = reads;
-        this.atFounding = GroupName.parse(cluster)
+    MachineKeys(CheckedConfiguration configuration, NodeRuntime runtime, GroupRules rules) {
+        this.machine = configuration.stateMachine();
+        this.runtime = runtime;
+        this.ranges = rules.ranges();
+        this.reads = rules.exchange().reads();
+        this.inFlight = runtime.inFlight();
+        this.atFounding = GroupName.parse(configuration.cluster())
                 .map(name -> KeyRanges.atFounding(name.group(), name.hashSlotGroups()))
                 .orElse(HashSlotRange.EMPTY);
     }
@@ -118,7 +112,7 @@ public final class MachineKeys {
     byte[] query(byte[] query) {
         if (ReleaseQuery.matches(query)) {
             reads.useNoKeys();
-            return ReleaseQuery.answerOf(agreedRelease.getAsInt());
+            return ReleaseQuery.answerOf(runtime.agreedRelease());
         }
         if (ranges.range() != null || reads.isGuarding()) {
             requireServed(ofQuery(machine, query));

@@ -19,7 +19,6 @@ import io.paxos.internal.group.exchange.ExchangeValidator;
 import io.paxos.internal.host.relay.RelayedExchange;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.runtime.request.ClientSessions;
-import io.paxos.internal.node.time.CommitClock;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
@@ -41,7 +40,6 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,15 +52,12 @@ public final class NodeClientGateway implements ClientGateway {
      */
     private static final long CLIENT_BOOT = 1;
 
+    private final LocalNode node;
     private final CheckedConfiguration configuration;
-    private final Supplier<FoundingId> founding;
     private final ClientSessions sessions;
     private final Set<Runnable> watchers = ConcurrentHashMap.newKeySet();
-    private final Reader reader;
     private final CommandValidator validator;
-    private final LogReader logReader;
     private final Exchange exchange;
-    private final CommitClock clock;
     private final List<EndpointStatus> endpoints = new CopyOnWriteArrayList<>();
 
     /** Null unless a host runs this node. */
@@ -71,29 +66,12 @@ public final class NodeClientGateway implements ClientGateway {
     /** @param areEnabled reads {@link HostGateway#hasTransactions} */
     private record HostTransactions(BooleanSupplier areEnabled, RelayedExchange exchange) {}
 
-    /** Executes the queries of one call. */
-    @FunctionalInterface
-    interface Reader {
-        void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver);
-    }
-
-    NodeClientGateway(
-            CheckedConfiguration configuration,
-            Supplier<FoundingId> founding,
-            ClientSessions sessions,
-            CommandValidator validator,
-            LogReader logReader,
-            Exchange exchange,
-            CommitClock clock,
-            Reader reader) {
-        this.configuration = configuration;
-        this.founding = founding;
-        this.sessions = sessions;
-        this.reader = reader;
-        this.validator = validator;
-        this.logReader = logReader;
-        this.exchange = exchange;
-        this.clock = clock;
+    NodeClientGateway(LocalNode node) {
+        this.node = node;
+        this.configuration = node.configuration();
+        this.sessions = node.runtime().clients();
+        this.validator = node.validator;
+        this.exchange = node.rules().exchange();
     }
 
     public void admitTransactionsIf(BooleanSupplier condition, RelayedExchange ofHost) {
@@ -102,12 +80,12 @@ public final class NodeClientGateway implements ClientGateway {
 
     @Override
     public long presentMicros() {
-        return clock.presentMicros();
+        return node.runtime().commitClock().presentMicros();
     }
 
     @Override
     public void observeTime(long micros) {
-        clock.observeFromClient(micros);
+        node.runtime().commitClock().observeFromClient(micros);
     }
 
     @Override
@@ -117,7 +95,7 @@ public final class NodeClientGateway implements ClientGateway {
 
     @Override
     public FoundingId founding() {
-        return founding.get();
+        return node.runtime().status().replica().founding();
     }
 
     @Override
@@ -254,7 +232,9 @@ public final class NodeClientGateway implements ClientGateway {
     @Override
     public void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver) {
         AllowedRange.require("queries", queries.size(), 1, readsMax());
-        reader.read(level, List.copyOf(queries), timeoutMillis, receiver);
+        var batch = new QueryBatch(node.keys, List.copyOf(queries), receiver, node.outcomeMapper);
+        List<Integer> pausedHashSlots = node.keys.hashSlotsToPause(level, queries);
+        node.runtime().read(LocalRead.taskOf(level, pausedHashSlots, timeoutMillis, batch), false);
     }
 
     @Override
@@ -304,7 +284,7 @@ public final class NodeClientGateway implements ClientGateway {
     @Override
     public Optional<LogReader> logReader() {
         // A witness has no sessions, so it would deliver repeated commands twice.
-        return configuration.isWitness() ? Optional.empty() : Optional.of(logReader);
+        return configuration.isWitness() ? Optional.empty() : Optional.of(node.logReader);
     }
 
     @Override

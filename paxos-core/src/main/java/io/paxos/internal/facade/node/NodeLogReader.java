@@ -55,7 +55,6 @@ public final class NodeLogReader implements LogReader {
 
     private final LocalNode node;
     private final NodeRuntime runtime;
-    private final OutcomeMapper outcomeMapper;
     private final Semaphore capacity = new Semaphore(READS_MAX);
     private final LogFollowers followers;
     private final boolean completesInline;
@@ -66,10 +65,9 @@ public final class NodeLogReader implements LogReader {
     /** Only the placement knows the origin, so a host supplies it for its replicas. */
     private volatile Supplier<CompletableFuture<Optional<LogOrigin>>> origin = LogReader.super::origin;
 
-    NodeLogReader(LocalNode node, NodeRuntime runtime, OutcomeMapper outcomeMapper) {
+    NodeLogReader(LocalNode node) {
         this.node = node;
-        this.runtime = runtime;
-        this.outcomeMapper = outcomeMapper;
+        this.runtime = node.runtime();
         this.completesInline =
                 CallbackDispatcher.INLINE.equals(node.configuration().completionExecutor());
         this.followers = new LogFollowers((from, wait) -> startRead(from, wait, false), runtime::runCallback);
@@ -220,7 +218,7 @@ public final class NodeLogReader implements LogReader {
             NodeId self = node.configuration().node();
             return answer instanceof LogAnswer.Trimmed trimmed
                     ? new LogTrimmedException(from, trimmed.firstSlot(), List.of(self), otherMembers())
-                    : outcomeMapper.exceptionOf(((LogAnswer.Failed) answer).failure());
+                    : node.outcomeMapper.exceptionOf(((LogAnswer.Failed) answer).failure());
         }
 
         @Override

@@ -7,25 +7,23 @@ import io.paxos.LogOrigin;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.internal.base.jvm.Futures;
+import io.paxos.internal.facade.node.PageReads;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.client.RemoteReadException;
 import io.paxos.transport.netty.internal.client.route.CallTarget;
-import io.paxos.transport.netty.internal.connect.SettingRange;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link LogReader} of a client. It checks each call, and passes it to {@link RemoteLog}. Thread-safe. */
 public final class RemoteLogReader implements LogReader {
-    private static final Duration WAIT_MAX = Duration.ofDays(1);
 
     private final ClientLoop loop;
     private final CallTarget target;
@@ -74,8 +72,8 @@ public final class RemoteLogReader implements LogReader {
     }
 
     private LogCall.Read newRead(Position from, Duration wait) {
-        Objects.requireNonNull(from, "from");
-        long untilMillis = loop.nowMillis() + SettingRange.requireMillis("wait", wait, Duration.ZERO, WAIT_MAX);
+        PageReads.requireValid(from, wait);
+        long untilMillis = loop.nowMillis() + wait.toMillis();
         return new LogCall.Read(binding, from, untilMillis, untilMillis + timeoutMillis, new CompletableFuture<>());
     }
 
@@ -104,18 +102,7 @@ public final class RemoteLogReader implements LogReader {
     @Override
     public LogPage readAndWait(Position from, Duration wait) throws InterruptedException {
         prepareToWait.run();
-        CompletableFuture<LogPage> page = read(from, wait);
-        try {
-            return page.get();
-        } catch (InterruptedException interrupted) {
-            page.cancel(false);
-            throw interrupted;
-        } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof RuntimeException cause) {
-                throw cause;
-            }
-            throw new IllegalStateException("the future of a page failed unexpectedly", failed);
-        }
+        return PageReads.await(read(from, wait));
     }
 
     @Override
