@@ -11,7 +11,6 @@ import io.paxos.model.RevisedSplit;
 import io.paxos.typed.Codecs;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -135,10 +134,6 @@ public abstract class KeyedSqliteStateMachine<C, R, Q, A> extends SqliteStateMac
 
     @Override
     public final void fork(Path emptyDirectory) throws IOException {
-        try {
-            database().fork(keyColumns, emptyDirectory);
-        } catch (SQLException failed) {
-            throw new IOException(failed.getMessage(), failed);
-        }
+        SqlErrors.asIo(() -> database().fork(keyColumns, emptyDirectory));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
+import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Set;
 import org.sqlite.SQLiteErrorCode;
@@ -28,7 +29,20 @@ final class SqlErrors {
     /** SQLite's codes ERROR, TOOBIG, CONSTRAINT, MISMATCH and RANGE. */
     private static final Set<Integer> DATA_ERRORS = Set.of(SQLITE_ERROR, 18, 19, 20, 25);
 
+    interface FileAction {
+        void run() throws SQLException, IOException;
+    }
+
     private SqlErrors() {}
+
+    /** Runs the action, and reports an error of SQLite as a failure of the store. */
+    static void asIo(FileAction action) throws IOException {
+        try {
+            action.run();
+        } catch (SQLException failed) {
+            throw new IOException(failed.getMessage(), failed);
+        }
+    }
 
     /** Returns whether the code alone shows an error of the data. */
     static boolean isAlwaysOfData(SQLException error) {

@@ -13,7 +13,6 @@ import io.paxos.typed.Codecs;
 import io.paxos.typed.TypedStateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -332,20 +331,12 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
     @Override
     public final void open(Path directory) throws IOException {
         checkState(database == null, "the database is already open; create one state machine for each replica");
-        try {
-            database = SqliteDatabase.open(directory, schema, keyColumns(), verifiesAtStart());
-        } catch (SQLException failed) {
-            throw new IOException(failed.getMessage(), failed);
-        }
+        SqlErrors.asIo(() -> database = SqliteDatabase.open(directory, schema, keyColumns(), verifiesAtStart()));
     }
 
     @Override
     public final void commit(Map<Long, byte[]> metadata) throws IOException {
-        try {
-            database().commit(metadata);
-        } catch (SQLException failed) {
-            throw new IOException(failed.getMessage(), failed);
-        }
+        SqlErrors.asIo(() -> database().commit(metadata));
     }
 
     @Override
@@ -360,23 +351,15 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
 
     @Override
     public final void checkpoint(Path emptyDirectory) throws IOException {
-        try {
-            database().checkpoint(emptyDirectory);
-        } catch (SQLException failed) {
-            throw new IOException(failed.getMessage(), failed);
-        }
+        SqlErrors.asIo(() -> database().checkpoint(emptyDirectory));
     }
 
     @Override
     public final void close() throws IOException {
         SqliteDatabase closing = database;
         database = null;
-        try {
-            if (closing != null) {
-                closing.close();
-            }
-        } catch (SQLException failed) {
-            throw new IOException(failed.getMessage(), failed);
+        if (closing != null) {
+            SqlErrors.asIo(closing::close);
         }
     }
 
