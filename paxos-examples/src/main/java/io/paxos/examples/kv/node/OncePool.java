@@ -3,6 +3,7 @@ package io.paxos.examples.kv.node;
 
 import io.paxos.examples.cli.DaemonThread;
 import io.paxos.session.SessionTable;
+import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.endpoint.SessionQuota;
 import java.time.Duration;
 import java.util.HashSet;
@@ -154,13 +155,9 @@ public final class OncePool implements AutoCloseable {
         }
     }
 
-    /** Runs work on the session thread, or drops it after {@link #close}. */
+    /** Runs work on the session thread, or drops it after {@link #close}, which answers all waiting calls. */
     private void runOnSessionThread(Runnable work) {
-        try {
-            thread.execute(work);
-        } catch (RejectedExecutionException closed) {
-            // close() answers all waiting calls, so the work is not needed.
-        }
+        EventLoops.executeUnlessShutDown(thread, work);
     }
 
     private void keepTicking() {

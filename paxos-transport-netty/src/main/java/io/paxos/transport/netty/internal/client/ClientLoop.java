@@ -145,14 +145,10 @@ public final class ClientLoop implements NodeConnection.Owner {
     }
 
     private void wake() {
-        try {
-            loop.execute(() -> {
-                drainSubmitted();
-                runIteration();
-            });
-        } catch (RejectedExecutionException closing) {
-            LOG.debug("{} is closed", settings.name());
-        }
+        EventLoops.executeUnlessShutDown(loop, () -> {
+            drainSubmitted();
+            runIteration();
+        });
     }
 
     private void refuseSubmitted() {

@@ -18,6 +18,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.Connector;
+import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.connect.KeepAlive;
 import io.paxos.transport.netty.internal.wire.ClientCodec;
@@ -33,7 +34,6 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -221,12 +221,8 @@ public final class NodeConnection extends NodeLink {
         state = State.CONNECTING;
         attemptStartMillis = nowMillis;
         long attemptId = nowMillis; // the start time identifies the attempt, so results of older ones are ignored
-        try {
-            // A slow name server must not delay the other connections.
-            resolver.execute(() -> resolveAndConnect(attemptId));
-        } catch (RejectedExecutionException closing) {
-            LOG.debug("not connecting, because the client is closing");
-        }
+        // A slow name server must not delay the other connections.
+        EventLoops.executeUnlessShutDown(resolver, () -> resolveAndConnect(attemptId));
     }
 
     private void resolveAndConnect(long attemptId) {
@@ -235,11 +231,7 @@ public final class NodeConnection extends NodeLink {
         if (tls != null) {
             tls.refresh();
         }
-        try {
-            loop.execute(() -> connect(resolved, attemptId));
-        } catch (RejectedExecutionException closed) {
-            LOG.debug("the client was closed during a name lookup");
-        }
+        EventLoops.executeUnlessShutDown(loop, () -> connect(resolved, attemptId));
     }
 
     private List<InetAddress> resolve() {

@@ -10,6 +10,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -49,12 +50,12 @@ public final class EventLoops {
         return pool;
     }
 
-    /** Queues a task, or drops it if the event loop is shut down. */
-    public static void executeUnlessShutDown(EventLoop loop, Runnable task) {
+    /** Queues a task, or drops it if the executor is shut down. */
+    public static void executeUnlessShutDown(Executor executor, Runnable task) {
         try {
-            loop.execute(task);
+            executor.execute(task);
         } catch (RejectedExecutionException shutDown) {
-            LOG.debug("{} is shut down and dropped a task", loop);
+            LOG.debug("{} is shut down and dropped a task", executor);
         }
     }
 
