@@ -144,9 +144,7 @@ public final class NodeConfiguration {
     }
 
     private static StateMachine stateMachineOf(NodeBuilder builder) {
-        if (builder.witnessDropsLog && !builder.witness) {
-            throw new IllegalArgumentException("witnessDropsLog: it needs witness(true)");
-        }
+        checkArgument(!builder.witnessDropsLog || builder.witness, "witnessDropsLog: it needs witness(true)");
         return builder.witness ? new WitnessMachine() : requirePresent("stateMachine", builder.stateMachine);
     }
 

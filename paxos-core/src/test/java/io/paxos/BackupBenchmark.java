@@ -66,7 +66,8 @@ public final class BackupBenchmark {
         PaxosNode.format(data, cluster, NODE);
         Membership members = new Membership(
                 1, List.of(new MemberId(NODE, new Incarnation(1))), List.of(), new QuorumSystem.Majority(), 64);
-        SnapshotMeta meta = new SnapshotMeta(new FoundingId(1, 1), members, 1, 0, 0).withCluster(cluster);
+        SnapshotMeta meta =
+                new SnapshotMeta(new FoundingId(1, 1), members, 1, 0, 0, null, cluster, 1, 0, FoundingId.NONE);
         SplittableRandom random = new SplittableRandom(1);
         byte[] block = new byte[1 << 20];
         try (SnapshotWriter writer = SnapshotStore.open(new FileStorage(data)).create(meta, new byte[0])) {

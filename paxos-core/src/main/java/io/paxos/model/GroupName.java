@@ -2,9 +2,11 @@
 package io.paxos.model;
 
 import io.paxos.internal.base.AllowedRange;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Names one group of a cluster, as in {@code orders.g7of12}. The group's directories and backups carry this name as
@@ -35,6 +37,13 @@ public record GroupName(ClusterId cluster, int group, int hashSlotGroups) {
                         Integer.parseInt(parts.group(2)),
                         Integer.parseInt(parts.group(3))))
                 : Optional.empty();
+    }
+
+    /** Returns {@code group 1}, {@code groups 1, 2, 3}, or {@code groups 1, 2 and 5 more}. */
+    public static String describeAll(Collection<Integer> groups, int namedMax) {
+        String named = groups.stream().limit(namedMax).map(String::valueOf).collect(Collectors.joining(", "));
+        String more = groups.size() > namedMax ? " and " + (groups.size() - namedMax) + " more" : "";
+        return (groups.size() == 1 ? "group " : "groups ") + named + more;
     }
 
     /** Returns the cluster name of the group's replicas. */

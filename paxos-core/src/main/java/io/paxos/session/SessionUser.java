@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session;
 
+import io.paxos.internal.base.Sha256;
 import io.paxos.model.SessionId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * The user that a client session belongs to. A server with logins uses it to keep the sessions of its users apart.
@@ -83,11 +82,6 @@ public record SessionUser(long key) {
     }
 
     private static long hash(byte[] bytes) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(bytes))
-                    .getLong();
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JVM has SHA-256", impossible);
-        }
+        return ByteBuffer.wrap(Sha256.of(bytes)).getLong();
     }
 }

@@ -50,32 +50,14 @@ public record SnapshotMeta(
         AllowedRange.require("snapshot state slot", stateSlot, 0, slot);
     }
 
-    /** Creates metadata without the date of a backup. */
-    public SnapshotMeta(
-            FoundingId founding,
-            Membership membership,
-            long slot,
-            long agreedTimeMillis,
-            long chain,
-            @Nullable Membership pending,
-            @Nullable ClusterId cluster,
-            long stateSlot) {
-        this(founding, membership, slot, agreedTimeMillis, chain, pending, cluster, stateSlot, 0, FoundingId.NONE);
-    }
-
     /** Creates the metadata of a node's snapshot without a pending membership. */
     public SnapshotMeta(FoundingId founding, Membership membership, long slot, long agreedTimeMillis, long chain) {
-        this(founding, membership, slot, agreedTimeMillis, chain, null, null, slot);
+        this(founding, membership, slot, agreedTimeMillis, chain, null, null, slot, 0, FoundingId.NONE);
     }
 
     /** Returns a copy with this pending membership. */
     public SnapshotMeta withPending(@Nullable Membership next) {
-        return with(next, cluster, storeFounding);
-    }
-
-    /** Returns a copy that names its cluster. */
-    public SnapshotMeta withCluster(ClusterId name) {
-        return with(pending, name, storeFounding);
+        return with(next, storeFounding);
     }
 
     /** Returns whether the state consists of the files of a store. */
@@ -85,12 +67,21 @@ public record SnapshotMeta(
 
     /** Returns a copy whose state is the store of that cluster. */
     public SnapshotMeta withArchiveOf(FoundingId owner) {
-        return with(pending, cluster, owner);
+        return with(pending, owner);
     }
 
-    private SnapshotMeta with(@Nullable Membership next, @Nullable ClusterId name, FoundingId owner) {
+    private SnapshotMeta with(@Nullable Membership next, FoundingId owner) {
         return new SnapshotMeta(
-                founding, membership, slot, agreedTimeMillis, chain, next, name, stateSlot, backupEpochMillis, owner);
+                founding,
+                membership,
+                slot,
+                agreedTimeMillis,
+                chain,
+                next,
+                cluster,
+                stateSlot,
+                backupEpochMillis,
+                owner);
     }
 
     /**

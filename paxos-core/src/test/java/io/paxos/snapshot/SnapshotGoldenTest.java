@@ -83,8 +83,8 @@ final class SnapshotGoldenTest {
         List<MemberId> voters = List.of(new MemberId(new NodeId(1), new Incarnation(0xa1a1a1a1a1a1a1a1L)));
         Membership current = new Membership(1, voters, List.of(), new QuorumSystem.Majority(), 64);
         Membership pending = new Membership(2, voters, List.of(), new QuorumSystem.Majority(), 64);
-        SnapshotMeta meta =
-                new SnapshotMeta(new FoundingId(1, 2), current, 900, 5, 0, pending, new ClusterId("kv"), 0x42);
+        SnapshotMeta meta = new SnapshotMeta(
+                new FoundingId(1, 2), current, 900, 5, 0, pending, new ClusterId("kv"), 0x42, 0, FoundingId.NONE);
         Value value = Value.of(new byte[] {7, 8});
         MemoryStorage storage = new MemoryStorage();
         storage.replace("old", GoldenFile.read("snapshot", "snapshot-v1.hex"));

@@ -9,11 +9,9 @@ import io.paxos.internal.node.work.NodeStart;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.JournalOptions;
-import io.paxos.journal.SegmentedJournal;
 import io.paxos.journal.SharingJournals;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Founding;
 import io.paxos.model.Incarnation;
 import io.paxos.storage.Storage;
 import java.io.IOException;
@@ -38,11 +36,6 @@ public final class HostJournals {
         return log;
     }
 
-    /** Creates an empty log. */
-    public void format(NodeStart replica, Incarnation incarnation) throws IOException {
-        SegmentedJournal.format(replica.directory(), replica.cluster(), replica.node(), incarnation);
-    }
-
     /** Reads the identity of a log, which may be open. */
     public JournalInspection.Owner ownerOf(Storage directory) throws IOException {
         return journals.register(directory);
@@ -61,16 +54,6 @@ public final class HostJournals {
     /** Draws an incarnation that is new on this host. Never waits for the disk. */
     public Incarnation drawIncarnation(ClusterId group, RandomGenerator random, boolean isWitness) {
         return journals.drawIncarnation(group, random, isWitness);
-    }
-
-    /** Stores and activates the founding in a closed log that it names. */
-    public void adopt(NodeStart replica, Founding founding, long floor) throws IOException {
-        replica.adopt(founding, floor);
-    }
-
-    /** Marks a closed log, so that it gets a vote only by a membership change. */
-    public void renounceVote(NodeStart replica) throws IOException {
-        SegmentedJournal.renounceVote(replica.directory(), replica.cluster(), replica.node());
     }
 
     /** Recovers a log for its node, which closes it. */

@@ -15,6 +15,7 @@ import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,7 +28,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Judges the health of a host. A failed group adds a reason, but leaves the host ready for its other groups. */
 public final class HostHealth {
@@ -237,8 +237,6 @@ public final class HostHealth {
 
     /** Returns {@code group 1} or {@code groups 1, 2, 3}. */
     public static String name(List<Integer> groups) {
-        String named = groups.stream().limit(NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "));
-        String more = groups.size() > NAMED_MAX ? " and " + (groups.size() - NAMED_MAX) + " more" : "";
-        return (groups.size() == 1 ? "group " : "groups ") + named + more;
+        return GroupName.describeAll(groups, NAMED_MAX);
     }
 }

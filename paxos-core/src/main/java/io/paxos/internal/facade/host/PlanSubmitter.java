@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.host;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.ReadLevel;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.node.LocalNode;
@@ -51,9 +53,7 @@ public record PlanSubmitter(LocalNode node, PlacementMachine machine, Predicate<
                 if (PlacementMachine.isAccepted(result)) {
                     return CompletableFuture.completedFuture(true);
                 }
-                if (left == 1) {
-                    throw new IllegalStateException("other commands keep changing the placement; try again");
-                }
+                checkState(left > 1, "other commands keep changing the placement; try again");
                 return attempt(command, timeout, left - 1);
             });
         });

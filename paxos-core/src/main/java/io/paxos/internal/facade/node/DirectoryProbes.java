@@ -64,7 +64,7 @@ public final class DirectoryProbes {
 
     /** Returns the modification time of the newest snapshot file, in milliseconds since the epoch. */
     static OptionalLong newestSnapshotMillis(Path directory) {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, DirectoryProbes::isSnapshot)) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "snapshot-*.snap")) {
             OptionalLong newest = OptionalLong.empty();
             for (Path file : files) {
                 newest = OptionalLong.of(Math.max(
@@ -83,10 +83,5 @@ public final class DirectoryProbes {
         } catch (IOException unavailable) {
             return false;
         }
-    }
-
-    private static boolean isSnapshot(Path file) {
-        String name = String.valueOf(file.getFileName());
-        return name.startsWith("snapshot-") && name.endsWith(".snap");
     }
 }

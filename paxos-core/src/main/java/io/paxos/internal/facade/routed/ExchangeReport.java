@@ -26,10 +26,9 @@ import java.util.function.Supplier;
 record ExchangeReport(long slot, List<HeldLock> locks, List<ListedTransaction> transactions, ListedOutbox outbox) {
 
     private static final ExchangeStatus UNUSED = new ExchangeStatus(
-            0,
             List.of(),
             new ExchangeStatus.Transactions(List.of(), 0, 0),
-            new ExchangeStatus.Messages(0, 0, null, false, false, 0));
+            new ExchangeStatus.Messages(0, null, false, false, 0));
 
     record HeldLock(TransactionId owner, List<Integer> hashSlots, Duration age) {}
 

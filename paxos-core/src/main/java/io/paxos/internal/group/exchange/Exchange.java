@@ -228,15 +228,9 @@ public final class Exchange {
 
     /** Returns null while {@link #tables} does. */
     public @Nullable ExchangeStatus status() {
-        ExchangeTables current;
-        long timeMillis;
-        synchronized (this) {
-            current = tables;
-            timeMillis = agreedTimeMillis;
-        }
+        ExchangeTables current = tables;
         return current == null
                 ? null
-                : new ExchangeStatus(
-                        timeMillis, current.locks.all(), current.coordinator.status(), current.outbox.status());
+                : new ExchangeStatus(current.locks.all(), current.coordinator.status(), current.outbox.status());
     }
 }

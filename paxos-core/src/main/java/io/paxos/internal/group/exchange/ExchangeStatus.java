@@ -8,11 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The exchange of one replica, for operators. The parts may show different slots. Counts begin with the group's log.
- *
- * @param agreedTimeMillis the agreed time of the last applied slot. It is stalled while the group is idle
  */
-public record ExchangeStatus(
-        long agreedTimeMillis, List<SlotLocks.Lock> locks, Transactions transactions, Messages messages) {
+public record ExchangeStatus(List<SlotLocks.Lock> locks, Transactions transactions, Messages messages) {
 
     /**
      * An open transaction that this group coordinates.
@@ -44,6 +41,5 @@ public record ExchangeStatus(
      * @param isHeld whether the messages wait for those that the parent sent before a split
      * @param droppedCount the refused messages that had no command to return
      */
-    public record Messages(
-            int count, long bytes, @Nullable Position oldest, boolean isFull, boolean isHeld, long droppedCount) {}
+    public record Messages(int count, @Nullable Position oldest, boolean isFull, boolean isHeld, long droppedCount) {}
 }

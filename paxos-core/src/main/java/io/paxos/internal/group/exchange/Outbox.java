@@ -336,7 +336,7 @@ public final class Outbox {
 
     synchronized ExchangeStatus.Messages status() {
         Position oldest = messages.isEmpty() ? null : messages.firstKey();
-        return new ExchangeStatus.Messages(messages.size(), bytes, oldest, isFull(), isHeld, droppedCount);
+        return new ExchangeStatus.Messages(messages.size(), oldest, isFull(), isHeld, droppedCount);
     }
 
     // ---- snapshots ----

@@ -9,6 +9,7 @@ import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.node.apply.Fork;
 import io.paxos.internal.node.work.NodeStart;
 import io.paxos.journal.JournalInspection;
+import io.paxos.journal.SegmentedJournal;
 import io.paxos.message.Claim;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Founding;
@@ -175,7 +176,7 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
         if (read(directory) == null) {
             storage.delete(temporary);
             ClusterId name = new GroupName(cluster, directory.group(), hashSlotGroups).toClusterId();
-            journals.format(new NodeStart(storage.directory(temporary), name, self), incarnation);
+            SegmentedJournal.format(storage.directory(temporary), name, self, incarnation);
         }
         publish(temporary, directory);
     }
@@ -195,7 +196,9 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
         if (origin != null) {
             inheritHolds(directory, origin);
         }
-        journals.adopt(logIn(directory), founding, origin == null ? 0 : origin.slot());
+        var log = new NodeStart(
+                storage.directory(directory.name()), directory.requireOwner().cluster(), self);
+        log.adopt(founding, origin == null ? 0 : origin.slot());
     }
 
     /** A replica without a fork gets the holds too. It retains the log that follows the state that it fetches. */
@@ -220,11 +223,7 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
 
     /** Marks a directory that the founding does not name. It gets a vote only by a membership change. */
     void renounceVote(ReplicaDirectory directory) throws IOException {
-        journals.renounceVote(logIn(directory));
-    }
-
-    private NodeStart logIn(ReplicaDirectory directory) throws IOException {
-        return new NodeStart(
+        SegmentedJournal.renounceVote(
                 storage.directory(directory.name()), directory.requireOwner().cluster(), self);
     }
 

@@ -103,18 +103,6 @@ public record GroupRecord(
         replicas = Collections.unmodifiableSortedMap(new TreeMap<>(replicas));
     }
 
-    /** Creates a group that has never taken part in a split. */
-    public GroupRecord(
-            int number,
-            HashSlotRange hashSlots,
-            Phase phase,
-            List<NodeId> target,
-            boolean isPinned,
-            @Nullable Log log,
-            SortedMap<NodeId, ReplicaRecord> replicas) {
-        this(number, hashSlots, phase, target, isPinned, log, replicas, Lineage.NONE);
-    }
-
     /** Returns the range that the group's log must have. Returns null if no split has ever changed it. */
     public @Nullable GroupRange range() {
         return lineage.version() == 0

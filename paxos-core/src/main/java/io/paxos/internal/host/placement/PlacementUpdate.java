@@ -150,9 +150,8 @@ final class PlacementUpdate {
                 return false;
             }
             HashSlotRange slots = KeyRanges.atFounding(number, fixed.groups());
-            groups.put(
-                    number, new GroupRecord(number, slots, Phase.FOUNDING, edit.hosts(), false, null, new TreeMap<>()));
-            return true;
+            return put(new GroupRecord(
+                    number, slots, Phase.FOUNDING, edit.hosts(), false, null, new TreeMap<>(), Lineage.NONE));
         }
         return switch (edit.kind()) {
             case TARGET, PIN ->

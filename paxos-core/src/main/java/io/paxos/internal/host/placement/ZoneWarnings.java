@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.placement;
 
+import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Names the zones whose loss would stop a log. */
 public final class ZoneWarnings {
@@ -73,13 +73,9 @@ public final class ZoneWarnings {
     }
 
     private static String describe(String zone, List<GroupRecord> groups) {
-        String named = groups.stream()
-                .limit(GROUPS_NAMED_MAX)
-                .map(group -> String.valueOf(group.number()))
-                .collect(Collectors.joining(", "));
-        int more = groups.size() - GROUPS_NAMED_MAX;
-        return "zone " + zone + " has the majority of " + (groups.size() == 1 ? "group " : "groups ") + named
-                + (more > 0 ? " and " + more + " more" : "") + ", which would stop with it";
+        List<Integer> numbers = groups.stream().map(GroupRecord::number).toList();
+        return "zone " + zone + " has the majority of " + GroupName.describeAll(numbers, GROUPS_NAMED_MAX)
+                + ", which would stop with it";
     }
 
     private static String remedy(List<GroupRecord> groups, List<PlannedHost> hosts) {

@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Relay {
 
-    private static final CommandOutcome.Refused CLOSED =
+    static final CommandOutcome.Refused CLOSED =
             new CommandOutcome.Refused(CommandOutcome.Reason.CLOSED, "the host has stopped");
 
     /** A group that this host has used recently. */
     private final class UsedGroup {
         private final int key;
         private final int number;
-        private final ReplicaChoice choice = new ReplicaChoice(parts.self(), settings, ports);
+        private final ReplicaChoice choice = new ReplicaChoice(parts);
         private @Nullable RelayedSession session;
         private long usedMillis;
 

@@ -37,9 +37,6 @@ public final class RelayedExchange {
     /** The same for the turn of a queued part. The {@link QueuedRequest} follows. */
     private static final int AWAIT_TURN = 0xFD;
 
-    static final CommandOutcome.Refused CLOSED =
-            new CommandOutcome.Refused(CommandOutcome.Reason.CLOSED, "the host has stopped");
-
     private record Timer(long dueMillis, long number, Runnable action) {}
 
     private final Relay relay;
@@ -287,7 +284,7 @@ public final class RelayedExchange {
                 Consumer<CommandOutcome.Refused> onFailed) {
             List<NodeId> unsure = isClosed ? List.of() : enable();
             if (isClosed) {
-                onFailed.accept(CLOSED);
+                onFailed.accept(Relay.CLOSED);
             } else if (!mustBeCurrent && ports.placement().hasExchange()) {
                 onLoaded.accept(this);
             } else if (nowMillis >= deadlineMillis) {

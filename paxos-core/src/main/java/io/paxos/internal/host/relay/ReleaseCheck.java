@@ -44,7 +44,7 @@ final class ReleaseCheck {
         }
         if (exchange.isClosed() || exchange.transactions().nowMillis() >= deadlineMillis) {
             hasEnded = true;
-            onFailed.accept(exchange.isClosed() ? RelayedExchange.CLOSED : ClientRefusals.RELEASE_UNCONFIRMED);
+            onFailed.accept(exchange.isClosed() ? Relay.CLOSED : ClientRefusals.RELEASE_UNCONFIRMED);
             return;
         }
         if (!isChecking) {

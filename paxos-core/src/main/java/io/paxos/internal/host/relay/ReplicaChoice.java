@@ -20,21 +20,17 @@ final class ReplicaChoice {
 
     private record Failure(long atMillis, String reason) {}
 
-    private final NodeId self;
-    private final RelaySettings settings;
-    private final RelayPorts ports;
+    private final RelayParts parts;
     private final TreeMap<NodeId, Failure> failures = new TreeMap<>();
 
-    ReplicaChoice(NodeId self, RelaySettings settings, RelayPorts ports) {
-        this.self = self;
-        this.settings = settings;
-        this.ports = ports;
+    ReplicaChoice(RelayParts parts) {
+        this.parts = parts;
     }
 
     /** Returns {@link NodeId#NONE} if no replica is reachable, or if all have only just failed. */
     NodeId choose(GroupRecord group, long nowMillis) {
         NodeId best = NodeId.NONE;
-        long bestMillis = nowMillis - settings.retryMillis() + 1;
+        long bestMillis = nowMillis - parts.settings().retryMillis() + 1;
         for (NodeId host : inOrder(group)) {
             if (obstacleOf(host) != null) {
                 continue;
@@ -57,7 +53,7 @@ final class ReplicaChoice {
         GroupRecord.Log log = group.log();
         if (log != null) {
             List<NodeId> voters = group.fullVoters();
-            Stream.of(self, log.leader().owner().node())
+            Stream.of(parts.self(), log.leader().owner().node())
                     .filter(voters::contains)
                     .forEach(hosts::add);
             hosts.addAll(voters);
@@ -68,19 +64,20 @@ final class ReplicaChoice {
 
     boolean hasPenalty(NodeId host, long nowMillis) {
         Failure failure = failures.get(host);
-        return failure != null && nowMillis - failure.atMillis < settings.penaltyMillis();
+        return failure != null
+                && nowMillis - failure.atMillis < parts.settings().penaltyMillis();
     }
 
     /** Returns why the host cannot be asked, or null. */
     @Nullable
     String obstacleOf(NodeId host) {
-        if (host.equals(self)) {
+        if (host.equals(parts.self())) {
             return null;
         }
-        if (!ports.isReachable(host)) {
+        if (!parts.ports().isReachable(host)) {
             return "it is unreachable";
         }
-        return ports.canRelay(host) ? null : "it runs an older release; upgrade it";
+        return parts.ports().canRelay(host) ? null : "it runs an older release; upgrade it";
     }
 
     void onFailed(NodeId host, String reason, long nowMillis) {

@@ -4,6 +4,7 @@ package io.paxos.internal.node.backup;
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.SnapshotCopy;
@@ -138,7 +139,8 @@ final class BackupContent implements Closeable {
     SnapshotMeta headerFor(JournalInspection.Owner owner, long epochMillis) throws IOException {
         Founding founding = BackupWriter.requireFounding(owner, storage);
         SnapshotMeta state = snapshot == null
-                ? new SnapshotMeta(founding.id(), founding.membership(), lastSlot(), 0, 0, null, null, 0)
+                ? new SnapshotMeta(
+                        founding.id(), founding.membership(), lastSlot(), 0, 0, null, null, 0, 0, FoundingId.NONE)
                 : snapshot.meta();
         BackupWriter.requireSameCluster(state, founding, storage);
         return new SnapshotMeta(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.failure;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.message.Skip;
 import io.paxos.storage.Crc32c;
@@ -82,9 +84,7 @@ public record FailureFile(@Nullable ApplyFailure failure, List<Skip> skips) {
         if (end < start || file.getLong(0) != MAGIC || file.getInt(end) != Crc32c.of(file, 0, end)) {
             throw new IOException("its checksum is wrong");
         }
-        if (file.get(Long.BYTES) != VERSION) {
-            throw new IOException("its version is unknown to this release");
-        }
+        checkIo(file.get(Long.BYTES) == VERSION, "its version is unknown to this release");
         return SkipCodec.readAll(file.slice(start, end - start), in -> {
             List<Skip> skips = in.getList(() -> SkipCodec.read(in));
             return new FailureFile(in.getOptional(() -> readFailure(in)), skips);

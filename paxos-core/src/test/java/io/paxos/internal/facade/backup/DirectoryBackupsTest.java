@@ -55,7 +55,8 @@ class DirectoryBackupsTest {
     private RestoreReport restore(String name, byte[] exchange) throws IOException {
         var voter = new MemberId(NODE, new Incarnation(1));
         var members = new Membership(1, List.of(voter), List.of(), new QuorumSystem.Majority(), 8);
-        var meta = new SnapshotMeta(new FoundingId(1, 1), members, 100, 0, 0, null, new ClusterId("old"), 100);
+        var meta = new SnapshotMeta(
+                new FoundingId(1, 1), members, 100, 0, 0, null, new ClusterId("old"), 100, 0, FoundingId.NONE);
         Path file = directory.resolve(name + ".backup");
         try (OutputStream out = Files.newOutputStream(file)) {
             var copy = new SnapshotCopy(meta, out, name);

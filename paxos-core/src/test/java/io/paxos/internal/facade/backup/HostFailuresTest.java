@@ -25,6 +25,7 @@ import io.paxos.Outcome;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.placement.Lineage;
 import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
@@ -274,7 +275,14 @@ class HostFailuresTest {
         Founding winner = new Founding(new FoundingId(1, 1), membership);
         var log = new GroupRecord.Log(winner, membership, Ballot.NONE, new TreeMap<>());
         var group = new GroupRecord(
-                1, new HashSlotRange(0, 1), GroupRecord.Phase.RUNNING, List.of(N3), false, log, new TreeMap<>());
+                1,
+                new HashSlotRange(0, 1),
+                GroupRecord.Phase.RUNNING,
+                List.of(N3),
+                false,
+                log,
+                new TreeMap<>(),
+                Lineage.NONE);
 
         assertTrue(GroupRestore.runsWith(group, winner));
         assertFalse(GroupRestore.runsWith(group, new Founding(new FoundingId(2, 2), membership)));

@@ -8,6 +8,7 @@ import io.paxos.internal.host.courier.CourierPorts;
 import io.paxos.internal.host.courier.CourierSource;
 import io.paxos.internal.host.courier.Couriers;
 import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.failure.FailedCall;
@@ -222,7 +223,8 @@ final class ScriptedCluster {
                             List.of(HOST),
                             false,
                             null,
-                            new TreeMap<>())));
+                            new TreeMap<>(),
+                            Lineage.NONE)));
 
             return new Placement(1, 1, null, new TreeMap<>(), listed, new TreeSet<>(), new TreeSet<>(), true, 0);
         }

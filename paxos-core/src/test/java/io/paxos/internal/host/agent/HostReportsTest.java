@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementCommand;
 import io.paxos.internal.host.placement.Report;
@@ -71,7 +72,8 @@ class HostReportsTest {
         Ballot removed = new Ballot(6, new MemberId(n(2), new Incarnation(2)));
         var log = new GroupRecord.Log(founding, founding.membership(), removed, new TreeMap<>());
         collected.addLeader(
-                new GroupRecord(1, old.hashSlots(), old.phase(), old.target(), false, log, old.replicas()),
+                new GroupRecord(
+                        1, old.hashSlots(), old.phase(), old.target(), false, log, old.replicas(), Lineage.NONE),
                 LeaderViews.of(founding.membership(), List.of(), List.of()));
         assertEquals(reports(new Report.Leads(1, founding.id(), new Ballot(1, SELF))), collected.toCommand());
     }

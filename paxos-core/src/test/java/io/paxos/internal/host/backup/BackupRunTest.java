@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.paxos.internal.group.sender.JointReadRun;
 import io.paxos.internal.group.sender.StalledClocks;
 import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
@@ -91,7 +92,8 @@ class BackupRunTest {
                     List.of(N1, N2),
                     false,
                     log,
-                    new TreeMap<>());
+                    new TreeMap<>(),
+                    Lineage.NONE);
             return new Placement(
                     1,
                     1,

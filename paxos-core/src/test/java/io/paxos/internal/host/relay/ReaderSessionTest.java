@@ -4,6 +4,7 @@ package io.paxos.internal.host.relay;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.host.placement.ReplicaHolds;
 import io.paxos.internal.host.placement.ReplicaRecord;
 import io.paxos.model.Ballot;
@@ -107,7 +108,14 @@ class ReaderSessionTest {
             var log = new GroupRecord.Log(
                     new Founding(new FoundingId(1, 1), membership), membership, Ballot.NONE, new TreeMap<>());
             return new GroupRecord(
-                    1, new HashSlotRange(0, 1), GroupRecord.Phase.RUNNING, List.of(N1), false, log, replicas);
+                    1,
+                    new HashSlotRange(0, 1),
+                    GroupRecord.Phase.RUNNING,
+                    List.of(N1),
+                    false,
+                    log,
+                    replicas,
+                    Lineage.NONE);
         }
 
         @Override

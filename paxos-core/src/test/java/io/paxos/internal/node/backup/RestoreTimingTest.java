@@ -37,7 +37,9 @@ final class RestoreTimingTest {
         var members = new Membership(1, List.of(voter), List.of(), new QuorumSystem.Majority(), 8);
         var file = new ByteArrayOutputStream();
         var copy = new SnapshotCopy(
-                new SnapshotMeta(new FoundingId(1, 1), members, 100, 0, 0, null, null, 0), file, "(memory)");
+                new SnapshotMeta(new FoundingId(1, 1), members, 100, 0, 0, null, null, 0, 0, FoundingId.NONE),
+                file,
+                "(memory)");
         OldTimes old = new OldTimes(tables -> {});
         old.onLogEntry(new Batch(0, AGREED_MILLIS, 0, List.of(Command.noOp()), commitMicros).encode());
         timing.append(old, true, copy, 96);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.internal.node.apply.store.StoreFailedException;
 import io.paxos.internal.node.apply.store.StoreFlush;
 import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.snapshot.SnapshotCopy;
@@ -257,7 +258,8 @@ class StoreCrashTest {
 
     /** Leaves only a snapshot with the node's store of slot 9, and the log from slot 3 to slot 12. */
     private static void turnIntoRestore(StoreRig rig, Founding oldCluster, Founding restored) throws IOException {
-        var meta = new SnapshotMeta(restored.id(), restored.membership(), 1_000, 0, 0, null, null, 2)
+        var meta = new SnapshotMeta(
+                        restored.id(), restored.membership(), 1_000, 0, 0, null, null, 2, 0, FoundingId.NONE)
                 .withArchiveOf(oldCluster.id());
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         SnapshotCopy copy = new SnapshotCopy(meta, file, "restored");

@@ -129,7 +129,7 @@ public final class NodeBackend implements KvBackend {
         NodeFields.writePaxos(page, status, health);
         if (running != null && status != null) {
             NodeFields.writeRestartHazards(page, running.restartHazards());
-            NodeFields.writeCounts(page, running);
+            NodeFields.writeCounts(page, running.counts(), running.metrics().figures());
             NodeFields.writeMembers(page, status);
             log.readCounts().writeTo(page);
             NodeFields.writeSnapshots(page, status);

@@ -2,9 +2,9 @@
 package io.paxos.examples.kv.node;
 
 import io.paxos.ClientGateway;
+import io.paxos.internal.base.Sha256;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionUser;
-import io.paxos.transport.netty.internal.tls.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

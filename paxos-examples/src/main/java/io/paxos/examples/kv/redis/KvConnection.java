@@ -301,7 +301,7 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
     /** Starts all requests that are ready. Deferred reads run first, as soon as enough replies have been sent. */
     private void startReady() {
         boolean mustSendFirst = headIsReady() && replyBudget.bytes() > WAITING_BYTES_MAX / 2;
-        if (replyBudget.isClosed() && lanes.isIdle() && !mustSendFirst && memory.mayProcess()) {
+        if (!replyBudget.isOpen() && lanes.isIdle() && !mustSendFirst && memory.mayProcess()) {
             memory.onRepeat();
             replyBudget.open();
             lanes.requeue(takeDeferred());
@@ -331,7 +331,7 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
             closing |= cluster != null && cluster.mustClose();
             startReady();
             write();
-            if (replyBudget.isClosed()) {
+            if (!replyBudget.isOpen()) {
                 startReady();
             }
             adjustReading();

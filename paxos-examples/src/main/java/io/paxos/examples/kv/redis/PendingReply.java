@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.redis;
 
+import static io.paxos.internal.base.Checks.checkPresent;
+
 import io.paxos.examples.kv.node.LogErrors;
 import io.paxos.transport.netty.internal.guard.MemoryAccount;
 import java.util.function.Supplier;
@@ -124,10 +126,7 @@ final class PendingReply implements KvLog.ReadGate {
 
     /** Returns the reply for sending, and releases its memory. */
     synchronized byte[] take() {
-        byte[] bytes = reply;
-        if (bytes == null) {
-            throw new IllegalStateException("the reply is not ready");
-        }
+        byte[] bytes = checkPresent(reply, "the reply is not ready");
         charge(0);
         return merge.apply(bytes);
     }

@@ -45,10 +45,6 @@ final class ReplyBudget {
         return bytes.get();
     }
 
-    boolean isClosed() {
-        return closed;
-    }
-
     boolean isOpen() {
         return !closed;
     }

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv.resp;
 
 import java.io.ByteArrayOutputStream;
+import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,15 +11,6 @@ import java.util.List;
  */
 final class InlineCommand {
 
-    /** A quote is not closed, or text follows a closing quote without a space. */
-    static final class UnbalancedQuotesException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        UnbalancedQuotesException() {
-            super("unbalanced quotes in request", null, false, false);
-        }
-    }
-
     private final byte[] line;
     private int position;
 
@@ -26,8 +18,12 @@ final class InlineCommand {
         this.line = line;
     }
 
-    /** Returns the words of the line. A blank line has none. */
-    static List<byte[]> split(byte[] line) throws UnbalancedQuotesException {
+    /**
+     * Returns the words of the line. A blank line has none.
+     *
+     * @throws ParseException if a quote is not closed, or text follows a closing quote without a space
+     */
+    static List<byte[]> split(byte[] line) throws ParseException {
         InlineCommand command = new InlineCommand(line);
         List<byte[]> words = new ArrayList<>();
         while (command.skipBlanks()) {
@@ -43,14 +39,14 @@ final class InlineCommand {
         return position < line.length;
     }
 
-    private byte[] readWord() throws UnbalancedQuotesException {
+    private byte[] readWord() throws ParseException {
         ByteArrayOutputStream word = new ByteArrayOutputStream();
         while (position < line.length && !isBlank(line[position])) {
             byte b = line[position++];
             if (b == '"' || b == '\'') {
                 readQuoted(b, word);
                 if (position < line.length && !isBlank(line[position])) {
-                    throw new UnbalancedQuotesException();
+                    throw new ParseException("unbalanced quotes", position);
                 }
             } else {
                 word.write(b);
@@ -59,7 +55,7 @@ final class InlineCommand {
         return word.toByteArray();
     }
 
-    private void readQuoted(byte quote, ByteArrayOutputStream word) throws UnbalancedQuotesException {
+    private void readQuoted(byte quote, ByteArrayOutputStream word) throws ParseException {
         while (position < line.length) {
             byte b = line[position++];
             if (b == quote) {
@@ -68,7 +64,7 @@ final class InlineCommand {
             boolean escapes = b == '\\' && position < line.length && (quote == '"' || line[position] == '\'');
             word.write(escapes ? readEscape() : b);
         }
-        throw new UnbalancedQuotesException();
+        throw new ParseException("unbalanced quotes", position);
     }
 
     private int readEscape() {

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.nio.charset.StandardCharsets;
+import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -251,7 +252,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
         List<byte[]> words;
         try {
             words = InlineCommand.split(line);
-        } catch (InlineCommand.UnbalancedQuotesException e) {
+        } catch (ParseException e) {
             return failProtocol(out, "unbalanced quotes in request");
         }
         if (words.size() > limits.get().argumentsMax()) {

@@ -3,7 +3,7 @@ package io.paxos.transport.netty.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paxos.transport.netty.internal.tls.Sha256;
+import io.paxos.internal.base.Sha256;
 import java.security.MessageDigest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply.store;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.base.GroupSections;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.InstallResult;
@@ -374,9 +376,7 @@ public final class DiskState {
      * would stop the node. The member that ordered the copy would then stop the other nodes in turn.
      */
     private void requireCopyable(StoreBase base) throws IOException {
-        if (baseSlot != base.slot()) {
-            throw new IOException("a received snapshot has replaced the store");
-        }
+        checkIo(baseSlot == base.slot(), "a received snapshot has replaced the store");
         DirectoryTree tree = application.tree();
         requireSpace(tree.usableBytes(), tree.describe(DirectoryTree.ROOT), store.estimateBytes());
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply.store;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.OfferedCheckpoints;
 import io.paxos.snapshot.ReceivedStores;
@@ -121,9 +123,7 @@ final class StoreDirectory {
 
     private void requireOpen() throws IOException {
         requireNoFailedFlush();
-        if (!isOpen) {
-            throw new IOException("the store is closed");
-        }
+        checkIo(isOpen, "the store is closed");
     }
 
     private void requireNoFailedFlush() throws IOException {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply.store;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.node.apply.LogRules;
 import io.paxos.internal.node.event.EventRecord;
 import io.paxos.internal.node.failure.SkipCodec;
@@ -136,9 +138,7 @@ public record StoredSlot(long slot, int valueChecksum, Value results) {
 
     static StoredSlot decode(ByteBuffer in) throws IOException {
         int length = in.remaining() < HEADER_BYTES ? -1 : in.getInt(in.position() + HEADER_BYTES - Integer.BYTES);
-        if (length < 0 || length > in.remaining() - HEADER_BYTES) {
-            throw new IOException("a result batch in the store is malformed");
-        }
+        checkIo(length >= 0 && length <= in.remaining() - HEADER_BYTES, "a result batch in the store is malformed");
         long slot = in.getLong();
         int valueChecksum = in.getInt();
         byte[] results = new byte[in.getInt()];

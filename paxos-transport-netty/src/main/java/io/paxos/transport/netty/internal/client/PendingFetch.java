@@ -70,7 +70,7 @@ final class PendingFetch {
     /** Sends the next request or ends the call, if either is due. Returns whether it has sent to a chosen node. */
     boolean advance(long nowMillis) {
         if (call.future().isDone()) { // the caller has cancelled it, or has set a timeout
-            abandon();
+            abandon(LogCompleter.closedFailure());
         }
         if (isDone || (nowMillis < answerDueMillis && nowMillis < call.deadlineMillis())) {
             return false;
@@ -225,10 +225,6 @@ final class PendingFetch {
     private void fail(RuntimeException failure) {
         isDone = true;
         completer.fail(call, failure);
-    }
-
-    void abandon() {
-        abandon(LogCompleter.closedFailure());
     }
 
     void abandon(RuntimeException failure) {

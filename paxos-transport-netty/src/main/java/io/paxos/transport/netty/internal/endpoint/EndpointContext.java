@@ -165,10 +165,7 @@ public final class EndpointContext {
 
     /** Registers a connection. Returns false if {@code connectionsMax} is reached. */
     synchronized boolean admit(EndpointConnection connection) {
-        if (admittedConnections.size() >= limits.connectionsMax()) {
-            return false;
-        }
-        return admittedConnections.add(connection);
+        return admittedConnections.size() < limits.connectionsMax() && admittedConnections.add(connection);
     }
 
     void onConnectionClosed(EndpointConnection connection) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.paxos.transport.netty.internal.tls.Sha256;
+import io.paxos.internal.base.Sha256;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -8,6 +8,7 @@ import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
 import io.paxos.PaxosHost;
 import io.paxos.internal.host.placement.FailedReplicas;
+import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.report.LayoutReport;
 import java.util.Collection;
@@ -50,10 +51,7 @@ record LayoutProgress(
 
     /** Returns {@code group 1} or {@code groups 1, 2, 3}. */
     static String name(Collection<Integer> groups) {
-        String named =
-                groups.stream().limit(GROUPS_NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "));
-        int more = groups.size() - GROUPS_NAMED_MAX;
-        return (groups.size() == 1 ? "group " : "groups ") + named + (more > 0 ? " and " + more + " more" : "");
+        return GroupName.describeAll(groups, GROUPS_NAMED_MAX);
     }
 
     /** @param option the option with which an empty host must start */

@@ -156,11 +156,6 @@ public final class NodeFields {
     }
 
     /** Writes the totals and the figures of the last minute. */
-    public static void writeCounts(InfoWriter page, PaxosNode runningNode) {
-        writeCounts(page, runningNode.counts(), runningNode.metrics().figures());
-    }
-
-    /** Like {@link #writeCounts(InfoWriter, PaxosNode)}, with the values of a node or of a host. */
     public static void writeCounts(InfoWriter page, NodeCounts counts, List<Metric> figures) {
         page.section("Counts");
         page.field("elections", counts.elections());

@@ -14,6 +14,7 @@ import static io.paxos.transport.netty.internal.tls.Der.encode;
 import static io.paxos.transport.netty.internal.tls.Der.oid;
 
 import io.netty.util.NetUtil;
+import io.paxos.internal.base.Sha256;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.internal.tls;
+package io.paxos.internal.base;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
