@@ -345,8 +345,8 @@ public final class HostBuilder<M extends StateMachine> {
      *   <li>Those that {@link PaxosHost#group} or {@link PaxosHost#groups} has returned.
      *   <li>Those that a connected remote client has used, and those with a {@link NodeListener}.
      *   <li>Those with a hold, a watch, a learner, a lock, a message or a transaction, and those that move or split.
-     *   <li>Those with a snapshot above 4 MiB, or with over 10,000 later slots, or with a damaged log.
-     *   <li>A leader, while one of its followers runs.
+     *   <li>Those whose start would read over 4 MiB or replay over 10,000 slots, and those with a damaged log.
+     *   <li>A leader, while one of its followers runs, and a pinned group, until its first host leads.
      * </ul>
      *
      * <p>The host checks the log and the snapshots of one dormant replica every 20 election timeouts. After a change of

@@ -10,9 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.HashSlotRange;
+import io.paxos.model.NodeId;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.transaction.Transaction;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,6 +49,7 @@ class DormantReplicasTest {
                     return new Accounts();
                 })
                 .groups(GROUPS)
+                .timeout(Duration.ofMinutes(2))
                 .configure(host -> host.dormantAfter(Duration.ofMillis(500)))
                 .start();
     }
@@ -141,6 +144,23 @@ class DormantReplicasTest {
 
     @Test
     @Order(6)
+    void aDormantGroupGetsTheLeaderToWhichItIsPinned() {
+        PaxosHost<Accounts> host = hosts.host(1);
+        NodeId former = host.layout().group(11).orElseThrow().leader().orElseThrow();
+        List<NodeId> target =
+                new ArrayList<>(host.layout().group(11).orElseThrow().target());
+        target.remove(former);
+        target.add(former);
+
+        host.moveGroup(11, target, TIMEOUT).join();
+
+        eventually(
+                "the first host leads",
+                () -> host.layout().group(11).flatMap(GroupLayout::leader).equals(Optional.of(target.get(0))));
+    }
+
+    @Test
+    @Order(7)
     void aReplicaThatTheApplicationHasLookedUpKeepsRunning() {
         HostedGroup<Accounts> replica = hosts.host(2).group(5).orElseThrow();
         assertEquals(

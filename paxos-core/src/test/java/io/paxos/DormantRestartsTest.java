@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.host.NodeHandle;
 import io.paxos.internal.host.HostParts;
 import io.paxos.internal.host.agent.DormantTable;
 import io.paxos.internal.host.agent.DormantTable.Row;
@@ -15,7 +16,13 @@ import io.paxos.internal.host.agent.ReplicaDirectories;
 import io.paxos.internal.host.runtime.FileHostStorage;
 import io.paxos.journal.JournalInspection;
 import io.paxos.message.Claim;
+import io.paxos.message.Frame;
+import io.paxos.message.Message;
 import io.paxos.model.ClusterId;
+import io.paxos.model.FoundingId;
+import io.paxos.model.HashSlotRange;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.storage.FileStorage;
@@ -24,6 +31,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One real host restarts on copies of a directory whose replicas are all dormant. */
 @Timeout(180)
 class DormantRestartsTest {
-    private static final int GROUPS = 32;
+    static final int GROUPS = 32;
     private static final int USED_GROUP = 5;
     private static final byte[] COMMAND = Accounts.add("ann", 3);
 
@@ -68,7 +76,7 @@ class DormantRestartsTest {
     static void createDormantHost() {
         try (PaxosHost<?> host =
                 start(builder(original, group -> new Accounts()).dormantAfter(Duration.ofMillis(1)))) {
-            host.log(USED_GROUP).submit(COMMAND).join();
+            host.log(USED_GROUP).submit(COMMAND, TIMEOUT).join();
             eventually("all replicas are dormant", () -> dormantCount(host) == GROUPS);
         }
     }
@@ -82,7 +90,7 @@ class DormantRestartsTest {
         }
     }
 
-    private static HostBuilder<Accounts> builder(Path directory, IntFunction<Accounts> machines) {
+    static <M extends StateMachine> HostBuilder<M> builder(Path directory, IntFunction<M> machines) {
         return PaxosHost.builder(machines)
                 .cluster("test")
                 .node("n1")
@@ -105,8 +113,8 @@ class DormantRestartsTest {
         });
     }
 
-    private static PaxosHost<Accounts> start(HostBuilder<Accounts> builder) {
-        PaxosHost<Accounts> host = builder.start();
+    static <M extends StateMachine> PaxosHost<M> start(HostBuilder<M> builder) {
+        PaxosHost<M> host = builder.start();
         host.awaitReady(TIMEOUT);
         return host;
     }
@@ -161,11 +169,15 @@ class DormantRestartsTest {
 
     @Test
     void aDamagedTableStartsAllReplicas() throws IOException {
-        byte[] table = Files.readAllBytes(directory.resolve("dormant"));
-        table[table.length / 2] ^= 1;
-        Files.write(directory.resolve("dormant"), table);
+        flipMiddleBit(directory.resolve("dormant"));
 
         assertStartsAll(builder());
+    }
+
+    private static void flipMiddleBit(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(file, bytes);
     }
 
     /** A process without dormancy leaves the table alone, as version 0.4.0 does. */
@@ -182,6 +194,36 @@ class DormantRestartsTest {
         release = 1;
 
         assertStartsAll(builder());
+    }
+
+    @Test
+    void aFirstReplicaThatCannotStartStartsAllOthers() {
+        HostBuilder<Accounts> builder = builder(directory, group -> {
+            throw new IllegalStateException("the build is broken");
+        });
+        try (PaxosHost<?> host = builder.start()) {
+            eventually("all replicas have failed", () -> host.failedGroups().size() == GROUPS);
+            assertFalse(host.isReady());
+        }
+    }
+
+    @Test
+    void aHostWithDormantStatesCannotStartAsAWitness() {
+        HostBuilder<Accounts> builder =
+                builder().hosts("n1", "n2", "n3").replicas(3).witness(true);
+
+        String message = assertThrows(NodeStartException.class, builder::start).getMessage();
+        assertTrue(message.contains("cannot start as a witness"), message);
+    }
+
+    @Test
+    void anOrderToReplaceTheHostChecksItsDormantReplicas() throws Exception {
+        try (PaxosHost<?> host = start(builder())) {
+            host.replaceHost(host.node(), TIMEOUT).join();
+
+            assertTrue(host.awaitSettled(TIMEOUT));
+            assertEquals(GROUPS, created.size());
+        }
     }
 
     @Test
@@ -207,11 +249,14 @@ class DormantRestartsTest {
         }
     }
 
+    private ReplicaDirectories directories() throws IOException {
+        var storage = new FileHostStorage(directory);
+        return new ReplicaDirectories(storage, HostParts.newJournals(storage), new ClusterId("test"), new NodeId(1));
+    }
+
     @Test
     void aDirectoryWithAnotherLogDoesNotMatchItsRow() throws IOException {
-        var storage = new FileHostStorage(directory);
-        var directories =
-                new ReplicaDirectories(storage, HostParts.newJournals(storage), new ClusterId("test"), new NodeId(1));
+        ReplicaDirectories directories = directories();
         Row row = DormantTable.read(new FileStorage(directory)).rows().get(0);
         Claim claim = row.claim();
 
@@ -223,7 +268,7 @@ class DormantRestartsTest {
     }
 
     @Test
-    void snapshotsReachDormantReplicasWithoutKeepingThemRunning() {
+    void snapshotsReachDormantReplicasAndAreCheckedAfterwards() throws IOException {
         try (PaxosHost<?> host = start(builder().dormantAfter(TIME_FOR_CALLER))) {
             Map<Integer, CompletableFuture<Long>> slots = host.snapshot();
 
@@ -232,10 +277,19 @@ class DormantRestartsTest {
                     slots.values().stream().filter(slot -> slot.join() > 0).count());
             eventually("all replicas are dormant", () -> dormantCount(host) == GROUPS);
         }
+        Row row = DormantTable.read(new FileStorage(directory)).rows().get(0);
+        assertTrue(directories().matches(row));
+        try (var snapshots =
+                Files.newDirectoryStream(PaxosHost.logDirectories(directory).get(1), "snapshot-*")) {
+            for (Path snapshot : snapshots) {
+                flipMiddleBit(snapshot);
+            }
+        }
+        assertFalse(directories().matches(row));
     }
 
     @Test
-    void holdsWatchesClientsListenersAndReadsKeepTheirReplicasRunning() throws Exception {
+    void holdsWatchesClientsListenersReadsAndLargeStatesKeepTheirReplicasRunning() throws Exception {
         HostBuilder<Accounts> builder = builder().dormantAfter(TIME_FOR_CALLER).eachReplica((replica, group) -> {
             if (group == 1) {
                 replica.listener(new NodeListener() {});
@@ -247,17 +301,49 @@ class DormantRestartsTest {
                     host.wakeGroup(4).get().orElseThrow().node().clients().watchApplied(slot -> {});
             var unusedClient =
                     host.wakeGroup(6).get().orElseThrow().node().clients().watchLeader(leader -> {});
-            host.log(USED_GROUP).submit(COMMAND).join();
+            GroupLayout eighth = host.layout().group(8).orElseThrow();
+            String large = Accounts.nameIn(
+                    "x".repeat(60_000), new HashSlotRange(eighth.firstHashSlot(), eighth.hashSlotCount()));
+            Collections.nCopies(80, Accounts.add(large, 1))
+                    .forEach(command -> host.submit(command).join());
+            host.log(USED_GROUP).submit(COMMAND).join(); // This replica closes last.
             PaxosNode read = host.wakeGroup(7).get().orElseThrow().node();
 
             eventually(
                     "the other replicas are dormant",
-                    () -> host.clients().group(7).isPresent() && dormantCount(host) == GROUPS - 5);
+                    () -> host.clients().group(7).isPresent() && dormantCount(host) == GROUPS - 6);
             assertTrue(read.health().isLive());
-            assertEquals(
-                    List.of(1, 3, 4, 6, 7),
-                    host.runningGroups().stream().map(HostedGroup::number).toList());
+            assertEquals(List.of(1, 3, 4, 6, 7, 8), runningNumbers(host));
         }
+    }
+
+    /** A learner sends frames, but no claim. */
+    @Test
+    void aFrameStartsItsReplica() {
+        try (PaxosHost<?> host = start(builder())) {
+            var sender = new MemberId(new NodeId(2), new Incarnation(7));
+            var frame = new Frame(FoundingId.NONE, USED_GROUP, sender, 1, new Message.ProgressRequest(0));
+
+            Internals.runtimeOf(host).core.links().receive(frame);
+
+            eventually("the replica runs", () -> runningNumbers(host).equals(List.of(1, USED_GROUP)));
+        }
+    }
+
+    @Test
+    void anUndeliveredMessageKeepsItsSenderRunning() throws IOException {
+        Files.delete(PaxosHost.logDirectories(directory).get(2).resolve(JournalInspection.fileOf(1)));
+        try (PaxosHost<?> host = start(builder())) {
+            host.log(USED_GROUP).submit(Accounts.send("ann", 1, "2")).join();
+            NodeHandle<?> sender = Internals.runtimeOf(host).group(USED_GROUP).orElseThrow();
+
+            assertTrue(sender.hasDuty());
+            assertFalse(Internals.runtimeOf(host).group(1).orElseThrow().hasDuty());
+        }
+    }
+
+    private static List<Integer> runningNumbers(PaxosHost<?> host) {
+        return host.runningGroups().stream().map(HostedGroup::number).toList();
     }
 
     @Test

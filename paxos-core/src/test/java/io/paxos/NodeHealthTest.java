@@ -33,7 +33,7 @@ class NodeHealthTest {
     private static final Ballot OTHERS = new Ballot(3, new MemberId(new NodeId(2), new Incarnation(8)));
 
     private static final SnapshotStatus NO_SNAPSHOTS =
-            new SnapshotStatus(0, 0, false, SnapshotId.NONE, NodeId.NONE, 0, 0, 0, 0);
+            new SnapshotStatus(0, 0, false, SnapshotId.NONE, NodeId.NONE, 0, 0, 0, 0, 0);
 
     private static NodeStatus follower(boolean ready, DiskStatus disk) {
         return follower(ready, disk, 9, 0, NO_SNAPSHOTS);
@@ -87,7 +87,7 @@ class NodeHealthTest {
     @Test
     void missingStateIsReportedWithTheSnapshotProgress() {
         SnapshotStatus fetching =
-                new SnapshotStatus(0, 0, false, new SnapshotId(40, 900, 7), new NodeId(2), 300, 1_000, 0, 0);
+                new SnapshotStatus(0, 0, false, new SnapshotId(40, 900, 7), new NodeId(2), 300, 1_000, 0, 0, 0);
         NodeStatus status = follower(false, DiskStatus.HEALTHY, 40, 40, fetching);
         assertEquals(
                 List.of("the local log begins after slot 40, and the state machine is at slot 9: 300 of 900 bytes of a"

@@ -84,8 +84,11 @@ public final class GroupBackups {
                 groupsOf(host).filter(group -> votes(host, group)).collect(Collectors.toCollection(TreeSet::new));
         writeAll(writer, own, (group, file) -> {
             if (!begun.containsKey(group)) {
-                beginNext(runtime, own.tailSet(group));
+                begin(
+                        runtime,
+                        own.tailSet(group).stream().limit(CONFIRMATIONS_MAX).toList());
             }
+            begin(runtime, List.of(group)); // It may have become dormant during the earlier copies.
             return copyRunning(host, group, file);
         });
         return reportOf(groupsOf(host).toList());
@@ -100,10 +103,10 @@ public final class GroupBackups {
         return known != null && known.fullVoters().contains(host.node());
     }
 
-    private void beginNext(HostRuntime<?> runtime, SortedSet<Integer> groups) throws InterruptedException {
-        List<Integer> next = groups.stream().limit(CONFIRMATIONS_MAX).toList();
-        runtime.wakeAndAwait(next);
-        next.forEach(group -> runtime.group(group)
+    private void begin(HostRuntime<?> runtime, List<Integer> groups) throws InterruptedException {
+        runtime.wakeAndAwait(groups);
+        begun.values().removeIf(backup -> backup.node().runtime().stopOutcome() != null);
+        groups.forEach(group -> runtime.group(group)
                 .ifPresent(replica -> begun.computeIfAbsent(group, key -> NodeBackup.begin(replica.node()))));
     }
 

@@ -176,6 +176,8 @@ final class DormancySteps {
                 && replica.assignment() == row.assignment()
                 && replica.incarnation().equals(row.claim().incarnation())
                 && group.isAtTarget()
+                && (!group.isPinned()
+                        || group.target().get(0).equals(row.leader().node()))
                 && group.voters().containsAll(row.peers())
                 && group.target().stream().noneMatch(placement::isBeingReplaced)
                 && group.lineage().version() == row.rangeVersion()
@@ -260,7 +262,7 @@ final class DormancySteps {
         return node.hasDuty()
                 || !status.log().holds().isEmpty()
                 || status.divergence() != null
-                || snapshots.bytes() + status.log().bytesFrom(snapshots.slot()) > SNAPSHOT_BYTES_MAX
+                || snapshots.bytes() + snapshots.laterBytes() > SNAPSHOT_BYTES_MAX
                 || status.applied() - Math.max(snapshots.slot(), snapshots.flushedSlot()) > REPLAYED_SLOTS_MAX;
     }
 

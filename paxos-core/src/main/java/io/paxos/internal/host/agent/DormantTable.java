@@ -57,18 +57,21 @@ public record DormantTable(long boot, long clockMillis, List<Row> rows) {
             return ReplicaDirectory.of(group, assignment);
         }
 
+        MemberId leader() {
+            return claim.ballot().owner();
+        }
+
         boolean leads() {
-            return claim.ballot().owner().incarnation().equals(claim.incarnation());
+            return leader().incarnation().equals(claim.incarnation());
         }
 
         private void writeTo(FieldBuffer out) {
-            MemberId leader = claim.ballot().owner();
             out.putInt(group).putLong(assignment).putInt(hashSlotGroups).putInt(release);
             out.putLong(rangeVersion)
                     .putLong(sinceMillis)
                     .putLong(claim.incarnation().bits());
-            out.putLong(claim.ballot().round()).putInt(leader.node().number());
-            out.putLong(leader.incarnation().bits()).putLong(claim.knownChosen());
+            out.putLong(claim.ballot().round()).putInt(leader().node().number());
+            out.putLong(leader().incarnation().bits()).putLong(claim.knownChosen());
             out.putList(peers, peer -> out.putInt(peer.number()));
         }
 

@@ -53,7 +53,7 @@ final class HolderStatuses {
                 0,
                 9,
                 List.of());
-        var snapshots = new SnapshotStatus(0, 0, false, SnapshotId.NONE, NodeId.NONE, 0, 0, 0, 0);
+        var snapshots = new SnapshotStatus(0, 0, false, SnapshotId.NONE, NodeId.NONE, 0, 0, 0, 0, 0);
         var log = new LogStatus(
                 5, LogIndex.startingAfter(0, 0), new TreeMap<>(Map.of(new HoldName("audit"), 7L)), 0, false, 1_000);
         return new DriverStatus(

@@ -511,6 +511,7 @@ public final class SnapshotCoordinator {
                 fetch.storedBytes(),
                 fetch.bytesPerSecond(nowMillis),
                 fetch.bufferedBytes(),
-                policy.flushedSlot());
+                policy.flushedSlot(),
+                schedule.laterBytes());
     }
 }

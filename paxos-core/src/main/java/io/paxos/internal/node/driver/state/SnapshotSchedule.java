@@ -92,6 +92,10 @@ final class SnapshotSchedule {
         return (bytes >= bytesDue || slots >= slotsDue) && !isPostponed() && beginNow();
     }
 
+    long laterBytes() {
+        return bytes;
+    }
+
     void setTime(long millis) {
         nowMillis = millis;
     }

@@ -16,6 +16,7 @@ import io.paxos.model.SnapshotId;
  * @param fetchedBytesPerSecond the average rate since the fetch began
  * @param bufferedBytes the fetched bytes that are not yet stored
  * @param flushedSlot the slot up to which the store is known to be durable; 0 if the state is in memory
+ * @param laterBytes the applied bytes since the last snapshot or flush began
  */
 public record SnapshotStatus(
         long slot,
@@ -26,4 +27,5 @@ public record SnapshotStatus(
         long fetchedBytes,
         long fetchedBytesPerSecond,
         long bufferedBytes,
-        long flushedSlot) {}
+        long flushedSlot,
+        long laterBytes) {}
