@@ -13,6 +13,7 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.SessionId;
 import io.paxos.transport.Transport;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ApiAccess} inside the package of the API types. */
@@ -36,6 +37,11 @@ final class PackageAccess extends ApiAccess {
     public ClusterLayout layout(
             Placement placement, @Nullable MembershipHistory members, @Nullable ClusterLayout earlier) {
         return new ClusterLayout(placement, members, earlier);
+    }
+
+    @Override
+    public Set<Integer> dormantGroupsOf(PaxosHost<?> host) {
+        return Set.copyOf(host.runtime().core.dormant().groups());
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.paxos.NodeFailedException;
 import io.paxos.NodeHealth;
 import io.paxos.NodeStatus;
 import io.paxos.OverloadedException;
+import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.ReadRefusedException;
 import io.paxos.ReadTimedOutException;
@@ -28,6 +29,7 @@ import io.paxos.model.MembershipHistory;
 import io.paxos.model.SessionId;
 import io.paxos.transport.Transport;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +58,9 @@ public abstract class ApiAccess {
 
     public abstract ClusterLayout layout(
             Placement placement, @Nullable MembershipHistory members, @Nullable ClusterLayout earlier);
+
+    /** Returns the groups whose replica is dormant, or has not finished its start after that. */
+    public abstract Set<Integer> dormantGroupsOf(PaxosHost<?> host);
 
     public abstract NodeHealth health(boolean live, boolean ready, List<String> reasons);
 

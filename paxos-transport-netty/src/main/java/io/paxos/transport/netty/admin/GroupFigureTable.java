@@ -130,7 +130,8 @@ final class GroupFigureTable {
 
     private String row(GroupLayout group) {
         ReplicaFigures own = figures.get(group.number());
-        String absence = report.witnesses().contains(report.self()) ? "a witness on " : "not running on ";
+        String stopped = report.dormant().contains(group.number()) ? "dormant on " : "not running on ";
+        String absence = report.witnesses().contains(report.self()) ? "a witness on " : stopped;
         String cells = own != null
                 ? cells(own)
                 : "<td colspan=4 class=\"number absent\">"
@@ -146,7 +147,7 @@ final class GroupFigureTable {
             return "<span class=warn>starting</span>";
         } else if (group.state() == GroupLayout.State.STOPPED) {
             return "<span class=bad>stopped</span>";
-        } else if (report.leaderOf(group).isEmpty()) {
+        } else if (report.lacksLeader(group)) {
             return "<span class=bad>" + (report.hasMajority(group) ? "no leader" : "no majority in reach") + "</span>";
         }
         String state = group.state() == GroupLayout.State.MOVING ? "moving" : "running";

@@ -138,9 +138,7 @@ final class GroupGrid {
         columns.forEach(column -> html.append("<th scope=col class=group>").append(heading(column)));
         html.append("\n<tr class=leaderless><th scope=row colspan=3>Without a leader");
         for (GridColumn column : columns) {
-            long count = column.groups.stream()
-                    .filter(group -> report.leaderOf(group).isEmpty())
-                    .count();
+            long count = column.groups.stream().filter(report::lacksLeader).count();
             html.append("<td>").append(count == 0 ? "" : "<i class=failed>▲" + (sharesColumns ? count : "") + "</i>");
         }
         Map<NodeId, HostLoad> totals = report.loads(report.groups());

@@ -106,10 +106,10 @@ record HostSections(
     private String groupsTile(FailureRisks risks) {
         int all = report.groups().size();
         long led = report.groups().stream()
-                .filter(group -> report.leaderOf(group).isPresent())
+                .filter(group -> !report.lacksLeader(group))
                 .count();
         int fragile = withoutPlacement(risks.fragile()).size();
-        String note = "have a leader";
+        String note = report.dormant().isEmpty() ? "have a leader" : "are dormant or have a leader";
         if (!risks.reachesPlacement()) {
             note += " that " + report.self() + " can confirm";
         } else if (fragile > 0) {

@@ -78,7 +78,8 @@ class HostSectionsTest {
                 Set.of(new NodeId(hostCount)),
                 Set.of(),
                 Map.of(1, "planted"),
-                Map.of());
+                Map.of(),
+                Set.of());
     }
 
     static HostSections sections(LayoutReport report, String path) {
@@ -131,6 +132,35 @@ class HostSectionsTest {
         assertShows(html, "|Host|Leads|Replicas|", "underlined groups are pinned");
         assertShows(new SampleCluster("a b c", 12).sections("/").addresses(), "|Votes on the placement|");
         assertShows(new SampleCluster("a a a", 12).sections("/").html(), "tolerated 1 zone a must not fail");
+    }
+
+    /** Each group has last had its leader on the unreachable host. Group 3 has also lost a vote. */
+    @Test
+    void aDormantGroupWithAMajorityNeedsNoLeader() {
+        List<NodeId> voters = nodes(3, 1, 2);
+        List<GroupLayout> groups = IntStream.rangeClosed(1, 3)
+                .mapToObj(number -> group(number, voters, voters, number == 3 ? nodes(2) : nodes()))
+                .toList();
+        var report = new LayoutReport(
+                new NodeId(1),
+                9,
+                report(3, 3).hosts(),
+                groups,
+                Set.of(new NodeId(3)),
+                Set.of(),
+                Map.of(),
+                Map.of(),
+                Set.of(2, 3));
+
+        assertEquals(List.of("no leader", "n3 is unreachable"), report.problemsOf(groups.get(0)));
+        assertEquals(List.of("n3 is unreachable"), report.problemsOf(groups.get(1)));
+        assertEquals("|Without a leader|▲||▲", rows(report, "/").get(0));
+        assertShows(
+                new HostSections(report, InfoFields.parse("live:yes\nready:yes"), List.of(), Map.of(), "/").html(),
+                "1 of 3 are dormant or have a leader",
+                "|1|no leader|",
+                "|not running on n1|",
+                "|dormant on n1|");
     }
 
     @Test

@@ -40,7 +40,8 @@ final class SampleCluster {
                     .toList();
             groups.add(HostSectionsTest.group(number, voters, voters, List.of()));
         }
-        report = new LayoutReport(new NodeId(1), 9, hosts, groups, Set.copyOf(down), Set.of(), Map.of(), Map.of());
+        report = new LayoutReport(
+                new NodeId(1), 9, hosts, groups, Set.copyOf(down), Set.of(), Map.of(), Map.of(), Set.of());
         reasons = down.isEmpty()
                 ? List.of()
                 : List.of("hosts " + down + " cannot be reached: start them, or run host drain");

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Writes the fields that describe a host. Their names are a promise to operators. */
@@ -49,9 +50,7 @@ public final class HostFields {
         page.field("groups_impaired", impaired.size());
         page.field(
                 "groups_without_leader",
-                impaired.stream()
-                        .filter(group -> report.leaderOf(group).isEmpty())
-                        .count());
+                impaired.stream().filter(report::lacksLeader).count());
         for (HostLayout host : report.hosts()) {
             LayoutReport.HostLoad load = Objects.requireNonNull(loads.get(host.node()));
             Map<String, Object> parts = new LinkedHashMap<>();
@@ -69,7 +68,8 @@ public final class HostFields {
         }
         for (GroupLayout group : impaired.subList(0, Math.min(GROUPS_SHOWN_MAX, impaired.size()))) {
             Map<String, Object> parts = new LinkedHashMap<>();
-            parts.put("leader", report.leaderOf(group));
+            Optional<NodeId> leader = report.leaderOf(group);
+            parts.put("leader", leader.isEmpty() && !report.lacksLeader(group) ? "?" : leader); // It is dormant.
             parts.put("voters", group.voters().stream().map(NodeId::toString).collect(Collectors.joining(" ")));
             parts.put("problems", String.join("; ", report.problemsOf(group)));
             page.parts("impaired_" + group.number(), parts);

@@ -6,6 +6,7 @@ import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
+import io.paxos.internal.facade.ApiAccess;
 import io.paxos.internal.host.placement.FailedReplicas;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
  * @param witnesses the hosts whose replicas have no state
  * @param failed why replicas have failed on {@code self}, by group
  * @param reported the failures that the hosts have stored in the placement
+ * @param dormant the groups whose replica on {@code self} is dormant
  */
 public record LayoutReport(
         NodeId self,
@@ -34,7 +36,8 @@ public record LayoutReport(
         Set<NodeId> unreachable,
         Set<NodeId> witnesses,
         Map<Integer, String> failed,
-        Map<NodeId, FailedReplicas> reported) {
+        Map<NodeId, FailedReplicas> reported,
+        Set<Integer> dormant) {
 
     /** How many groups a host holds, and how many of them it leads. */
     public record HostLoad(int replicas, int leads) {
@@ -71,8 +74,17 @@ public record LayoutReport(
                 .collect(Collectors.toUnmodifiableMap(
                         node -> node,
                         node -> new FailedReplicas(layout.failureCountOn(node), layout.failedGroupsOn(node))));
+        Set<Integer> dormant = ApiAccess.api().dormantGroupsOf(host);
         return new LayoutReport(
-                host.node(), layout.revision(), layout.hosts(), groups, unreachable, witnesses, failed, reported);
+                host.node(),
+                layout.revision(),
+                layout.hosts(),
+                groups,
+                unreachable,
+                witnesses,
+                failed,
+                reported,
+                dormant);
     }
 
     private static GroupLayout withLeader(GroupLayout group, Optional<NodeId> leader) {
@@ -133,6 +145,11 @@ public record LayoutReport(
                 .filter(leader -> hasMajority(group) && !missingVoters(group).contains(leader));
     }
 
+    /** A dormant group with a majority needs no leader, because its next request starts an election. */
+    public boolean lacksLeader(GroupLayout group) {
+        return leaderOf(group).isEmpty() && !(dormant.contains(group.number()) && hasMajority(group));
+    }
+
     /** Returns why the group lacks a leader or a voter. The texts contain no comma and no semicolon. */
     public List<String> problemsOf(GroupLayout group) {
         if (group.state() == GroupLayout.State.STOPPED) {
@@ -141,7 +158,7 @@ public record LayoutReport(
         List<String> problems = new ArrayList<>();
         if (group.state() == GroupLayout.State.FOUNDING) {
             problems.add("waiting for the first start");
-        } else if (leaderOf(group).isEmpty()) {
+        } else if (lacksLeader(group)) {
             problems.add(hasMajority(group) ? "no leader" : "no majority");
         }
         for (NodeId node : group.replicas()) {
@@ -161,8 +178,7 @@ public record LayoutReport(
     public List<GroupLayout> impairedGroups() {
         return groups.stream()
                 .filter(group -> !problemsOf(group).isEmpty())
-                .sorted(Comparator.comparing(
-                                (GroupLayout group) -> leaderOf(group).isPresent())
+                .sorted(Comparator.comparing((GroupLayout group) -> !lacksLeader(group))
                         .thenComparing(group -> !hasFailed(group, self)))
                 .toList();
     }

@@ -52,7 +52,15 @@ class LayoutProgressTest {
                 true,
                 holds);
         LayoutReport report = new LayoutReport(
-                new NodeId(1), 5, hosts, List.of(group), Set.copyOf(nodes(down)), Set.of(), Map.of(), Map.of());
+                new NodeId(1),
+                5,
+                hosts,
+                List.of(group),
+                Set.copyOf(nodes(down)),
+                Set.of(),
+                Map.of(),
+                Map.of(),
+                Set.of());
 
         return new LayoutProgress(report, Set.copyOf(nodes(1, 2, 3, 4)), Map.of(), List.of());
     }
@@ -86,7 +94,8 @@ class LayoutProgressTest {
                 old.unreachable(),
                 old.witnesses(),
                 old.failed(),
-                Map.of(N4, new FailedReplicas(count, List.of(lowest))));
+                Map.of(N4, new FailedReplicas(count, List.of(lowest))),
+                old.dormant());
         return new LayoutProgress(report, layout.members(), Map.of(), List.of());
     }
 
