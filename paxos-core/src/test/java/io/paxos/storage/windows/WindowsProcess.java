@@ -32,15 +32,18 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One process's view of a {@link WindowsVolume}. It wraps the paths of Jimfs, so that all calls reach the volume. */
 final class WindowsProcess extends FileSystemProvider {
     private final WindowsVolume volume;
     private final FileSystem memory;
+    private final Consumer<String> observer;
     private final FileSystem fileSystem = new View();
 
-    WindowsProcess(WindowsVolume volume, FileSystem memory) {
+    WindowsProcess(WindowsVolume volume, FileSystem memory, Consumer<String> observer) {
+        this.observer = observer;
         this.volume = volume;
         this.memory = memory;
     }
@@ -58,8 +61,13 @@ final class WindowsProcess extends FileSystemProvider {
         return ((PathCalls) Proxy.getInvocationHandler(path)).path;
     }
 
+    private Path observed(Path path) {
+        observer.accept(path.toString());
+        return unwrap(path);
+    }
+
     private Path accessible(Path path) throws IOException {
-        volume.requireNotDeleted(unwrap(path));
+        volume.requireNotDeleted(observed(path));
         return unwrap(path);
     }
 
@@ -133,7 +141,7 @@ final class WindowsProcess extends FileSystemProvider {
     @Override
     public FileChannel newFileChannel(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
             throws IOException {
-        return volume.open(this, unwrap(path), options, attributes);
+        return volume.open(this, observed(path), options, attributes);
     }
 
     @Override
@@ -146,7 +154,7 @@ final class WindowsProcess extends FileSystemProvider {
     public DirectoryStream<Path> newDirectoryStream(Path directory, DirectoryStream.Filter<? super Path> filter)
             throws IOException {
         List<Path> entries = new ArrayList<>();
-        try (var stream = Files.newDirectoryStream(unwrap(directory), entry -> filter.accept(wrap(entry)))) {
+        try (var stream = Files.newDirectoryStream(observed(directory), entry -> filter.accept(wrap(entry)))) {
             stream.forEach(entry -> entries.add(wrap(entry)));
         }
         return new DirectoryStream<>() {
@@ -167,12 +175,12 @@ final class WindowsProcess extends FileSystemProvider {
 
     @Override
     public void delete(Path path) throws IOException {
-        volume.delete(unwrap(path));
+        volume.delete(observed(path));
     }
 
     @Override
     public void move(Path from, Path to, CopyOption... options) throws IOException {
-        volume.move(unwrap(from), unwrap(to), options);
+        volume.move(observed(from), unwrap(to), options);
     }
 
     @Override

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The methods take paths of Jimfs. The volume's monitor guards all handles and locks.
  */
-final class WindowsVolume implements Closeable {
+public final class WindowsVolume implements Closeable {
 
     /** The state that all handles of one file share. */
     static final class OpenFile {
@@ -52,7 +53,12 @@ final class WindowsVolume implements Closeable {
 
     /** Returns the view of a new process. */
     FileSystem newProcess() {
-        return new WindowsProcess(this, memory).fileSystem();
+        return newProcess(path -> {});
+    }
+
+    /** Like {@link #newProcess()}. The observer gets the path of each call of the file system. */
+    public FileSystem newProcess(Consumer<String> observer) {
+        return new WindowsProcess(this, memory, observer).fileSystem();
     }
 
     synchronized int openFileCount() {

@@ -219,6 +219,19 @@ class SlotWavesTest implements SlotWaves.Alarms {
         pass(1_000);
         reportBacklogs();
         assertTrue(first.submit(2, 1));
+        pass(2);
+        assertTrue(first.submit(2, 1), "one thin wave has ended the new attempt");
+    }
+
+    @Test
+    void onlyThinWavesInARowEndTheWaves() {
+        reportBacklogs();
+        for (int wave = 0; wave < 2 * SlotWaves.THIN_WAVES_MAX; wave++) {
+            awaitWave(1 + wave % 2);
+            iterate(4, SlotPace.IDLE);
+        }
+
+        assertTrue(first.submit(1, 1));
     }
 
     @Test
