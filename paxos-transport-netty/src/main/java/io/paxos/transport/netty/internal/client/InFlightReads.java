@@ -53,6 +53,12 @@ final class InFlightReads {
         return id > 0 && index < allocatedCount && ids[index] == id ? removeAt(index) : null;
     }
 
+    /** Removes the read, and returns whether it was in flight. */
+    boolean remove(PendingRead read) {
+        int index = (int) (read.attemptId() & CAPACITY_MAX - 1);
+        return index < allocatedCount && read.equals(reads[index]) && removeAt(index) != null;
+    }
+
     private @Nullable PendingRead removeAt(int index) {
         PendingRead read = reads[index];
         reads[index] = null;

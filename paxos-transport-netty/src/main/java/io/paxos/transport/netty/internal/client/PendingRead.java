@@ -36,7 +36,9 @@ public final class PendingRead implements Call, Runnable {
     /** Null unless the read waits for the outcome of this transaction. */
     private @Nullable Position transaction;
 
-    private boolean sent;
+    /** The request id of the last attempt, or 0. */
+    private long attemptId;
+
     private int node = NodeSelector.NONE;
     private long dueMillis;
     private int doublings;
@@ -86,18 +88,22 @@ public final class PendingRead implements Call, Runnable {
     /** Begins at the current owner of the key, and forgets the attempts at an earlier one. */
     public void follow(FollowedKey followed) {
         key = followed;
-        sent = false;
+        attemptId = 0;
         lastFailedNode = NodeSelector.NONE;
         notBeforeMillis = Long.MIN_VALUE;
     }
 
-    boolean wasSent() {
-        return sent;
+    long attemptId() {
+        return attemptId;
+    }
+
+    boolean isDone() {
+        return future.isDone();
     }
 
     /** Records an attempt, and the earliest time at which the node can answer it. */
-    void sent(int toNode, long earliestAnswerMillis) {
-        sent = true;
+    void sent(long id, int toNode, long earliestAnswerMillis) {
+        attemptId = id;
         node = toNode;
         dueMillis = earliestAnswerMillis;
     }
@@ -112,7 +118,7 @@ public final class PendingRead implements Call, Runnable {
         return dueMillis + ((long) answerMillis << doublings);
     }
 
-    /** Doubles the wait of later attempts. Otherwise a busy node would answer only attempts that have timed out. */
+    /** Doubles the wait of later attempts. A busy node serves every attempt, so each one lengthens its queue. */
     void onTimeout() {
         doublings = Math.min(DOUBLINGS_MAX, doublings + 1);
     }

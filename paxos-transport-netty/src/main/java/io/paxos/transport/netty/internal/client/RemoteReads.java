@@ -12,8 +12,10 @@ import io.paxos.transport.netty.internal.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -22,6 +24,8 @@ import java.util.function.Predicate;
  * <p>Reads that the leader must confirm go to the leader. Another node would have to ask the leader, which costs the
  * leader as much as answering. Other reads go to the node with the fewest reads in flight. Consecutive reads go to the
  * same node as a group, because a node serves a group almost as fast as one read.
+ *
+ * <p>An attempt that has timed out can still complete its read. Behind a long apply queue, every attempt times out.
  *
  * <p>Not thread-safe. The caller passes the time in milliseconds.
  */
@@ -65,6 +69,10 @@ final class RemoteReads {
     private final InFlightReads inFlight = new InFlightReads();
 
     private final ArrayDeque<PendingRead> waiting = new ArrayDeque<>();
+
+    /** The attempts that have timed out, by request id, until their reads end. */
+    private final Map<Long, PendingRead> timedOut = new HashMap<>();
+
     private int leaderIndex = NONE;
 
     /** The index of the node that receives the current group of reads. */
@@ -118,10 +126,10 @@ final class RemoteReads {
         requeue(read -> read.node() == node, nowMillis);
     }
 
-    /** Handles an answer. An answer to an attempt that has timed out is ignored. */
     void answered(ReadAnswer answer, long nowMillis) {
         PendingRead read = inFlight.remove(answer.id());
         if (read == null) {
+            onLateAnswer(answer);
             return;
         }
         nodes.get(read.node()).readsInFlight--;
@@ -131,6 +139,21 @@ final class RemoteReads {
             read.onAttemptFailed(answer, nowMillis + (status.isOfSplit() ? SPLIT_PAUSE_MILLIS : pauseMillis));
             waiting.add(read);
             return;
+        }
+        budget.onAnswer();
+        port.complete(read, answer);
+    }
+
+    /** Every attempt was sent during the call, so its result is as valid as that of the latest one. */
+    private void onLateAnswer(ReadAnswer answer) {
+        PendingRead read = timedOut.remove(answer.id());
+        if (read == null || answer.status() != ReadStatus.ANSWERED) {
+            return;
+        }
+        if (inFlight.remove(read)) {
+            nodes.get(read.node()).readsInFlight--;
+        } else if (!waiting.remove(read)) {
+            return; // The read has ended, or has followed its key to another group.
         }
         budget.onAnswer();
         port.complete(read, answer);
@@ -146,13 +169,13 @@ final class RemoteReads {
                 continue;
             }
             int node = nowMillis < read.notBeforeMillis() ? NONE : choose(read);
-            if (node == NONE || (read.wasSent() && !budget.take(nowMillis))) {
+            if (node == NONE || (read.attemptId() != 0 && !budget.take(nowMillis))) {
                 waiting.add(read);
                 continue;
             }
             nodes.get(node).readsInFlight++;
             long id = inFlight.add(read);
-            read.sent(node, nowMillis + port.millisUntil(read.level()));
+            read.sent(id, node, nowMillis + port.millisUntil(read.level()));
             int timeoutMillis = (int) Math.max(1, Math.min(Integer.MAX_VALUE, read.deadlineMillis() - nowMillis));
             Position transaction = read.transaction();
             if (transaction == null) {
@@ -223,6 +246,7 @@ final class RemoteReads {
 
     /** Checks timeouts and deadlines. */
     void tick(long nowMillis) {
+        timedOut.values().removeIf(PendingRead::isDone);
         if (!inFlight.isEmpty()) {
             requeue(
                     read -> read.timesOutAtMillis(answerMillis) <= nowMillis || read.deadlineMillis() <= nowMillis,
@@ -244,6 +268,7 @@ final class RemoteReads {
             nodes.get(read.node()).readsInFlight--;
             if (read.timesOutAtMillis(answerMillis) <= nowMillis) {
                 read.onTimeout();
+                timedOut.put(read.attemptId(), read);
             }
             read.onAttemptFailed(null, nowMillis);
             waiting.add(read);

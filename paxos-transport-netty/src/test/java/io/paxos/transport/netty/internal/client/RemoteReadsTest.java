@@ -243,6 +243,66 @@ class RemoteReadsTest {
         assertTold("1 ANSWERED");
     }
 
+    @Test
+    void lateAnswerCompletesTheReadOnceAndFreesTheOtherAttempt() {
+        give(ReadLevel.LINEARIZABLE, 1, 0);
+        reads.tick(300);
+        reads.flush(300);
+
+        answer(1, ReadStatus.ANSWERED, 400);
+        assertTold("1 ANSWERED");
+        assertFalse(reads.isBusy());
+
+        give(ReadLevel.LINEARIZABLE, 2, 400);
+        answer(2, ReadStatus.ANSWERED, 410);
+        assertTold();
+    }
+
+    @Test
+    void lateAnswerToAFinishedReadLeavesTheNextReadInFlight() {
+        give(ReadLevel.LINEARIZABLE, 1, 0);
+        reads.tick(300);
+        reads.flush(300);
+        answer(2, ReadStatus.THREW, 310);
+        give(ReadLevel.LINEARIZABLE, 2, 310); // It reuses the table's entry.
+
+        answer(1, ReadStatus.ANSWERED, 320);
+        answer(3, ReadStatus.ANSWERED, 330);
+
+        assertTold("1 THREW", "2 ANSWERED");
+    }
+
+    @Test
+    void lateRefusalDoesNotEndTheRead() {
+        give(ReadLevel.LINEARIZABLE, 1, 0);
+        reads.tick(300);
+        reads.flush(300);
+
+        answer(1, ReadStatus.TIMED_OUT, 400);
+        answer(2, ReadStatus.ANSWERED, 410);
+
+        assertTold("1 ANSWERED");
+    }
+
+    /** The budget allows three retries, so most reads have only their first attempt. */
+    @Test
+    void noReadFailsBehindAQueueThatOutlastsEveryAttempt() {
+        reads.opened(0, 100, QUERY_BYTES_MAX);
+        for (int i = 0; i < 20; i++) {
+            give(ReadLevel.LINEARIZABLE, 1, 0);
+        }
+        reads.tick(300);
+        reads.flush(300);
+        reads.tick(900);
+
+        for (int attempt = 1; attempt <= 20; attempt++) {
+            answer(attempt, ReadStatus.ANSWERED, 950);
+        }
+
+        assertEquals(Collections.nCopies(20, "1 ANSWERED"), told);
+        assertFalse(reads.isBusy());
+    }
+
     /** The node also serves the attempts that have timed out. With a fixed timeout, its queue would only grow. */
     @Test
     void burstThatOutlastsTheTimeoutIsAnsweredByANodeThatServesInOrder() {
