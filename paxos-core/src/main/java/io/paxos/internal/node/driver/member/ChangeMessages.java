@@ -148,7 +148,8 @@ final class ChangeMessages {
             case NO_LEADER -> NO_LEADER;
             case OTHER_VERSION, CHANGE_IN_PROGRESS -> notChosen(next);
             case UNREACHABLE -> unreachable(answer.node(), table, members);
-            case NOT_CAUGHT_UP -> new Open(Reason.NOT_CAUGHT_UP, reports.describeLag(answer.node(), answer.lag()));
+            case NOT_CAUGHT_UP ->
+                new Open(Reason.NOT_CAUGHT_UP, reports.describeFutureVoter(answer.node(), answer.lag()));
             case NO_QUORUM -> noQuorum(next, answer.node(), reports, members.wipedVoters());
             case UPGRADE_REQUIRED -> upgradeRequired(answer.node());
         };

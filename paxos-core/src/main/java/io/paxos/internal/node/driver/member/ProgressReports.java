@@ -24,6 +24,8 @@ final class ProgressReports {
     private final PauseAwareClock clock;
     private final long unreachableAfterMillis;
     private final Map<NodeId, Received> reports = new TreeMap<>();
+    private final LagTrend trend = new LagTrend();
+    private long knownChosen;
 
     /** @param unreachableAfterMillis a node whose last report is older counts as unreachable */
     ProgressReports(MemberId self, PauseAwareClock clock, long unreachableAfterMillis) {
@@ -33,6 +35,7 @@ final class ProgressReports {
     }
 
     void add(MemberId sender, DurableProgress progress, long knownChosen) {
+        this.knownChosen = knownChosen;
         long lag = Math.max(0, knownChosen - progress.knownChosen());
         reports.put(sender.node(), new Received(sender, progress, lag, clock.iterationMillis()));
     }
@@ -67,7 +70,16 @@ final class ProgressReports {
                 : null;
     }
 
-    String describeLag(NodeId node, long lag) {
+    /** Describes a node whose vote waits for its state machine. Its rate is measured from one call to a later one. */
+    String describeFutureVoter(NodeId node, long lag) {
+        if (snapshotPercent().containsKey(node)) {
+            trend.reset(); // Even a fast node falls behind during a transfer.
+        }
+        var sample = new LagTrend.LagSample(node, lag, knownChosen, clock.iterationMillis());
+        return describeLag(node, lag) + trend.describe(sample);
+    }
+
+    private String describeLag(NodeId node, long lag) {
         Integer percent = snapshotPercent().get(node);
         String behind = String.format(Locale.ROOT, "%s is %,d %s behind", node, lag, lag == 1 ? "slot" : "slots");
         if (percent == null) {

@@ -153,6 +153,23 @@ class SaturatedPromotionTest {
     }
 
     @Test
+    void learnerThatIsFarTooSlowIsReportedWithItsRateAndTheNeededOne() {
+        inFlightMax = 1;
+        learner.applyMillis = 1_000;
+        List<ChangeOutcome> outcomes = new ArrayList<>();
+        cluster.followers()
+                .get(0)
+                .driver
+                .changeMembership(MembershipEdits.basedOn(2).promote(N4), 11_000, outcomes::add);
+
+        var unusedShare = runLoad(12_000);
+
+        String detail = "n4 is 351 slots behind, and cannot keep up: it applies 1.0 slots per second, but needs more"
+                + " than 22.5. Lower the load, or use a faster machine";
+        assertEquals(List.of(new ChangeOutcome.Open(ChangeOutcome.Reason.NOT_CAUGHT_UP, detail)), outcomes);
+    }
+
+    @Test
     void leaderResumesFullSpeedAfterThePromotion() {
         requestPromotion(leader, PATIENCE_MILLIS);
         runUntilPromoted();

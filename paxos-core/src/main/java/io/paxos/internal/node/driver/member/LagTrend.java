@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.member;
+
+import io.paxos.model.NodeId;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the rate at which a future voter applies slots with the rate at which the log grows. */
+final class LagTrend {
+
+    /** The rates are measured over this time. The {@link CatchUpBrake} has then had its first effect. */
+    static final long PERIOD_MILLIS = 10_000;
+
+    /** @param lag the number of slots up to {@code knownChosen} that the node has not applied */
+    record LagSample(NodeId node, long lag, long knownChosen, long atMillis) {}
+
+    private @Nullable LagSample first;
+    private String verdict = "";
+
+    void reset() {
+        first = null;
+    }
+
+    /** Returns a clause with both rates if the node has not gained in the last period, or else the empty string. */
+    String describe(LagSample now) {
+        if (first == null || !first.node.equals(now.node) || now.atMillis - first.atMillis > 2 * PERIOD_MILLIS) {
+            first = now;
+            verdict = "";
+        } else if (now.atMillis - first.atMillis >= PERIOD_MILLIS) {
+            double seconds = (now.atMillis - first.atMillis) / 1_000.0;
+            long chosen = now.knownChosen - first.knownChosen;
+            long applied = Math.max(0, chosen - (now.lag - first.lag));
+            String clause = ", and cannot keep up: it applies %,.1f slots per second, but needs more than %,.1f."
+                    + " Lower the load, or use a faster machine";
+            boolean keepsUp = applied > chosen || chosen == 0;
+            verdict = keepsUp ? "" : String.format(Locale.ROOT, clause, applied / seconds, chosen / seconds);
+            first = now;
+        }
+        return verdict;
+    }
+}
