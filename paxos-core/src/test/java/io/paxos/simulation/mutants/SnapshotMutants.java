@@ -32,6 +32,14 @@ final class SnapshotMutants {
                         .caughtBy(
                                 "InstallWhileReadingTest#feedPausesWhileASnapshotIsInstalled",
                                 "no member's log has the missing slots, so there is nothing to apply"),
+                Mutant.of("slots-dropped-before-install", "R1", "a read runs between dropped slots and their snapshot")
+                        .in(
+                                "TaskApplier",
+                                "runTask(install, owner);",
+                                "overtakenSlot = install.id().slot(); if (install != null) { continue; }")
+                        .caughtBy(
+                                "OvertakingSnapshotTest#taskAfterADroppedSlotSeesItsEffect",
+                                "a read must wait in the apply queue while a whole snapshot arrives"),
                 Mutant.of("snapshot-slots-applied", "R1", "a slot that the snapshot holds is applied after it")
                         .in(
                                 APPLY,

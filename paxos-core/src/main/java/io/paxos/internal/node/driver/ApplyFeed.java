@@ -270,15 +270,16 @@ public final class ApplyFeed {
     }
 
     /**
-     * Continues after an installed snapshot. Slots that the snapshot covers are never fed again.
+     * Continues after an installed snapshot. It covers the queued slots, which the applying thread has dropped.
      *
-     * @throws IllegalStateException if the slot is already applied or the backlog is not empty
+     * @throws IllegalStateException if the slot is already applied, or a later one was fed
      */
     public void onSnapshotInstalled(long slot) {
-        if (slot <= applied || backlogBytes != 0) {
+        if (slot <= applied || slot < lastFedSlot()) {
             throw new IllegalStateException("a snapshot of slot " + slot + " was installed after slot " + applied
-                    + " was applied, with " + backlogBytes + " bytes still queued");
+                    + " was applied, and slot " + lastFedSlot() + " was fed");
         }
+        backlogBytes = 0;
         suspended = false;
         reading = false; // the caller discards the result of a read in progress
         applied = slot;

@@ -108,6 +108,9 @@ public final class SnapshotTasks {
     /** The restore that follows the latest transfer, or null. */
     private @Nullable PreparedRestore prepared;
 
+    /** The installation that waits in the apply queue, or null. The next one can begin only after its report. */
+    volatile ApplyTask.@Nullable Install queuedInstall;
+
     SnapshotTasks(StateKeeper keeper, ReportInbox inbox, Owner owner) {
         this.keeper = keeper;
         this.files = keeper.files().snapshots();
@@ -232,7 +235,9 @@ public final class SnapshotTasks {
     private void finish(SnapshotId id, Consumer<ApplyTask> applyQueue) throws IOException {
         if (files.finish(id)) {
             owner.onReceived(id);
-            applyQueue.accept(new ApplyTask.Install(id, prepared));
+            var install = new ApplyTask.Install(id, prepared);
+            queuedInstall = install;
+            applyQueue.accept(install);
         }
     }
 

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies chosen slots in order, and runs the tasks between them: snapshots, reads, lookups and session attachments.
  * One thread at a time may run it. If {@link #run} throws, the node must stop before the next call.
+ *
+ * <p>A received snapshot <em>overtakes</em> the queued slots, because it includes them all. A slow state machine could
+ * otherwise need minutes for slots whose effects it then replaces. The other queued tasks see the new state.
  */
 public final class TaskApplier {
 
@@ -98,6 +101,12 @@ public final class TaskApplier {
     /** The size limit of a command, or 0 in a replica of a host. */
     private volatile int loneCommandBytesMax;
 
+    /** The installation that has run ahead of its place in the queue, until that place is reached. */
+    private ApplyTask.@Nullable Install overtaking;
+
+    /** The queued slots up to this one are dropped. */
+    private long overtakenSlot;
+
     /** @param clockMillis the clock that also times the driver's iterations */
     public TaskApplier(LogApplier logApplier, SnapshotTasks snapshots, ReportInbox inbox, LongSupplier clockMillis) {
         this.logApplier = logApplier;
@@ -163,6 +172,18 @@ public final class TaskApplier {
     private void apply(List<Proposal> slots, Owner owner) throws IOException {
         int from = 0;
         while (from < slots.size() && !owner.isStopped() && !failures.hasFailed()) {
+            if (slots.get(from).slot() <= overtakenSlot) {
+                from++;
+                continue;
+            }
+            ApplyTask.Install install = snapshots.queuedInstall;
+            if (install != null) {
+                runTask(install, owner);
+                owner.afterTask();
+                overtaking = install;
+                overtakenSlot = logApplier.applied();
+                continue;
+            }
             int to = endOfReport(slots, from);
             List<Proposal> chunk = to - from == slots.size() ? slots : slots.subList(from, to);
             owner.beforeSlots(chunk);
@@ -264,6 +285,13 @@ public final class TaskApplier {
     }
 
     private void runTask(ApplyTask task, Owner owner) throws IOException {
+        if (task.equals(overtaking)) {
+            overtaking = null;
+            return;
+        }
+        if (task instanceof ApplyTask.Install) {
+            snapshots.queuedInstall = null;
+        }
         if (failures.take(task, owner)) {
             return;
         }

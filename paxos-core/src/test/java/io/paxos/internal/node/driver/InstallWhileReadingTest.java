@@ -8,6 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.paxos.internal.node.apply.InstallResult;
 import io.paxos.internal.node.apply.NodeProcesses;
 import io.paxos.internal.node.apply.RestorePoint;
+import io.paxos.model.Ballot;
+import io.paxos.model.Batch;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import io.paxos.model.SnapshotId;
@@ -30,6 +35,21 @@ class InstallWhileReadingTest {
         JournalRead next = feed.nextRead(2, 0);
         assertNotNull(next);
         assertEquals(new SlotRange(31, 40), next.slots());
+    }
+
+    @Test
+    void snapshotEndsTheBacklogThatItHasOvertaken() {
+        feed.onPageRead(
+                List.of(new Proposal(
+                        1,
+                        new Ballot(1, new MemberId(new NodeId(1), new Incarnation(1))),
+                        Batch.noOp(0).encode())),
+                0);
+        feed.suspend();
+
+        feed.onSnapshotInstalled(30);
+
+        assertEquals(0, feed.backlogBytes());
     }
 
     @Test
