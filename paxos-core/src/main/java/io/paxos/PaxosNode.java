@@ -8,6 +8,7 @@ import io.paxos.internal.facade.node.CommandSkips;
 import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.facade.node.NodeMBean;
 import io.paxos.internal.facade.node.NodeStarter;
+import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
@@ -189,8 +190,11 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     }
 
     /**
-     * Submits a command and waits for its result. An interrupted caller gets an {@link UnknownOutcomeException} and
-     * keeps its interrupt status.
+     * Submits a command and waits for its result. If the node is overloaded, the call first waits for capacity, and
+     * throws an {@link OverloadedException} only after the timeout.
+     *
+     * <p>An interrupted caller keeps its interrupt status. It gets an {@link UnknownOutcomeException}, unless it was
+     * still waiting for capacity.
      *
      * @throws PaxosException for the reasons that {@link #submit(byte[], Duration)} lists
      */
@@ -200,14 +204,15 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     }
 
     /**
-     * Submits a command and waits for its outcome. See {@link #execute(byte[], Duration)}.
+     * Submits a command and waits for its outcome. See {@link #execute(byte[], Duration)}. Waits for capacity
+     * like {@link #submitAndWait}.
      *
      * @throws InterruptedException if the caller is interrupted. The command may still take effect
      */
     @Override
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
         local.prepareToBlock();
-        return LocalNode.await(execute(command, timeout));
+        return LocalNode.await(local.submitter.execute(command, timeout, NodeRuntime::submitWhenAdmitted));
     }
 
     // ---- reads ----------------------------------------------------------------------------------------------

@@ -7,6 +7,7 @@ import io.paxos.CommandToken;
 import io.paxos.InvalidCommandException;
 import io.paxos.Outcome;
 import io.paxos.internal.facade.Timeouts;
+import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
 import io.paxos.internal.node.runtime.NodeRuntime;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Checks and copies the commands of local callers, and creates their futures. */
 public record CommandSubmitter(
@@ -24,21 +26,31 @@ public record CommandSubmitter(
         OutcomeMapper outcomeMapper,
         CommandValidator validator) {
 
+    /** One of the runtime's ways to take a command. */
+    public interface Intake {
+        @Nullable
+        CommandOutcome submit(NodeRuntime runtime, SubmittedCommand submission);
+    }
+
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        return submit(command, Timeouts.millisOf(timeout), true);
+        return submit(command, timeout, NodeRuntime::submit);
+    }
+
+    public CompletableFuture<byte[]> submit(byte[] command, Duration timeout, Intake intake) {
+        return submit(command, Timeouts.millisOf(timeout), intake);
     }
 
     public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
         long timeoutMillis = Timeouts.millisOf(timeout);
         List<CompletableFuture<byte[]>> futures = new ArrayList<>(commands.size());
         for (byte[] command : List.copyOf(commands)) { // the copy rejects a null before any command is submitted
-            futures.add(submit(command, timeoutMillis, false));
+            futures.add(submit(command, timeoutMillis, NodeRuntime::submitWithoutFlush));
         }
         runtime.flushSubmissions();
         return Collections.unmodifiableList(futures);
     }
 
-    private CompletableFuture<byte[]> submit(byte[] command, long timeoutMillis, boolean flushes) {
+    private CompletableFuture<byte[]> submit(byte[] command, long timeoutMillis, Intake intake) {
         if (command.length > configuration.commandBytesMax()) {
             runtime.instruments().commands().onRefused();
             return CompletableFuture.failedFuture(api().tooLarge(tooLargeMessage(command)));
@@ -53,11 +65,15 @@ public record CommandSubmitter(
         CompletableFuture<byte[]> future = new CompletableFuture<>();
         SubmittedCommand.Completion completion = outcome -> outcomeMapper.complete(future, outcome);
         var submission = new SubmittedCommand(copy, timeoutMillis, verdict.requiredRelease(), completion);
-        var refusal = flushes ? runtime.submit(submission) : runtime.submitWithoutFlush(submission);
+        var refusal = intake.submit(runtime, submission);
         return refusal == null ? future : CompletableFuture.failedFuture(outcomeMapper.exceptionOf(refusal, false));
     }
 
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
+        return execute(command, timeout, NodeRuntime::submit);
+    }
+
+    public CompletableFuture<Outcome> execute(byte[] command, Duration timeout, Intake intake) {
         long timeoutMillis = Timeouts.millisOf(timeout);
         if (command.length > configuration.commandBytesMax()) {
             runtime.instruments().commands().onRefused();
@@ -73,11 +89,9 @@ public record CommandSubmitter(
                     new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(invalid.getMessage())));
         }
         CompletableFuture<Outcome> future = new CompletableFuture<>();
-        var refusal = runtime.submit(new SubmittedCommand(
-                copy,
-                timeoutMillis,
-                verdict.requiredRelease(),
-                outcome -> future.complete(outcomeMapper.outcomeOf(outcome, true))));
+        SubmittedCommand.Completion completion = outcome -> future.complete(outcomeMapper.outcomeOf(outcome, true));
+        var submission = new SubmittedCommand(copy, timeoutMillis, verdict.requiredRelease(), completion);
+        var refusal = intake.submit(runtime, submission);
         return refusal == null ? future : CompletableFuture.completedFuture(outcomeMapper.outcomeOf(refusal, false));
     }
 

@@ -113,7 +113,9 @@ public final class LocalNode {
     public byte[] submitAndWait(byte[] command, Duration timeout) {
         prepareToBlock();
         try {
-            return submitter.submit(command, timeout).get();
+            return submitter
+                    .submit(command, timeout, NodeRuntime::submitWhenAdmitted)
+                    .get();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             NodeStatus status = status();

@@ -31,6 +31,7 @@ import io.paxos.internal.node.runtime.report.RoutineLog;
 import io.paxos.internal.node.runtime.report.StatusObserver;
 import io.paxos.internal.node.runtime.report.StatusPublisher;
 import io.paxos.internal.node.runtime.request.CallbackExecutor;
+import io.paxos.internal.node.runtime.request.CapacityQueue;
 import io.paxos.internal.node.runtime.request.ClientSessions;
 import io.paxos.internal.node.runtime.request.LeaderTasks;
 import io.paxos.internal.node.runtime.request.LogRequest;
@@ -91,6 +92,7 @@ public final class NodeRuntime {
     private final SubmissionLimiter limiter;
     private final CallbackExecutor callbacks;
     private final OpenSubmissions submissions;
+    private final CapacityQueue capacity = new CapacityQueue();
     private final OpenReads reads;
     private final CoreInbox inbox;
     private final SnapshotWorker snapshotWorker;
@@ -304,12 +306,23 @@ public final class NodeRuntime {
      * @return the refusal, or null if the node accepted the command
      */
     public @Nullable CommandOutcome submit(SubmittedCommand submission) {
-        return submit(submission, !submissions.willRunCore());
+        return submit(submission, tryAdmit(submission), !submissions.willRunCore());
+    }
+
+    /** Works like {@link #submit}, but waits for capacity. The wait counts towards the command's timeout. */
+    public @Nullable CommandOutcome submitWhenAdmitted(SubmittedCommand submission) {
+        long beganNanos = System.nanoTime();
+        boolean isAdmitted =
+                capacity.await(() -> stop.isRequested() || tryAdmit(submission), submission.timeoutMillis());
+        long leftMillis = Math.max(1, submission.timeoutMillis() - (System.nanoTime() - beganNanos) / 1_000_000);
+        var shortened = new SubmittedCommand(
+                submission.payload(), leftMillis, submission.requiredRelease(), submission.completion());
+        return submit(shortened, isAdmitted, true);
     }
 
     /** Works like {@link #submit}, but the command may wait for {@link #flushSubmissions} or the core's next tick. */
     public @Nullable CommandOutcome submitWithoutFlush(SubmittedCommand submission) {
-        return submit(submission, false);
+        return submit(submission, tryAdmit(submission), false);
     }
 
     /** Lets the core take the submitted commands. */
@@ -319,17 +332,19 @@ public final class NodeRuntime {
         }
     }
 
-    private @Nullable CommandOutcome submit(SubmittedCommand submission, boolean wakesCore) {
+    /** Reserves capacity for the command, unless the node is overloaded or has stopped. */
+    private boolean tryAdmit(SubmittedCommand submission) {
+        return !stop.isRequested()
+                && !callbacks.isOverloaded()
+                && !inbox.limits().refusesCommands()
+                && limiter.tryReserve(submission.payload().length);
+    }
+
+    private @Nullable CommandOutcome submit(SubmittedCommand submission, boolean isAdmitted, boolean wakesCore) {
         StopSignal.Stop earlierStop = stop.reason();
-        if (earlierStop != null) {
+        if (earlierStop != null || !isAdmitted) {
             instruments.commands().onRefused();
-            return earlierStop.outcome();
-        }
-        if (callbacks.isOverloaded()
-                || inbox.limits().refusesCommands()
-                || !limiter.tryReserve(submission.payload().length)) {
-            instruments.commands().onRefused();
-            return NodeOutcomes.OVERLOADED;
+            return earlierStop != null ? earlierStop.outcome() : NodeOutcomes.OVERLOADED;
         }
         OpenSubmissions.Ticket ticket = submissions.open(submission.completion());
         DriverInput input = driver -> driver.submit(submission.with(ticket));
