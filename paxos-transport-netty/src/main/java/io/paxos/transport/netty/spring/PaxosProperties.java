@@ -10,6 +10,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.AddressList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -22,6 +23,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
@@ -43,9 +45,30 @@ record PaxosProperties(Environment environment) {
     }
 
     void rejectUnknownNames() {
-        writtenNames().filter(name -> !isKnown(name)).findFirst().ifPresent(name -> {
-            throw new PropertyException(name + ": unknown; the properties are " + NAMES, null);
-        });
+        Stream<String> variables = ((ConfigurableEnvironment) environment)
+                .getPropertySources().stream()
+                        .flatMap(source -> source instanceof SystemEnvironmentPropertySource system
+                                ? Stream.of(system.getPropertyNames())
+                                : null);
+        Stream.concat(writtenNames().filter(name -> !isKnown(name)), variables.filter(PaxosProperties::isMisspelt))
+                .findFirst()
+                .ifPresent(name -> {
+                    throw new PropertyException(name + ": unknown; the properties are " + NAMES, null);
+                });
+    }
+
+    /**
+     * Returns whether an environment variable begins like a property, but is none. Other programs may use the prefix too.
+     * For example, Kubernetes sets PAXOS_NODE_SERVICE_HOST for a service named paxos-node.
+     */
+    private static boolean isMisspelt(String variable) {
+        if (!variable.startsWith("PAXOS_") || variable.matches(".*_(SERVICE_(HOST|PORT.*)|PORT(_\\d.*)?)")) {
+            return false;
+        }
+        String letters =
+                variable.substring("PAXOS_".length()).replaceAll("[^A-Z]", "").toLowerCase(Locale.ROOT);
+        List<String> known = List.of(NAMES.replace("-", "").split(", "));
+        return !known.contains(letters) && known.stream().anyMatch(name -> letters.startsWith(name.substring(0, 3)));
     }
 
     private static boolean isKnown(ConfigurationPropertyName name) {
@@ -54,7 +77,7 @@ record PaxosProperties(Environment environment) {
                 || known.map(ConfigurationPropertyName::of).anyMatch(name::equals);
     }
 
-    /** Leaves out the environment variables, because Kubernetes sets PAXOS_PORT for a service named paxos. */
+    /** Leaves out the environment variables. */
     private Stream<ConfigurationPropertyName> writtenNames() {
         return StreamSupport.stream(
                         ConfigurationPropertySources.get(environment).spliterator(), false)

@@ -338,7 +338,15 @@ class PaxosAutoConfigurationTest {
 
     @Test
     void environmentVariablesAloneConfigureANodeAndMayHaveOtherNames() {
-        Map<String, Object> variables = new HashMap<>(Map.of("PAXOS_PORT", "tcp://service", "PAXOS_ADMIN_PORT", "0"));
+        Map<String, Object> variables = new HashMap<>(Map.of(
+                "PAXOS_PORT",
+                "tcp://service",
+                "PAXOS_NODE_SERVICE_HOST",
+                "service",
+                "PAXOS_HOME",
+                "/opt",
+                "PAXOS_ADMIN_PORT",
+                "0"));
         properties.forEach((name, value) -> variables.put(name.replace('.', '_').toUpperCase(Locale.ROOT), value));
         properties.clear();
         setVariables(variables);
@@ -391,6 +399,17 @@ class PaxosAutoConfigurationTest {
 
         String description = new PropertyException.Analyzer().analyze(failure).getDescription();
         assertTrue(description.matches(message), description);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PAXOS_ADMIN_PROT", "PAXOS_TLS_CERT", "PAXOS_REJION"})
+    void misspeltEnvironmentVariableStopsTheStartAndIsNamed(String name) {
+        setVariables(Map.of(name, "1"));
+
+        Throwable failure = assertThrows(RuntimeException.class, () -> start(Accounts.class));
+
+        String description = new PropertyException.Analyzer().analyze(failure).getDescription();
+        assertTrue(description.startsWith(name + ": unknown; the properties are "), description);
     }
 
     @Test
