@@ -75,7 +75,7 @@ final class ExchangeMetrics {
                         .openTransactions()),
                 counter(prefix + "transactions.committed", "Committed transactions", () -> totals.get()
                         .committed()),
-                counter(prefix + "transactions.aborted", "Aborted attempts", () -> totals.get()
+                counter(prefix + "transactions.aborted", "Attempts aborted by a refusal or a lock", () -> totals.get()
                         .aborted()),
                 gauge(prefix + "outbox.messages", "Unconfirmed messages", () -> now.get()
                         .messages()),

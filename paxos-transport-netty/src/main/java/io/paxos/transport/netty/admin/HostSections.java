@@ -126,7 +126,7 @@ record HostSections(
         }
         String hosts = styled(risks.spareHosts() == 0 ? "warn" : "", count(risks.spareHosts()));
         if (risks.zoneCount() == 0) {
-            return tile(title, hosts, "the hosts have no zones");
+            return tile(title, hosts, "before a group loses its majority");
         } else if (risks.byZone().isEmpty()) {
             return tile(title, hosts, "any one zone may fail");
         }

@@ -199,7 +199,7 @@ record StatusPage(InfoFields info, ActivityHistory history, AdminSettings settin
     private String writeStatistics() {
         return "<dl>" + row("Latency, median", formatScaled("consensus_latency_ms_p50", 1, "%,.2f ms"))
                 + row("Latency, 99th percentile", formatScaled("consensus_latency_ms_p99", 1, "%,.2f ms"))
-                + row("Throughput", formatScaled("throughput_rps", 1, "%,.1f /s"))
+                + row("Commands, mean of the last minute", formatScaled("throughput_rps", 1, "%,.1f /s"))
                 + row("Availability", formatScaled("availability_pct", 1, "%.2f %%"))
                 + row("Rejected proposals", formatScaled("proposal_rejection_rate", 100, "%.2f %%")) + "</dl>";
     }
