@@ -16,7 +16,7 @@ public interface Snapshot {
 
     /**
      * Writes the whole state, so that {@link StateMachine#restore} can read it on any member. The library adds lengths
-     * and checksums.
+     * and checksums. {@link SnapshotStreams} turns the output into a stream.
      *
      * <p>After any exception, the node logs it, discards the snapshot, keeps its log and continues. Only an
      * {@link OutOfMemoryError} stops the node.

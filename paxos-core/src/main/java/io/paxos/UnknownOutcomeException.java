@@ -2,6 +2,7 @@
 package io.paxos;
 
 import io.paxos.model.SessionId;
+import java.util.Optional;
 
 /**
  * The command was sent, but no result arrived before the timeout or before the node stopped. The command may have taken
@@ -41,6 +42,13 @@ public final class UnknownOutcomeException extends PaxosException {
      */
     public long sequence() {
         return sequence;
+    }
+
+    /** Returns the token for {@link ReplicatedLog#ask}, or empty if the command's number is unknown. */
+    public Optional<CommandToken> token() {
+        // A deserialized exception has no session.
+        boolean isKnown = session != null && !session.isNone() && boot > 0 && sequence > 0;
+        return isKnown ? Optional.of(new CommandToken(session, boot, sequence)) : Optional.empty();
     }
 
     /** Returns true, because the outcome is unknown. */

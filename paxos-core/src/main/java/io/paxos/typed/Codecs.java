@@ -3,6 +3,7 @@ package io.paxos.typed;
 
 import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
+import io.paxos.model.Entry;
 import io.paxos.model.GroupMessage;
 import java.util.Objects;
 import java.util.function.Function;
@@ -61,12 +62,41 @@ public record Codecs<C, R, Q, A>(Codec<C> commands, Codec<R> results, Codec<Q> q
      * @param ifRefused the command that {@linkplain GroupMessage#ifRefused returns} after a refusal
      */
     public GroupMessage message(C command, C ifRefused) {
-        return GroupMessage.of(commands.encode(command)).ifRefused(commands.encode(ifRefused));
+        return message(command).ifRefused(commands.encode(ifRefused));
     }
 
-    /** Like {@link #message}, for the group that owns the key. The state machine needs no keys. */
+    /** Like {@link #message(Object, Object)}, for a command that needs no refund. A refusal drops the message. */
+    public GroupMessage message(C command) {
+        return GroupMessage.of(commands.encode(command));
+    }
+
+    /** Like {@link #message(Object, Object)}, for the group that owns the key. The state machine needs no keys. */
     public GroupMessage messageTo(String key, C command, C ifRefused) {
-        return GroupMessage.toKey(Codec.STRING.encode(key), commands.encode(command))
-                .ifRefused(commands.encode(ifRefused));
+        return messageTo(key, command).ifRefused(commands.encode(ifRefused));
+    }
+
+    /** Like {@link #message(Object)}, for the group that owns the key. */
+    public GroupMessage messageTo(String key, C command) {
+        return GroupMessage.toKey(Codec.STRING.encode(key), commands.encode(command));
+    }
+
+    /**
+     * Decodes an entry of the log, for example in a {@code PageStore}.
+     *
+     * @throws UndecodableEntryException if the codec refuses the command. A {@code LogConsumer} then pauses before
+     *     that page, and reports the position
+     */
+    public TypedEntry<C> decode(Entry entry) {
+        try {
+            return new TypedEntry<>(
+                    entry.position(),
+                    entry.agreedTimeMillis(),
+                    entry.session(),
+                    commands.decode(entry.command()),
+                    entry.events(),
+                    entry.commitTime());
+        } catch (IllegalArgumentException undecodable) {
+            throw new UndecodableEntryException(entry.position(), undecodable);
+        }
     }
 }

@@ -104,7 +104,7 @@ public final class TypedLog<C, R, Q, A> {
 
     /** See {@link ReplicatedLog#reader}. */
     public TypedLogReader<C> reader() {
-        return new TypedLogReader<>(codecs.commands(), log.reader());
+        return new TypedLogReader<>(codecs, log.reader());
     }
 
     private byte[] encode(C command) {

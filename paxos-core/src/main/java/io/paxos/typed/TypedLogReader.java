@@ -25,11 +25,11 @@ import java.util.concurrent.Flow;
  */
 public final class TypedLogReader<C> {
 
-    private final Codec<C> commands;
+    private final Codecs<C, ?, ?, ?> codecs;
     private final LogReader reader;
 
-    TypedLogReader(Codec<C> commands, LogReader reader) {
-        this.commands = commands;
+    TypedLogReader(Codecs<C, ?, ?, ?> codecs, LogReader reader) {
+        this.codecs = codecs;
         this.reader = reader;
     }
 
@@ -59,7 +59,7 @@ public final class TypedLogReader<C> {
     /** See {@link LogReader#follow}. An entry that cannot be decoded ends the subscription with {@code onError}. */
     public Flow.Publisher<TypedEntry<C>> follow(Position from) {
         Flow.Publisher<Entry> entries = reader.follow(from);
-        return subscriber -> entries.subscribe(new DecodingSubscriber<C>(subscriber, this::decodeEntry));
+        return subscriber -> entries.subscribe(new DecodingSubscriber<C>(subscriber, codecs::decode));
     }
 
     /** See {@link LogReader#first}. */
@@ -86,7 +86,7 @@ public final class TypedLogReader<C> {
         List<TypedEntry<C>> entries = new ArrayList<>(page.entries().size());
         for (Entry entry : page.entries()) {
             try {
-                entries.add(decodeEntry(entry));
+                entries.add(codecs.decode(entry));
             } catch (UndecodableEntryException undecodable) {
                 if (entries.isEmpty()) {
                     throw undecodable;
@@ -95,19 +95,5 @@ public final class TypedLogReader<C> {
             }
         }
         return new TypedLogPage<>(entries, page.next(), page.appliedSlot());
-    }
-
-    private TypedEntry<C> decodeEntry(Entry entry) {
-        try {
-            return new TypedEntry<>(
-                    entry.position(),
-                    entry.agreedTimeMillis(),
-                    entry.session(),
-                    commands.decode(entry.command()),
-                    entry.events(),
-                    entry.commitTime());
-        } catch (IllegalArgumentException undecodable) {
-            throw new UndecodableEntryException(entry.position(), undecodable);
-        }
     }
 }

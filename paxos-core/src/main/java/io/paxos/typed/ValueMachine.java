@@ -150,8 +150,18 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     }
 
     /** Returns a machine that keeps a command out of the log if the check throws. Any thread may run the check. */
-    public ValueMachine<S, C, R, Q, A> withCheck(Consumer<? super C> check) {
+    public ValueMachine<S, C, R, Q, A> withValidation(Consumer<? super C> check) {
         return new ValueMachine<>(definition, queries, check, releases);
+    }
+
+    /**
+     * Same as {@link #withValidation}.
+     *
+     * @deprecated use {@link #withValidation}, because a <em>check</em> also votes on a transaction. This method stays available
+     */
+    @Deprecated
+    public ValueMachine<S, C, R, Q, A> withCheck(Consumer<? super C> check) {
+        return withValidation(check);
     }
 
     /**

@@ -14,6 +14,7 @@ import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
 import io.paxos.UnknownOutcomeException;
+import io.paxos.model.GroupMessage;
 import io.paxos.testing.TestCluster;
 import java.time.Duration;
 import java.util.Arrays;
@@ -65,17 +66,18 @@ class TypedLogTest {
             TypedOutcome<Long> outcome = sums.execute(7L, Duration.ofMillis(50)).join();
             cluster.heal();
 
-            assertThrows(UnknownOutcomeException.class, outcome::resultOrThrow);
+            var thrown = assertThrows(UnknownOutcomeException.class, outcome::resultOrThrow);
             CommandToken token = assertInstanceOf(Outcome.Unknown.class, outcome.outcome())
                     .token()
                     .orElseThrow();
+            assertEquals(Optional.of(token), thrown.token());
             assertEquals(7, sums.ask(token, TIMEOUT).join().resultOrThrow());
         }
     }
 
     @Test
     void aCommandThatCannotBeDecodedOrFailsItsCheckIsRefusedAndStopsNothing() {
-        try (var cluster = TestCluster.of(1, () -> Sums.machine().withCheck(amount -> Math.toIntExact(amount)))) {
+        try (var cluster = TestCluster.of(1, () -> Sums.machine().withValidation(amount -> Math.toIntExact(amount)))) {
             Throwable refusal = failureOf(
                     Codecs.of(Codec.STRING, Codec.LONG).on(cluster.leader()).submit("one"));
             var sums = Sums.CODECS.on(cluster.leader());
@@ -86,6 +88,32 @@ class TypedLogTest {
             assertThrows(IllegalArgumentException.class, () -> sums.submitAll(Arrays.asList(5L, null)));
             assertEquals(1, sums.submit(1L).join());
         }
+    }
+
+    @Test
+    void outcomeWithoutANumberHasNoToken() {
+        var unknown = new Outcome.Unknown(Optional.empty(), "no answer");
+
+        assertEquals(
+                Optional.empty(),
+                assertThrows(UnknownOutcomeException.class, unknown::resultOrThrow)
+                        .token());
+    }
+
+    @Test
+    void messageNeedsNoRefund() {
+        byte[] five = Codec.LONG.encode(5L);
+
+        assertEquals(GroupMessage.of(five), Sums.CODECS.message(5L));
+        assertEquals(GroupMessage.toKey(Codec.STRING.encode("ann"), five), Sums.CODECS.messageTo("ann", 5L));
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void withCheckStillKeepsACommandOutOfTheLog() {
+        var machine = Sums.machine().withCheck(amount -> Math.toIntExact(amount));
+
+        assertThrows(ArithmeticException.class, () -> machine.validate(Codec.LONG.encode(Long.MAX_VALUE)));
     }
 
     @Test

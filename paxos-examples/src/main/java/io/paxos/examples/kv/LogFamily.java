@@ -35,7 +35,7 @@ public final class LogFamily {
     }
 
     public LogReader readerOf(int number) {
-        return client.group(number).reader();
+        return client.log(number).reader();
     }
 
     public boolean includesChildren() {

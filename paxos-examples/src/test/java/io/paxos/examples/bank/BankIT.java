@@ -85,9 +85,8 @@ class BankIT {
         KvCluster.await("leaders on two hosts", () -> {
             readEachGroup(auditor, ReadLevel.LINEARIZABLE);
             found[0] = IntStream.rangeClosed(2, Bank.GROUPS)
-                    .filter(group -> !auditor.group(group)
-                            .leader()
-                            .equals(auditor.group(1).leader()))
+                    .filter(group ->
+                            !auditor.log(group).leader().equals(auditor.log(1).leader()))
                     .findFirst()
                     .orElse(0);
             return found[0] > 0;
@@ -96,7 +95,7 @@ class BankIT {
     }
 
     private static int leaderOf(PaxosClient auditor, int group) {
-        return auditor.group(group).leader().orElseThrow().number();
+        return auditor.log(group).leader().orElseThrow().number();
     }
 
     private static int accountIn(PaxosClient auditor, int group) {
@@ -179,7 +178,7 @@ class BankIT {
 
     private static Bank.Totals readEachGroup(PaxosClient auditor, ReadLevel level) {
         var reads = IntStream.rangeClosed(1, Bank.GROUPS)
-                .mapToObj(group -> auditor.group(group).query(level, Bank.sum()))
+                .mapToObj(group -> auditor.log(group).query(level, Bank.sum()))
                 .toList();
         return Bank.Totals.of(reads.stream().map(read -> read.join().value()).toList());
     }

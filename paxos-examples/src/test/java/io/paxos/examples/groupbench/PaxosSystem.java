@@ -42,7 +42,7 @@ final class PaxosSystem implements MeasuredSystem {
         PaxosClient client = builder.connect();
         client.awaitReady(TIMEOUT);
         List<PaxosClient> views =
-                IntStream.rangeClosed(1, shape.groups()).mapToObj(client::group).toList();
+                IntStream.rangeClosed(1, shape.groups()).mapToObj(client::log).toList();
         return new MeasuredClient() {
             @Override
             public void write(int group, byte[] command, Consumer<WriteResult> onResult) {

@@ -143,12 +143,12 @@ class GroupRightsTest {
     @Test
     void clientPortAppliesTheSameGroups() throws Exception {
         try (PaxosClient bob = connect("bob")) {
-            assertInstanceOf(Outcome.Done.class, bob.group(2).executeAndWait(INCREMENT, KvHosts.TIMEOUT));
-            bob.group(2).reader().first().join();
+            assertInstanceOf(Outcome.Done.class, bob.log(2).executeAndWait(INCREMENT, KvHosts.TIMEOUT));
+            bob.log(2).reader().first().join();
             assertEquals(
                     new Outcome.Refused(
                             Outcome.Reason.INVALID, "NOPERM user 'bob' has no right in group 1, a command needs write"),
-                    bob.group(1).executeAndWait(INCREMENT, KvHosts.TIMEOUT));
+                    bob.log(1).executeAndWait(INCREMENT, KvHosts.TIMEOUT));
         }
         assertHas(
                 "no right in group 1, the log needs admin",
@@ -159,13 +159,13 @@ class GroupRightsTest {
     void userWhoLosesAGroupLosesItOnOpenConnections() throws Exception {
         try (RespSocket redis = logIn("eve");
                 PaxosClient client = connect("eve")) {
-            assertInstanceOf(Outcome.Done.class, client.group(2).executeAndWait(INCREMENT, KvHosts.TIMEOUT));
+            assertInstanceOf(Outcome.Done.class, client.log(2).executeAndWait(INCREMENT, KvHosts.TIMEOUT));
             Files.writeString(users, USERS + userLine("eve write:1"));
             assertTrue(redis.awaitEnd());
             KvCluster.await(
                     "the denial",
-                    () -> client.group(2).execute(INCREMENT).join().toString().contains("no right in group 2"));
-            assertInstanceOf(Outcome.Done.class, client.group(1).executeAndWait(INCREMENT, KvHosts.TIMEOUT));
+                    () -> client.log(2).execute(INCREMENT).join().toString().contains("no right in group 2"));
+            assertInstanceOf(Outcome.Done.class, client.log(1).executeAndWait(INCREMENT, KvHosts.TIMEOUT));
         }
     }
 }

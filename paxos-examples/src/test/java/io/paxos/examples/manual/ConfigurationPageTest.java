@@ -150,6 +150,14 @@ class ConfigurationPageTest {
                 rows.put(name, new SettingRow(cells.get(1), cells.get(2)));
             }
         }
+        // The page lists only the preferred names, but their deprecated twins must keep the same defaults and ranges.
+        setters(section)
+                .filter(setter -> setter.isAnnotationPresent(Deprecated.class))
+                .map(Method::getName)
+                .forEach(twin -> {
+                    String stem = twin.replace("Millis", "");
+                    rows.put(twin, rows.getOrDefault(stem, rows.get(stem + "Timeout")));
+                });
         return rows;
     }
 

@@ -91,7 +91,7 @@ record JsonShops(boolean isStrict, Change change) {
                                         new OldBooks(new TreeMap<>(), 0, 0),
                                         json(OldBooks.class, true, "", ""),
                                         JsonShops::applyOld)
-                                .withCheck(order -> Objects.requireNonNull(order.customer())),
+                                .withValidation(order -> Objects.requireNonNull(order.customer())),
                         orders,
                         random -> new OldOrder("Order", CUSTOMERS.get(random.nextInt(3)), random.nextInt(1, 999)))
                 .withSeeds(1, 1)

@@ -191,7 +191,12 @@ public final class NettyTransportBuilder {
         return connectTimeoutMillis(millisOf("connectTimeout", timeout, TransportLimits.TIMEOUT_MILLIS_MIN));
     }
 
-    /** Sets {@link #connectTimeout} in milliseconds. */
+    /**
+     * Sets {@link #connectTimeout} in milliseconds.
+     *
+     * @deprecated use {@link #connectTimeout}. This method stays available
+     */
+    @Deprecated
     public NettyTransportBuilder connectTimeoutMillis(int millis) {
         connectTimeoutMillis = millis;
         return this;
@@ -205,7 +210,12 @@ public final class NettyTransportBuilder {
         return helloTimeoutMillis(millisOf("helloTimeout", timeout, TransportLimits.TIMEOUT_MILLIS_MIN));
     }
 
-    /** Sets {@link #helloTimeout} in milliseconds. */
+    /**
+     * Sets {@link #helloTimeout} in milliseconds.
+     *
+     * @deprecated use {@link #helloTimeout}. This method stays available
+     */
+    @Deprecated
     public NettyTransportBuilder helloTimeoutMillis(int millis) {
         helloTimeoutMillis = millis;
         return this;
@@ -219,7 +229,12 @@ public final class NettyTransportBuilder {
         return deadPeerMillis(millisOf("deadPeerTimeout", timeout, TransportLimits.DEAD_PEER_MILLIS_MIN));
     }
 
-    /** Sets {@link #deadPeerTimeout} in milliseconds. */
+    /**
+     * Sets {@link #deadPeerTimeout} in milliseconds.
+     *
+     * @deprecated use {@link #deadPeerTimeout}. This method stays available
+     */
+    @Deprecated
     public NettyTransportBuilder deadPeerMillis(int millis) {
         deadPeerMillis = millis;
         return this;
@@ -234,7 +249,12 @@ public final class NettyTransportBuilder {
         return reconnectMillis(minMillis, millisOf("reconnect max", max, minMillis));
     }
 
-    /** Sets {@link #reconnect} in milliseconds. */
+    /**
+     * Sets {@link #reconnect} in milliseconds.
+     *
+     * @deprecated use {@link #reconnect}. This method stays available
+     */
+    @Deprecated
     public NettyTransportBuilder reconnectMillis(int min, int max) {
         reconnectMillisMin = min;
         reconnectMillisMax = max;

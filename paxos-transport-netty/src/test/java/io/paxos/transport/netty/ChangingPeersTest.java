@@ -303,9 +303,9 @@ class ChangingPeersTest {
     private static NettyTransportBuilder builder() {
         return NettyTransport.builder()
                 .bind(HOST, 0)
-                .reconnectMillis(10, 100)
-                .helloTimeoutMillis(60_000)
-                .deadPeerMillis(60_000);
+                .reconnect(Duration.ofMillis(10), Duration.ofMillis(100))
+                .helloTimeout(Duration.ofMillis(60_000))
+                .deadPeerTimeout(Duration.ofMillis(60_000));
     }
 
     private Started start(int number, NettyTransportBuilder builder) throws IOException {

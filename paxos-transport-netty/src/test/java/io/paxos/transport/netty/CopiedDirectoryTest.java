@@ -137,7 +137,7 @@ class CopiedDirectoryTest {
 
     private PaxosNode start(int number, int port, String name) {
         NettyTransportBuilder transport =
-                NettyTransport.builder().bind(LOOPBACK, port).reconnectMillis(1, 100);
+                NettyTransport.builder().bind(LOOPBACK, port).reconnect(Duration.ofMillis(1), Duration.ofMillis(100));
         for (int peer = 1; peer <= 3; peer++) {
             if (peer != number) {
                 transport.peer(new NodeId(peer), LOOPBACK, ports.get(peer - 1));

@@ -185,7 +185,7 @@ class MemberTlsTest {
 
     @Test
     void unfinishedHandshakeEndsAtTheHelloTimeout() throws IOException {
-        start(1, n1().helloTimeoutMillis(100));
+        start(1, n1().helloTimeout(Duration.ofMillis(100)));
         try (RawConnection connection = RawConnection.to(n1Port, null)) {
             connection.socket.getOutputStream().write(new byte[] {0x16, 3, 3});
             assertTrue(connection.socket.getInputStream().readAllBytes().length < 32, "at most TLS alerts");
@@ -272,7 +272,8 @@ class MemberTlsTest {
     }
 
     private void assertVerdict(boolean valid, TlsFiles files, String host) throws IOException {
-        NettyTransportBuilder n1 = n1().peer(N2, host, n2Port).reconnectMillis(60_000, 60_000);
+        NettyTransportBuilder n1 =
+                n1().peer(N2, host, n2Port).reconnect(Duration.ofMillis(60_000), Duration.ofMillis(60_000));
         SSLContext context = RawConnection.contextOf(files);
         try (ServerSocket n2 =
                 context.getServerSocketFactory().createServerSocket(n2Port, 5, InetAddress.getLoopbackAddress())) {

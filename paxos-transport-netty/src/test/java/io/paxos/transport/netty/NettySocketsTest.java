@@ -45,6 +45,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -114,8 +115,11 @@ class NettySocketsTest {
     @Test
     void missingReceiptsCauseAReconnect() throws Exception {
         try (FakePeer silent = new FakePeer(hello -> welcome(2, 1, FRAME_BYTES_MAX)).listening()) {
-            NettyTransport node =
-                    start(1, 1, builder().deadPeerMillis(1_000).peer(N2, LOOPBACK, silent.port()), frame -> {});
+            NettyTransport node = start(
+                    1,
+                    1,
+                    builder().deadPeerTimeout(Duration.ofMillis(1_000)).peer(N2, LOOPBACK, silent.port()),
+                    frame -> {});
             until("connected", () -> node.isReachable(N2));
             until("reconnected", () -> {
                 node.send(N2, heartbeat(1, 1, 1));
@@ -128,8 +132,11 @@ class NettySocketsTest {
     @Test
     void idleConnectionOfFrameVersion1CarriesNoProbeAndStaysOpen() throws Exception {
         try (FakePeer silent = new FakePeer(hello -> welcome(2, 1, FRAME_BYTES_MAX)).listening()) {
-            NettyTransport node =
-                    start(1, 1, builder().deadPeerMillis(1_000).peer(N2, LOOPBACK, silent.port()), frame -> {});
+            NettyTransport node = start(
+                    1,
+                    1,
+                    builder().deadPeerTimeout(Duration.ofMillis(1_000)).peer(N2, LOOPBACK, silent.port()),
+                    frame -> {});
             until("connected", () -> node.isReachable(N2));
             assertFalse(new CountDownLatch(1).await(1_600, TimeUnit.MILLISECONDS));
             assertTrue(node.isReachable(N2));
@@ -141,8 +148,8 @@ class NettySocketsTest {
     @Test
     void unansweredHelloCausesAReconnect() throws Exception {
         try (FakePeer mute = new FakePeer(hello -> null).listening()) {
-            NettyTransport node =
-                    start(1, 1, builder().helloTimeoutMillis(50).peer(N2, LOOPBACK, mute.port()), frame -> {});
+            NettyTransport node = start(
+                    1, 1, builder().helloTimeout(Duration.ofMillis(50)).peer(N2, LOOPBACK, mute.port()), frame -> {});
             until("three attempts", () -> mute.hellos() >= 3);
             assertFalse(node.isReachable(N2));
         }
@@ -320,12 +327,12 @@ class NettySocketsTest {
             NettyTransport a = builder()
                     .bind(LOOPBACK, first)
                     .peer(N2, LOOPBACK, second)
-                    .reconnectMillis(1, 5)
+                    .reconnect(Duration.ofMillis(1), Duration.ofMillis(5))
                     .build();
             NettyTransport b = builder()
                     .bind(LOOPBACK, second)
                     .peer(N1, LOOPBACK, first)
-                    .reconnectMillis(1, 5)
+                    .reconnect(Duration.ofMillis(1), Duration.ofMillis(5))
                     .build();
             opened.add(a);
             opened.add(b);
@@ -527,7 +534,8 @@ class NettySocketsTest {
 
     private NettyTransport start(int number, long boot, NettyTransportBuilder builder, Transport.Receiver receiver)
             throws IOException {
-        NettyTransport transport = builder.reconnectMillis(1, 100).build();
+        NettyTransport transport =
+                builder.reconnect(Duration.ofMillis(1), Duration.ofMillis(100)).build();
         opened.add(transport);
         transport.start(introduction(number, boot), receiver);
         return transport;

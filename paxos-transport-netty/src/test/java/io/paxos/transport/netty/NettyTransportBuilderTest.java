@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // The setters in milliseconds must keep working.
 class NettyTransportBuilderTest {
     private static final NodeId N2 = new NodeId(2);
 

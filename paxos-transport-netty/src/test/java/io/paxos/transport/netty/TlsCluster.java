@@ -61,7 +61,7 @@ final class TlsCluster implements AutoCloseable {
                 .tlsReloadInterval(Duration.ofMillis(200))
                 .helloTimeout(TIMEOUT)
                 .deadPeerTimeout(TIMEOUT)
-                .reconnectMillis(20, 200);
+                .reconnect(Duration.ofMillis(20), Duration.ofMillis(200));
         ports.forEach((peer, port) -> builder.peer(peer, "127.0.0.1", port));
         NettyTransport transport = builder.build();
         Set<Long> applied = ConcurrentHashMap.newKeySet();

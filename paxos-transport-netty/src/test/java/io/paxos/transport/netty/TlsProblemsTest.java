@@ -177,7 +177,7 @@ class TlsProblemsTest {
                 .tlsReloadInterval(Duration.ofMillis(30))
                 .helloTimeout(Duration.ofMinutes(1))
                 .deadPeerTimeout(Duration.ofMinutes(1))
-                .reconnectMillis(20, 100)
+                .reconnect(Duration.ofMillis(20), Duration.ofMillis(100))
                 .clock(() -> now)
                 .build();
     }

@@ -274,7 +274,12 @@ public final class NettyClientEndpointBuilder {
                 SettingRange.requireMillis("helloTimeout", timeout, Duration.ofMillis(10), Duration.ofHours(1)));
     }
 
-    /** Same as {@link #helloTimeout}, in milliseconds. */
+    /**
+     * Sets {@link #helloTimeout} in milliseconds.
+     *
+     * @deprecated use {@link #helloTimeout}. This method stays available
+     */
+    @Deprecated
     public NettyClientEndpointBuilder helloTimeoutMillis(int millis) {
         helloTimeoutMillis = millis;
         return this;

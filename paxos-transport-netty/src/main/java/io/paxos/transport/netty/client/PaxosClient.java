@@ -81,7 +81,7 @@ import org.slf4j.LoggerFactory;
  * a new session there. It reports the commands in flight as unknown. {@link PaxosClientBuilder#cluster} prevents this
  * change.
  *
- * <p>In a cluster with groups, use {@link #forKey(byte[])} or {@link #group}. This client then refuses commands and
+ * <p>In a cluster with groups, use {@link #forKey(byte[])} or {@link #log}. This client then refuses commands and
  * reads of its own, unless it has {@link PaxosClientBuilder#keys(Function)}.
  *
  * <p>Thread-safe: share one client in the whole application. Futures complete on the
@@ -136,7 +136,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
 
     /**
      * Returns a client for the group that owns the key; see {@link HashSlots}. In a cluster with one log, it uses that
-     * log. Never blocks, and is cheap enough for each call. {@link #group} describes the result.
+     * log. Never blocks, and is cheap enough for each call. {@link #log} describes the result.
      *
      * <p>Its commands, queries and watches follow the key through a split. Commands of one hash slot keep their order.
      */
@@ -160,16 +160,21 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * exist, commands are refused as {@code INVALID}, and other calls fail. The same holds for a key that a split has
      * given to another group.
      *
-     * @param number from 1 to 1,000,000
+     * @param group from 1 to 1,000,000
      */
-    public PaxosClient group(int number) {
-        return views.ofGroup(number);
-    }
-
-    /** Same as {@link #group}. */
     @Override
     public PaxosClient log(int group) {
-        return group(group);
+        return views.ofGroup(group);
+    }
+
+    /**
+     * Same as {@link #log}.
+     *
+     * @deprecated use {@link #log}, which a host has too. This method stays available
+     */
+    @Deprecated
+    public PaxosClient group(int number) {
+        return log(number);
     }
 
     /**

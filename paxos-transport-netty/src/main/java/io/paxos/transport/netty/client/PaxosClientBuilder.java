@@ -263,7 +263,12 @@ public final class PaxosClientBuilder {
         return connectTimeoutMillis(SettingRange.requireMillis("connectTimeout", timeout, Duration.ofMillis(10), HOUR));
     }
 
-    /** Same as {@link #connectTimeout}, in milliseconds. */
+    /**
+     * Sets {@link #connectTimeout} in milliseconds.
+     *
+     * @deprecated use {@link #connectTimeout}. This method stays available
+     */
+    @Deprecated
     public PaxosClientBuilder connectTimeoutMillis(int millis) {
         connectTimeoutMillis = millis;
         return this;
@@ -278,7 +283,12 @@ public final class PaxosClientBuilder {
         return answerMillis(SettingRange.requireMillis("answerTimeout", timeout, Duration.ofMillis(10), HOUR));
     }
 
-    /** Same as {@link #answerTimeout}, in milliseconds. */
+    /**
+     * Sets {@link #answerTimeout} in milliseconds.
+     *
+     * @deprecated use {@link #answerTimeout}. This method stays available
+     */
+    @Deprecated
     public PaxosClientBuilder answerMillis(int millis) {
         answerMillis = millis;
         return this;
@@ -292,7 +302,12 @@ public final class PaxosClientBuilder {
         return silenceMillis(SettingRange.requireMillis("silenceTimeout", timeout, Duration.ofMillis(40), HOUR));
     }
 
-    /** Same as {@link #silenceTimeout}, in milliseconds. */
+    /**
+     * Sets {@link #silenceTimeout} in milliseconds.
+     *
+     * @deprecated use {@link #silenceTimeout}. This method stays available
+     */
+    @Deprecated
     public PaxosClientBuilder silenceMillis(int millis) {
         silenceMillis = millis;
         return this;
@@ -308,7 +323,12 @@ public final class PaxosClientBuilder {
                 SettingRange.requireMillis("retry max", max, min, HOUR));
     }
 
-    /** Same as {@link #retry}, in milliseconds. */
+    /**
+     * Sets {@link #retry} in milliseconds.
+     *
+     * @deprecated use {@link #retry}. This method stays available
+     */
+    @Deprecated
     public PaxosClientBuilder retryMillis(int min, int max) {
         retryMillisMin = min;
         retryMillisMax = max;

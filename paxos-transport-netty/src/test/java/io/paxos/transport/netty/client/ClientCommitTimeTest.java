@@ -118,7 +118,7 @@ class ClientCommitTimeTest {
                         answers.values().stream().map(Accounts::balanceIn).toList());
                 assertTrue(answers.time().isAfter(times.get(5)));
                 LogPage page =
-                        client.group(1).reader().read(Position.FIRST, TIMEOUT).join();
+                        client.log(1).reader().read(Position.FIRST, TIMEOUT).join();
                 assertEquals(times.get(0), page.entries().get(0).commitTime());
                 var late = client.query(ReadLevel.at(times.get(0)), Accounts.get(ANN));
                 Throwable refusal =
@@ -130,7 +130,7 @@ class ClientCommitTimeTest {
                                 ReadLevel.at(times.get(0)), Accounts.get(ANN), Duration.ofSeconds(10)));
 
                 ReadLevel tomorrow = ReadLevel.at(answers.time().plus(Duration.ofDays(1)));
-                var early = client.group(1).query(tomorrow, Accounts.get(ANN), Duration.ofMillis(200));
+                var early = client.log(1).query(tomorrow, Accounts.get(ANN), Duration.ofMillis(200));
                 Throwable timeout =
                         assertThrows(CompletionException.class, early::join).getCause();
                 assertEquals(ReadRefusal.TIMED_OUT, ((RemoteReadException) timeout).reason());

@@ -12,7 +12,7 @@ class ClientReaderContractTest extends LogReaderContract {
     @Override
     LogReader openReader() {
         client = hosts.connect(1);
-        return client.group(1).reader();
+        return client.log(1).reader();
     }
 
     @Override

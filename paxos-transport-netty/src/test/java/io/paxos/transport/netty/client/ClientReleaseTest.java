@@ -80,7 +80,7 @@ class ClientReleaseTest {
                         .start();
                 PaxosClient client = connect(endpoint)) {
             assertWaitsForConfirmation(client, cluster.host(1));
-            assertThrows(RemoteReadException.class, () -> client.group(7).awaitRelease(2, Duration.ofSeconds(1)));
+            assertThrows(RemoteReadException.class, () -> client.log(7).awaitRelease(2, Duration.ofSeconds(1)));
         }
     }
 }

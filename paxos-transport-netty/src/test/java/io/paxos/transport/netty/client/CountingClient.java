@@ -30,7 +30,7 @@ final class CountingClient implements AutoCloseable {
         while (!isStopping) {
             List<CompletableFuture<byte[]>> results = new ArrayList<>();
             for (int i = 0; i < IN_FLIGHT * groups.length; i++) {
-                results.add(client.group(groups[i % groups.length]).submit(bytesOf(1)));
+                results.add(client.log(groups[i % groups.length]).submit(bytesOf(1)));
             }
             for (int i = 0; i < results.size(); i++) {
                 long sum = rounds.get() * IN_FLIGHT + i / groups.length + 1;

@@ -169,7 +169,7 @@ class DeclaredReleaseTest {
                 PaxosClient throwing = clientOf(endpoint)
                         .requiredRelease(command -> command[99])
                         .connect()) {
-            assertTrue(client.group(1).awaitRelease(2, TIMEOUT));
+            assertTrue(client.log(1).awaitRelease(2, TIMEOUT));
             Transaction allowed =
                     client.transaction().add(Accounts.add(IN_OLD, 10)).add(addTwice(IN_NEW));
             assertInstanceOf(
@@ -177,7 +177,7 @@ class DeclaredReleaseTest {
 
             assertLacksRelease(client.submit(addTwice(IN_OLD)));
             assertLacksRelease(client.forKey(IN_OLD).submit(addTwice(IN_OLD)));
-            assertLacksRelease(client.group(2).submit(addTwice(IN_OLD)));
+            assertLacksRelease(client.log(2).submit(addTwice(IN_OLD)));
             for (List<String> accounts : List.of(List.of(IN_NEW, IN_OLD), List.of(IN_OLD, IN_NEW), List.of(IN_OLD))) {
                 Transaction early = client.transaction();
                 accounts.forEach(account -> early.add(Accounts.add(account, 1)).add(addTwice(account)));

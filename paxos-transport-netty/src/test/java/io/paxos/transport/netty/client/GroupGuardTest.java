@@ -84,26 +84,24 @@ class GroupGuardTest {
         try (SocketHosts hosts = start(3, byTable)) {
             PaxosClient ann = connect(hosts, "ann");
             for (int i = 0; i < 5; i++) { // more often than there are hosts to try
-                assertDenied(ann.group(4).submit(ONE), "user 'ann' has no right in group 4, a command needs write");
+                assertDenied(ann.log(4).submit(ONE), "user 'ann' has no right in group 4, a command needs write");
             }
-            assertDenied(ann.group(3).submit(ONE), "has the right read in group 3, a command needs write");
-            assertEquals(answer(2, 1), increment(ann.group(2)));
-            assertEquals(answer(1, 1), increment(ann.group(1)));
+            assertDenied(ann.log(3).submit(ONE), "has the right read in group 3, a command needs write");
+            assertEquals(answer(2, 1), increment(ann.log(2)));
+            assertEquals(answer(1, 1), increment(ann.log(1)));
 
-            assertDenied(ann.group(4).query(ReadLevel.LOCAL, ONE), "no right in group 4, a read needs read");
-            assertDenied(ann.group(4).watch(ONE, result -> {}).ended(), "no right in group 4, a watch needs read");
+            assertDenied(ann.log(4).query(ReadLevel.LOCAL, ONE), "no right in group 4, a read needs read");
+            assertDenied(ann.log(4).watch(ONE, result -> {}).ended(), "no right in group 4, a watch needs read");
             assertEquals(
                     answer(3, 0),
-                    SocketHosts.numberOf(ann.group(3)
-                            .query(ReadLevel.LINEARIZABLE, ONE)
-                            .join()
-                            .value()));
+                    SocketHosts.numberOf(
+                            ann.log(3).query(ReadLevel.LINEARIZABLE, ONE).join().value()));
 
-            useLog(ann.group(1)).forEach(CompletableFuture::join);
-            useLog(ann.group(2)).forEach(call -> assertDenied(call, "the right write in group 2, the log needs admin"));
-            useLog(ann.group(4)).forEach(call -> assertDenied(call, "no right in group 4, the log needs admin"));
+            useLog(ann.log(1)).forEach(CompletableFuture::join);
+            useLog(ann.log(2)).forEach(call -> assertDenied(call, "the right write in group 2, the log needs admin"));
+            useLog(ann.log(4)).forEach(call -> assertDenied(call, "no right in group 4, the log needs admin"));
 
-            PaxosClient reader = connect(hosts, "reader").group(1);
+            PaxosClient reader = connect(hosts, "reader").log(1);
             assertDenied(reader.submit(ONE), "has the right read, a command needs write");
             assertDenied(reader.reader().first(), "has the right read, the log needs admin");
             assertEquals(
@@ -115,19 +113,19 @@ class GroupGuardTest {
     void recheckEndsTheWatchOfALostGroupAndOpensAGainedOne() throws Exception {
         try (SocketHosts hosts = start(1, byTable)) {
             PaxosClient ann = connect(hosts, "ann");
-            assertEquals(answer(2, 1), increment(ann.group(2)));
+            assertEquals(answer(2, 1), increment(ann.log(2)));
             CompletableFuture<Object> watched = new CompletableFuture<>();
-            Watch watch = ann.group(2).watch(ONE, watched::complete);
+            Watch watch = ann.log(2).watch(ONE, watched::complete);
             watched.join();
-            assertDenied(ann.group(4).submit(ONE), "no right in group 4");
+            assertDenied(ann.log(4).submit(ONE), "no right in group 4");
 
             rights.remove(2);
             rights.put(4, ClientRight.WRITE);
             hosts.endpoint(1).recheckLogins();
 
             assertDenied(watch.ended(), "no right in group 2");
-            assertDenied(ann.group(2).submit(ONE), "no right in group 2");
-            assertInstanceOf(Outcome.Done.class, ann.group(4).executeAndWait(ONE, TIMEOUT));
+            assertDenied(ann.log(2).submit(ONE), "no right in group 2");
+            assertInstanceOf(Outcome.Done.class, ann.log(4).executeAndWait(ONE, TIMEOUT));
         }
     }
 
@@ -146,10 +144,10 @@ class GroupGuardTest {
         };
         try (SocketHosts hosts = start(1, guard)) {
             PaxosClient ann = connect(hosts, "ann");
-            assertEquals(answer(1, 1), increment(ann.group(1)));
-            CompletableFuture<byte[]> waiting = ann.group(2).submit(ONE);
+            assertEquals(answer(1, 1), increment(ann.log(1)));
+            CompletableFuture<byte[]> waiting = ann.log(2).submit(ONE);
             asked.join();
-            assertEquals(answer(1, 2), increment(ann.group(1)));
+            assertEquals(answer(1, 2), increment(ann.log(1)));
             assertFalse(waiting.isDone());
             release.complete(null);
             assertEquals(answer(2, 1), SocketHosts.numberOf(waiting.join()));

@@ -58,7 +58,7 @@ class GroupsCostTest {
         int number = left.decrementAndGet();
         return number < 0
                 ? CompletableFuture.completedFuture(null)
-                : client.group(1 + number % GROUPS)
+                : client.log(1 + number % GROUPS)
                         .submit(SocketHosts.bytesOf(1))
                         .thenCompose(result -> submitAll(client, left));
     }

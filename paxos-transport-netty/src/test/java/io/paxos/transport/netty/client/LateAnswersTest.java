@@ -98,13 +98,13 @@ class LateAnswersTest {
 
     @Test
     void routesThatWereReadBeforeACallDoNotDenyItsGroup() throws IOException {
-        CompletableFuture<Outcome> earlier = client.group(7).execute(COMMAND);
+        CompletableFuture<Outcome> earlier = client.log(7).execute(COMMAND);
         long confirmation = 0;
         while (confirmation == 0) {
             confirmation = next(RoutesWanted.class).confirmation();
         }
-        CompletableFuture<Outcome> later = client.group(8).execute(COMMAND);
-        var unused = client.group(1).execute(COMMAND);
+        CompletableFuture<Outcome> later = client.log(8).execute(COMMAND);
+        var unused = client.log(1).execute(COMMAND);
         assertEquals(new Join(FIRST), next(Join.class)); // Calls keep their order, so the later one is parked.
 
         host.send(new Routes(1, confirmation, List.of(), List.of()), routes(2, route(1, FIRST), route(8, SECOND)));
@@ -118,7 +118,7 @@ class LateAnswersTest {
 
     @Test
     void onlyTheFirstJoinedOfTheCurrentLogOpensALink() throws IOException, InterruptedException {
-        PaxosClient group = client.group(1);
+        PaxosClient group = client.log(1);
         var unused = group.execute(COMMAND);
         assertEquals(new Join(FIRST), next(Join.class));
         host.send(routes(2, route(1, SECOND)));

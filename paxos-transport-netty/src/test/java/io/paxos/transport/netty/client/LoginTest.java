@@ -515,7 +515,7 @@ class LoginTest {
     @Test
     void guardThatThrowsOrBlocksAdmitsNoClient() throws IOException {
         CompletableFuture<Optional<ClientRight>> never = new CompletableFuture<>();
-        serve(builder -> builder.helloTimeoutMillis(500)
+        serve(builder -> builder.helloTimeout(Duration.ofMillis(500))
                 .guard(login ->
                         login.isAnonymous() ? never.join() : Optional.of(ClientRight.valueOf(login.password()))));
         assertEquals(

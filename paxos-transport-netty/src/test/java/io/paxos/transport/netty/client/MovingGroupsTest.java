@@ -55,14 +55,14 @@ class MovingGroupsTest {
         try (SocketHosts hosts = new SocketHosts(root, 2, 1, 1).start()) {
             PaxosClient client = hosts.connect(1);
             AtomicLong watched = new AtomicLong();
-            client.group(1).watch(ONE, result -> watched.set(numberOf(result.value())));
+            client.log(1).watch(ONE, result -> watched.set(numberOf(result.value())));
             try (CountingClient counting = new CountingClient(client, 1)) {
                 for (int target : List.of(1, 2, 1)) {
                     hosts.cluster.move(1, target);
                     counting.awaitProgress();
                 }
             }
-            long last = increment(client.group(1));
+            long last = increment(client.log(1));
             until("the watch has followed", () -> watched.get() == last);
             assertEquals(1, hosts.sessions.get(1).size());
         }
@@ -81,13 +81,13 @@ class MovingGroupsTest {
                     .address(LOOPBACK, proxy.port())
                     .timeout(TIMEOUT)
                     .connect()) {
-                assertEquals(answer(1, 1), increment(client.group(1)));
-                assertEquals(answer(2, 1), increment(client.group(2)));
-                LogReader reader = client.group(1).reader();
+                assertEquals(answer(1, 1), increment(client.log(1)));
+                assertEquals(answer(2, 1), increment(client.log(2)));
+                LogReader reader = client.log(1).reader();
                 reader.logId().join();
 
                 proxy.hold(true);
-                CompletableFuture<Outcome> inFlight = client.group(1).execute(ONE);
+                CompletableFuture<Outcome> inFlight = client.log(1).execute(ONE);
                 hosts.host(1).restoreGroup(1, hosts.replicaDirectory(1, 1), new BackupListener() {}, TIMEOUT);
                 proxy.hold(false);
 
@@ -95,8 +95,8 @@ class MovingGroupsTest {
                 assertEquals(
                         "group 1 was restored before the result arrived; the command may have taken effect",
                         unknown.detail());
-                assertEquals(answer(1, 2), increment(client.group(1)));
-                assertEquals(answer(2, 2), increment(client.group(2)));
+                assertEquals(answer(1, 2), increment(client.log(1)));
+                assertEquals(answer(2, 2), increment(client.log(2)));
                 assertEquals(
                         List.of(2, 1),
                         List.of(
@@ -107,7 +107,7 @@ class MovingGroupsTest {
                         assertThrows(CompletionException.class, reader.end()::join)
                                 .getCause());
 
-                LogReader fresh = client.group(1).reader();
+                LogReader fresh = client.log(1).reader();
                 assertEquals(
                         hosts.host(1).group(1).orElseThrow().node().status().founding(),
                         fresh.logId().join());
@@ -148,7 +148,7 @@ class MovingGroupsTest {
                         .clientPort(port)
                         .start()) {
                     until("the client has connected", () -> hosts.endpoint(1).connections() == 1);
-                    String unknown = String.valueOf(client.group(9).executeAndWait(ONE, TIMEOUT));
+                    String unknown = String.valueOf(client.log(9).executeAndWait(ONE, TIMEOUT));
                     assertTrue(unknown.contains("group 9 does not exist"), unknown);
                     if (groups > 0) {
                         assertEquals(answer(hosts.host(1).groupOf("foo"), 1), increment(key));
@@ -193,13 +193,13 @@ class MovingGroupsTest {
             Function<String, PaxosClient> as =
                     user -> hosts.connect(1, builder -> builder.tls(trusted).login(user, "secret"));
             PaxosClient ann = as.apply("ann");
-            assertEquals(answer(1, 1), increment(ann.group(1)));
-            assertEquals(answer(2, 1), increment(ann.group(2)));
-            String third = String.valueOf(ann.group(3).executeAndWait(ONE, Duration.ofSeconds(1)));
+            assertEquals(answer(1, 1), increment(ann.log(1)));
+            assertEquals(answer(2, 1), increment(ann.log(2)));
+            String third = String.valueOf(ann.log(3).executeAndWait(ONE, Duration.ofSeconds(1)));
             assertTrue(third.contains("REFUSED_TOO_MANY_SESSIONS"), third);
-            assertEquals(answer(3, 1), increment(as.apply("bob").group(3)));
+            assertEquals(answer(3, 1), increment(as.apply("bob").log(3)));
 
-            PaxosClient eve = as.apply("eve").group(1);
+            PaxosClient eve = as.apply("eve").log(1);
             assertEquals(
                     answer(1, 1),
                     numberOf(eve.queryAndWait(ReadLevel.LINEARIZABLE, ONE, TIMEOUT)
@@ -220,10 +220,10 @@ class MovingGroupsTest {
             hosts.cluster.move(1, 1, 2, 3);
             hosts.cluster.move(2, 1, 4, 5);
             PaxosClient client = hosts.connect(1);
-            increment(client.group(2));
+            increment(client.log(2));
             hosts.stop(4);
             hosts.stop(5);
-            List<CompletableFuture<byte[]>> waiting = client.group(2).submitAll(Collections.nCopies(4_096, ONE));
+            List<CompletableFuture<byte[]>> waiting = client.log(2).submitAll(Collections.nCopies(4_096, ONE));
             try (CountingClient counting = new CountingClient(client, 1)) {
                 for (int i = 0; i < 100; i++) {
                     counting.awaitProgress();
@@ -263,7 +263,7 @@ class MovingGroupsTest {
                 first.awaitProgress();
                 second.awaitProgress();
             }
-            assertEquals(answer(6, 1), increment(idle.group(6)));
+            assertEquals(answer(6, 1), increment(idle.log(6)));
             hosts.sessions.values().forEach(sessions -> assertEquals(1, sessions.size()));
         }
     }

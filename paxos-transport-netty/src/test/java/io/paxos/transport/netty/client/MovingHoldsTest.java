@@ -33,8 +33,8 @@ class MovingHoldsTest {
         hosts = new SocketHosts(root, 2, 1, 1).start();
         hosts.cluster.move(1, 1);
         try (PaxosClient client = hosts.connect(1)) {
-            increment(client.group(1));
-            client.group(1).reader().hold("audit", Position.FIRST).join();
+            increment(client.log(1));
+            client.log(1).reader().hold("audit", Position.FIRST).join();
         }
         until("the hold is reported", () -> !holds().reported().isEmpty());
         hosts.host(2).moveGroup(1, nodes(2), TIMEOUT).join();
@@ -60,7 +60,7 @@ class MovingHoldsTest {
 
     @Test
     void theReturningReaderTakesItsHoldToTheNewReplica() throws InterruptedException {
-        PaxosClient group = hosts.connect(1).group(1);
+        PaxosClient group = hosts.connect(1).log(1);
         LogReader reader = group.reader();
 
         assertEquals(List.of(), reader.hold("audit", Position.FIRST).join().missed());
@@ -75,7 +75,7 @@ class MovingHoldsTest {
     void aReleaseReachesTheNewReplicaAndEndsTheWait() throws InterruptedException {
         assertEquals(
                 List.of(),
-                hosts.connect(1).group(1).reader().release("audit").join().missed());
+                hosts.connect(1).log(1).reader().release("audit").join().missed());
 
         hosts.cluster.awaitSettled();
         assertEquals(new GroupHolds(Map.of(), Map.of(), Map.of()), holds());

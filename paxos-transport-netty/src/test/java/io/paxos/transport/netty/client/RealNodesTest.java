@@ -108,7 +108,7 @@ class RealNodesTest {
             assertEquals(
                     new Outcome.Refused(
                             Outcome.Reason.INVALID, "group 1 does not exist, because this cluster has one log"),
-                    client.group(1).executeAndWait(ONE, TIMEOUT));
+                    client.log(1).executeAndWait(ONE, TIMEOUT));
         }
     }
 

@@ -74,7 +74,8 @@ class RemoteClientTest {
     }
 
     private static PaxosClientBuilder builder(int... ports) {
-        PaxosClientBuilder builder = PaxosClient.builder().answerMillis(300).silenceMillis(600);
+        PaxosClientBuilder builder =
+                PaxosClient.builder().answerTimeout(Duration.ofMillis(300)).silenceTimeout(Duration.ofMillis(600));
         for (int port : ports) {
             builder.address("127.0.0.1", port);
         }
@@ -204,7 +205,8 @@ class RemoteClientTest {
     @Test
     void lostCommandsAreResentWhenTheCurrentNodeBecomesLeader() throws Exception {
         cluster.leads(3);
-        PaxosClient client = opened(builder(port(1)).answerMillis(120_000).connect());
+        PaxosClient client = opened(
+                builder(port(1)).answerTimeout(Duration.ofMillis(120_000)).connect());
         assertAllDone(0, execute(client, 0, 10));
         FakeCluster.Node home = cluster.node(1);
         home.loses = true;
@@ -247,8 +249,8 @@ class RemoteClientTest {
     @Test
     void clientWaitsAndStaysConnectedWhileTheNodeIsFull() throws Exception {
         PaxosClient client = opened(builder(port(1))
-                .silenceMillis(6 * EndpointLimits.BUSY_PONG_INTERVAL_MILLIS)
-                .answerMillis(60_000)
+                .silenceTimeout(Duration.ofMillis(6 * EndpointLimits.BUSY_PONG_INTERVAL_MILLIS))
+                .answerTimeout(Duration.ofMillis(60_000))
                 .connect());
         assertAllDone(0, execute(client, 0, 10));
         cluster.node(1).hasNoRoom = true;

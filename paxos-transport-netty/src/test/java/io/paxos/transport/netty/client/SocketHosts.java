@@ -221,7 +221,7 @@ public final class SocketHosts implements AutoCloseable {
     void startHost(int number) throws IOException {
         NettyTransportBuilder transport = NettyTransport.builder()
                 .bind(LOOPBACK, memberPort(number))
-                .reconnectMillis(10, 100)
+                .reconnect(Duration.ofMillis(10), Duration.ofMillis(100))
                 .peer(new NodeId(number), LOOPBACK, memberPort(number));
         for (int peer = 1; peer <= firstHosts; peer++) {
             if (peer != number) {

@@ -105,7 +105,7 @@ class SplitClientTest {
             PaxosClient moved = client.forKey(MOVED);
             AtomicLong watched = new AtomicLong();
             QueryWatch following = moved.watch(keyed(MOVED), result -> watched.set(numberOf(result.value())));
-            QueryWatch staying = client.group(1).watch(keyed(MOVED), result -> {});
+            QueryWatch staying = client.log(1).watch(keyed(MOVED), result -> {});
             LogReader ofParent = moved.reader();
             FoundingId parentLog = ofParent.logId().join();
             moved.submitAndWait(keyed(MOVED), TIMEOUT);
@@ -113,7 +113,7 @@ class SplitClientTest {
 
             Future<Integer> split = pause(hosts, 1);
             var read = moved.query(ReadLevel.LINEARIZABLE, keyed(MOVED));
-            var misdirected = client.group(1).execute(keyed(MOVED));
+            var misdirected = client.log(1).execute(keyed(MOVED));
             PaxosClient closing = hosts.connect(1);
             var last = closing.forKey(MOVED).submit(keyed(MOVED));
             CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> closing.close(TIMEOUT));
@@ -132,14 +132,14 @@ class SplitClientTest {
                     assertInstanceOf(Outcome.Refused.class, misdirected.join()).reason());
             for (CompletableFuture<?> call : List.of(
                     staying.ended(),
-                    client.group(1).query(ReadLevel.LINEARIZABLE, keyed(MOVED)),
+                    client.log(1).query(ReadLevel.LINEARIZABLE, keyed(MOVED)),
                     client.forKey(KEPT).query(ReadLevel.LINEARIZABLE, keyed(MOVED), Duration.ofDays(1)))) {
                 assertEquals(ReadRefusal.KEY_MOVED, failureOf(call).reason());
                 assertFalse(failureOf(call).isTransient());
             }
             assertEquals(parentLog, ofParent.logId().join());
             assertEquals(
-                    client.group(2).reader().logId().join(),
+                    client.log(2).reader().logId().join(),
                     moved.reader().logId().join());
         }
     }
@@ -152,7 +152,7 @@ class SplitClientTest {
             PaxosClient client = hosts.connect(1);
 
             for (int i = 1; i <= 10; i++) {
-                for (PaxosClient wrong : List.of(client.group(1), client.forKey(KEPT))) {
+                for (PaxosClient wrong : List.of(client.log(1), client.forKey(KEPT))) {
                     assertEquals(
                             new Outcome.Refused(
                                     Outcome.Reason.INVALID,
@@ -160,7 +160,7 @@ class SplitClientTest {
                                             + " send it to the group that owns the key"),
                             wrong.executeAndWait(keyed(MOVED), TIMEOUT));
                 }
-                assertEquals(i, numberOf(client.group(1).submitAndWait(keyed(KEPT), TIMEOUT)));
+                assertEquals(i, numberOf(client.log(1).submitAndWait(keyed(KEPT), TIMEOUT)));
             }
 
             // One is the host's, and one was fenced.
@@ -222,7 +222,7 @@ class SplitClientTest {
         try (SocketHosts hosts = new SocketHosts(root, 1, 1, 1).start()) {
             PaxosClient client = hosts.connect(1, builder -> builder.keys(SocketHosts::keysOf));
             client.submitAndWait(keyed(MOVED), TIMEOUT);
-            var unused = client.group(1).submit(SocketHosts.bytesOf(SocketHosts.HANG));
+            var unused = client.log(1).submit(SocketHosts.bytesOf(SocketHosts.HANG));
             Outcome late = client.executeAndWait(keyed(MOVED), Duration.ofMillis(500));
             CommandToken token =
                     assertInstanceOf(Outcome.Unknown.class, late).token().orElseThrow();
@@ -298,7 +298,7 @@ class SplitClientTest {
             assertEquals(2, numberOf(ann.forKey(key).submitAndWait(keyed(key), TIMEOUT)));
             assertEquals(
                     "NOPERM user 'bob' has no right in group 2, a read needs read",
-                    failureOf(bob.group(4).query(ReadLevel.LOCAL, keyed(key))).getMessage());
+                    failureOf(bob.log(4).query(ReadLevel.LOCAL, keyed(key))).getMessage());
             assertEquals(Map.of(1, 1, 2, 2, 3, 2, 4, 2), bob.groupRoots().join());
         }
     }

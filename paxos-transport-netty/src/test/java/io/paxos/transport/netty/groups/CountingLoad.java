@@ -43,7 +43,7 @@ final class CountingLoad {
                 ? Runnable::run
                 : CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS, Runnable::run);
         this.ended = new CountDownLatch(groupCount * inFlight);
-        IntStream.rangeClosed(1, groupCount).forEach(group -> groups.add(new Group(client.group(group))));
+        IntStream.rangeClosed(1, groupCount).forEach(group -> groups.add(new Group(client.log(group))));
         groups.forEach(group -> IntStream.range(0, inFlight).forEach(command -> submit(group)));
     }
 

@@ -41,7 +41,7 @@ class ChangingClusterTest {
     private final PaxosClient client = PaxosClient.builder()
             .address(HOST, port)
             .address(HOST, otherPort)
-            .retryMillis(5, 20)
+            .retry(Duration.ofMillis(5), Duration.ofMillis(20))
             .connect();
 
     @BeforeEach
@@ -169,8 +169,8 @@ class ChangingClusterTest {
         serve(cluster.node(1), port);
         try (PaxosClient impatient = PaxosClient.builder()
                 .address(HOST, port)
-                .connectTimeoutMillis(400)
-                .silenceMillis(200)
+                .connectTimeout(Duration.ofMillis(400))
+                .silenceTimeout(Duration.ofMillis(200))
                 .connect()) {
             Supplier<String> addresses = () -> impatient
                     .query(ReadLevel.LOCAL, new byte[0], Duration.ofMillis(10))

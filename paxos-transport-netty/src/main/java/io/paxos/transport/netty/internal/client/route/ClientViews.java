@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The cached results of {@link PaxosClient#forKey} and {@link PaxosClient#group}. Thread-safe. */
+/** The cached results of {@link PaxosClient#forKey} and {@link PaxosClient#log}. Thread-safe. */
 public final class ClientViews {
     private final Function<CallTarget, PaxosClient> factory;
     private final Map<Integer, PaxosClient> byGroup = new ConcurrentHashMap<>();

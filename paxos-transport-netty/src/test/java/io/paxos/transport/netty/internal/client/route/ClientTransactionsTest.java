@@ -222,7 +222,7 @@ class ClientTransactionsTest {
                 slow.commit(Duration.ofMillis(200)).join());
         blocked.join();
         CompletableFuture<TransactionOutcome> continued = slow.commit();
-        int leader = client.group(1).leader().orElseThrow().number();
+        int leader = client.log(1).leader().orElseThrow().number();
         endpoints.remove(leader).close();
         hosts.isolate(hosts.host(leader));
         release.complete(null);

@@ -107,7 +107,10 @@ class GroupClientTest {
                 results.add(client.forKey("key" + i).submit(ONE));
             }
             assertSame(client.forKey("{ann}:cart"), client.forKey("ann".getBytes(StandardCharsets.UTF_8)));
-            assertSame(client.group(2), client.forKey("ann").group(2));
+            assertSame(client.log(2), client.forKey("ann").log(2));
+            @SuppressWarnings("deprecation")
+            PaxosClient byOldName = client.group(2);
+            assertSame(client.log(2), byOldName);
         }
         long[] sums = new long[4];
         for (int i = 0; i < results.size(); i++) {
@@ -120,7 +123,7 @@ class GroupClientTest {
     void groupServesTypedCommandsReadsWatchesAndItsLog() throws Exception {
         int number = newGroup();
         try (PaxosClient client = hosts.connect(2)) {
-            PaxosClient group = client.group(number);
+            PaxosClient group = client.log(number);
             group.awaitReady(TIMEOUT);
             AtomicLong watched = new AtomicLong();
             QueryWatch watch = group.watch(ONE, result -> watched.set(numberOf(result.value())));
@@ -167,7 +170,7 @@ class GroupClientTest {
         int port = hosts.endpoint(2).localAddress().getPort();
         try (PaxosClient client = hosts.connect(1, builder -> builder.address("localhost", port))) {
             for (int group = 1; group <= 3; group++) {
-                client.group(group).queryAndWait(ReadLevel.LINEARIZABLE, ONE, TIMEOUT);
+                client.log(group).queryAndWait(ReadLevel.LINEARIZABLE, ONE, TIMEOUT);
             }
             until("one connection to each host", () -> connections().equals(List.of(1, 1, 1)));
         }
@@ -185,7 +188,7 @@ class GroupClientTest {
             assertAllCallsFail("this cluster has groups; call forKey or group", client);
             client.awaitReady(TIMEOUT);
             assertEquals(Optional.empty(), client.leader());
-            assertThrows(IllegalArgumentException.class, () -> client.group(0));
+            assertThrows(IllegalArgumentException.class, () -> client.log(0));
         }
     }
 
@@ -194,15 +197,15 @@ class GroupClientTest {
         try (PaxosClient client = hosts.connect(3)) {
             int number = LAST_GROUP.get() + 1;
             String unknown = "group " + number + " does not exist; it was deleted, or never created";
-            assertAllCallsFail(unknown, client.group(number));
+            assertAllCallsFail(unknown, client.log(number));
 
-            assertEquals(answer(number, 1), increment(client.group(newGroup())));
-            QueryWatch watch = client.group(number).watch(ONE, result -> {});
+            assertEquals(answer(number, 1), increment(client.log(newGroup())));
+            QueryWatch watch = client.log(number).watch(ONE, result -> {});
             until("the watch is connected", watch::isConnected);
 
             hosts.host(1).deleteGroup(number, TIMEOUT).join();
             assertFailsPermanently("group " + number + " was deleted", watch.ended());
-            assertEquals(unknown, refusalOf(client.group(number)));
+            assertEquals(unknown, refusalOf(client.log(number)));
         }
     }
 
@@ -211,22 +214,21 @@ class GroupClientTest {
         int stalled = newGroup();
         int healthy = newGroup();
         PaxosClient client =
-                hosts.connect(1, builder -> builder.inFlightCommandsMax(64).answerMillis(50));
-        increment(client.group(stalled));
+                hosts.connect(1, builder -> builder.inFlightCommandsMax(64).answerTimeout(Duration.ofMillis(50)));
+        increment(client.log(stalled));
         List<CompletableFuture<?>> blocked = new ArrayList<>();
-        blocked.add(client.group(stalled).execute(bytesOf(HANG)));
+        blocked.add(client.log(stalled).execute(bytesOf(HANG)));
         for (int i = 1; i < 64; i++) {
-            blocked.add(client.group(stalled).execute(new byte[200_000]));
-            blocked.add(client.group(stalled).query(ReadLevel.atLeast(1_000), ONE));
+            blocked.add(client.log(stalled).execute(new byte[200_000]));
+            blocked.add(client.log(stalled).query(ReadLevel.atLeast(1_000), ONE));
         }
         assertEquals(
                 Outcome.Reason.OVERLOADED,
-                ((Outcome.Refused) client.group(stalled).execute(ONE).join()).reason());
+                ((Outcome.Refused) client.log(stalled).execute(ONE).join()).reason());
 
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(500); // the client repeats its reads meanwhile
         for (int sum = 1; System.nanoTime() < end; sum++) {
-            assertEquals(
-                    answer(healthy, sum), numberOf(client.group(healthy).submitAndWait(ONE, Duration.ofSeconds(5))));
+            assertEquals(answer(healthy, sum), numberOf(client.log(healthy).submitAndWait(ONE, Duration.ofSeconds(5))));
         }
         assertTrue(blocked.stream().noneMatch(CompletableFuture::isDone));
         client.close(Duration.ZERO);
@@ -236,10 +238,10 @@ class GroupClientTest {
     void answerNeverReachesTheReadOfAnotherGroup() {
         List<Integer> groups = List.of(newGroup(), newGroup());
         try (PaxosClient client = hosts.connect(1)) {
-            groups.forEach(group -> increment(client.group(group)));
+            groups.forEach(group -> increment(client.log(group)));
             List<CompletableFuture<ReadResult<byte[]>>> answers = new ArrayList<>();
             for (int i = 0; i < 400; i++) { // both groups use the same ids
-                answers.add(client.group(groups.get(i % 2)).query(ReadLevel.LINEARIZABLE, ONE));
+                answers.add(client.log(groups.get(i % 2)).query(ReadLevel.LINEARIZABLE, ONE));
             }
             for (int i = 0; i < answers.size(); i++) {
                 assertEquals(
