@@ -19,11 +19,11 @@ import java.util.concurrent.TimeUnit;
  *                                                    or the time is up
  * </pre>
  * A pause is as long as the wave before it, so that the answered callers can join the next wave. It lasts at most
- * 20 ms. Waves only delay commands before they enter a core, so safety never depends on them. Thread-safe.
+ * 50 ms. Waves only delay commands before they enter a core, so safety never depends on them. Thread-safe.
  */
 public final class SlotWaves {
-    private static final long WAVE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long WAVE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** The pause if there is no finished wave whose length it could take. */
     private static final long SHORT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);

@@ -29,7 +29,7 @@ final class SlotPacer {
     /** On a faster link, a slot closes before the core's clock could release a waiting command. */
     private static final long SLOT_MILLIS_MIN = 4;
 
-    /** If even the shortest slot takes this long, the quorum is in another region. */
+    /** If even the shortest slot takes this long, the quorum may be in another region. */
     private static final long DISTANT_MICROS = 10_000;
 
     private static final int AVERAGED_SLOTS = 8;
@@ -86,8 +86,12 @@ final class SlotPacer {
         return (open.size() - half) * slotMillis <= half * oldestMillis;
     }
 
+    /**
+     * A distant quorum gains nothing from waves. But a host that is overloaded from its start never sees a short slot,
+     * and needs waves most. So waves also serve slots that spend half of their time in queues.
+     */
     SlotPace pace(int openSlots, long queuedBytes) {
-        if (!isQueueing() || shortestMicros >= DISTANT_MICROS) {
+        if (!isQueueing() || (shortestMicros >= DISTANT_MICROS && averageMicros < 2 * shortestMicros)) {
             return SlotPace.FREE;
         }
         if (openSlots == 0) {

@@ -137,7 +137,7 @@ class SlotWavesTest implements SlotWaves.Alarms {
         awaitWave(2);
         iterate(4, SlotPace.OPEN);
 
-        assertEquals(52, awaitWave(2));
+        assertEquals(202, awaitWave(2));
     }
 
     @Test
@@ -187,7 +187,7 @@ class SlotWavesTest implements SlotWaves.Alarms {
         nowNanos += 60_000 * MILLISECOND;
         iterate(4, SlotPace.IDLE);
 
-        assertEquals(20, awaitWave(2));
+        assertEquals(50, awaitWave(2));
     }
 
     @Test
@@ -238,7 +238,7 @@ class SlotWavesTest implements SlotWaves.Alarms {
     void idleHostKeepsNoAlarmAndResumesUsefulWavesAtOnce() {
         reportBacklogs();
         awaitWave(2);
-        pass(100);
+        pass(250);
         assertEquals(List.of(), List.copyOf(alarms));
         assertFalse(first.submit(2, 1));
 

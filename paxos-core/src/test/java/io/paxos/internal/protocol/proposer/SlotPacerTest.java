@@ -61,12 +61,13 @@ class SlotPacerTest {
     @ParameterizedTest
     @CsvSource({
         "1, 1, 1, 1, FREE",
-        "30, 90, 1, 1, FREE",
+        "30, 55, 1, 1, FREE",
+        "30, 90, 1, 1, BACKLOGGED",
         "1, 8, 0, 0, IDLE",
         "1, 8, 1, 0, OPEN",
         "1, 8, 1, 1, BACKLOGGED"
     })
-    void onlyALeaderWithANearQuorumAndQueuesJoinsWaves(
+    void onlyALeaderWhoseSlotsWaitInQueuesJoinsWaves(
             long shortestMillis, long recentMillis, int openSlots, long queuedBytes, SlotPace pace) {
         measureSlots(true, shortestMillis, recentMillis);
         assertEquals(pace, pacer.pace(openSlots, queuedBytes));
