@@ -915,6 +915,22 @@
       </modules>
     </profile>
 
+    <!-- Prepares Apache Ratis for GroupComparison. See docs/reference/performance.md. -->
+    <profile>
+      <id>ratis</id>
+      <modules>
+        <module>paxos-examples/src/ratis</module>
+      </modules>
+    </profile>
+
+    <!-- Prepares Aeron Cluster for GroupComparison. See docs/reference/performance.md. -->
+    <profile>
+      <id>aeron</id>
+      <modules>
+        <module>paxos-examples/src/aeron</module>
+      </modules>
+    </profile>
+
     <!-- Both ways to skip the tests build only the jars. Maven cannot activate one profile by two properties. -->
     <profile>
       <id>skip-tests</id>

@@ -32,13 +32,8 @@ final class JgroupsReplica implements MeasuredServer, MeasuredClient, StateMachi
 
     @Override
     public void awaitReady() throws InterruptedException {
-        long startNanos = System.nanoTime();
-        while (handle.leader() == null || channel.getView().size() < MeasuredSystem.SERVERS) {
-            if (System.nanoTime() - startNanos > MeasuredSystem.TIMEOUT.toNanos()) {
-                throw new IllegalStateException("no leader in " + channel.getView());
-            }
-            Thread.sleep(20);
-        }
+        Polls.until(
+                "a leader", () -> handle.leader() != null && channel.getView().size() == MeasuredSystem.SERVERS);
     }
 
     @Override

@@ -11,8 +11,8 @@ import picocli.CommandLine;
 
 /**
  * Runs {@link BusyRounds}, {@link IdleRounds}, {@link DormantRounds} or {@link LogRounds} for this library, and
- * optionally for a second system. Each has three server processes and one client process on 127.0.0.1. It needs Linux.
- * Without arguments, it lists its options.
+ * optionally for a second system. {@link PeerRounds} runs six systems. Each has three server processes and one client
+ * process on 127.0.0.1. It needs Linux. Without arguments, it lists its options.
  */
 public final class GroupComparison {
     private GroupComparison() {}
@@ -35,6 +35,8 @@ public final class GroupComparison {
             new BusyRounds(options).run(testbeds);
         } else if (options.isDormant()) {
             new DormantRounds(options).run(testbeds.get(0));
+        } else if (options.comparesPeers()) {
+            new PeerRounds(options).run(testbeds);
         } else if (options.isLog()) {
             new LogRounds(options).run(testbeds);
         } else {
@@ -47,10 +49,10 @@ public final class GroupComparison {
         Path home = Files.createTempDirectory(Files.createDirectories(options.directory), "groups");
         System.out.println("Data and logs are in " + home + ", on "
                 + Files.getFileStore(home).type());
-        Testbed paxos = new Testbed(
-                home.resolve("paxos"),
-                commandOf(options, System.getProperty("java.class.path"), ownMainClass(options)),
-                groups -> new ClusterShape(groups, options.port, options.heartbeatMillis));
+        Testbed paxos = startOwn(options, home.resolve("paxos"));
+        if (options.comparesPeers()) {
+            return withAllPeers(options, home, paxos);
+        }
         if (options.hasOther()) {
             return List.of(paxos, startOther(options, home));
         }
@@ -64,10 +66,32 @@ public final class GroupComparison {
         return List.of(paxos);
     }
 
+    private static List<Testbed> withAllPeers(GroupComparisonOptions options, Path home, Testbed paxos)
+            throws IOException {
+        Path built = options.peers;
+        return List.of(
+                paxos,
+                startPeer(options, home, new Peer("ratis", built.resolve("ratis"), "RatisSystem", 0)),
+                startPeer(
+                        options,
+                        home,
+                        new Peer("jraft", built.resolve("jraft"), "JraftSystem", options.jraftHeartbeatMillis)),
+                startPeer(options, home, new Peer("aeron", built.resolve("aeron"), "AeronSystem", 0)),
+                startOwn(options, home.resolve(PeerRounds.LOCAL)),
+                startPeer(options, home, new Peer("jgroups", built.resolve("jgroups"), "JgroupsSystem", 0)));
+    }
+
+    private static Testbed startOwn(GroupComparisonOptions options, Path home) throws IOException {
+        return new Testbed(
+                home,
+                commandOf(options, System.getProperty("java.class.path"), ownMainClass(options)),
+                groups -> new ClusterShape(groups, options.port, options.heartbeatMillis));
+    }
+
     private record Peer(String name, Path libraries, String mainClass, int heartbeatMillis) {}
 
     private static String ownMainClass(GroupComparisonOptions options) {
-        return options.isLog() ? "PaxosLogSystem" : "PaxosSystem";
+        return options.isLog() || options.comparesPeers() ? "PaxosLogSystem" : "PaxosSystem";
     }
 
     private static Testbed startPeer(GroupComparisonOptions options, Path home, Peer peer) throws IOException {
@@ -93,7 +117,9 @@ public final class GroupComparison {
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
         command.addAll(options.jvm);
         command.add("-D" + PaxosReplicas.DORMANT_PROPERTY + "=" + options.isDormant());
-        // SOFAJRaft reads private fields in these packages.
+        // SOFAJRaft and Aeron use the internals of these packages.
+        command.add("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED");
+        command.add("--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
         command.add("--add-opens=java.base/java.lang=ALL-UNNAMED");
         command.add("--add-opens=java.base/java.util=ALL-UNNAMED");
         command.add("-Dlogback.configurationFile=logback.xml"); // instead of the tests' configuration

@@ -18,10 +18,14 @@ final class GroupComparisonOptions {
         BUSY,
         IDLE,
         DORMANT,
-        LOG
+        LOG,
+        PEERS
     }
 
-    @Parameters(index = "0", paramLabel = "busy|idle|dormant|log", description = "The state of the groups, or one log.")
+    @Parameters(
+            index = "0",
+            paramLabel = "busy|idle|dormant|log|peers",
+            description = "The state of the groups, or one log.")
     GroupActivity activity;
 
     @Parameters(index = "1", paramLabel = "DIR", description = "Each run creates its directory here. Its logs remain.")
@@ -62,6 +66,9 @@ final class GroupComparisonOptions {
     @Option(names = "--jraft-heartbeat", description = "Milliseconds, or 0 for its default. Elections start after 10.")
     int jraftHeartbeatMillis = 500;
 
+    @Option(names = "--peers", description = "For peers: the directory that the profiles of the four libraries fill.")
+    Path peers = Path.of("paxos-examples/target");
+
     @Option(names = "--other-jar", description = "Adds the system 'other': this library from another paxos-kv.jar.")
     @Nullable
     Path otherJar;
@@ -90,6 +97,10 @@ final class GroupComparisonOptions {
         return otherJar != null || isOtherUnshared || !otherJvm.isEmpty();
     }
 
+    boolean comparesPeers() {
+        return activity == GroupActivity.PEERS;
+    }
+
     boolean isLog() {
         return activity == GroupActivity.LOG;
     }
@@ -102,6 +113,9 @@ final class GroupComparisonOptions {
                         .count()
                 > 1) {
             return "a run compares two systems; give only one of --jraft, --jgroups and --other-*";
+        }
+        if (comparesPeers() && (jraft != null || groups != null || hasOther())) {
+            return "peers measures one log of each library, and takes none of --jraft, --groups and --other-*";
         }
         if (isDormant() && (jraft != null || hasOther())) {
             return "dormant measures only this library";

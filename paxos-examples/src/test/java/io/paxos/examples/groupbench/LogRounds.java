@@ -33,7 +33,7 @@ final class LogRounds {
         for (int round = 0; round < options.rounds; round++) {
             for (int inFlight : options.inFlight) {
                 for (Testbed testbed : order) {
-                    measure(testbed, inFlight);
+                    measure(testbed, inFlight, options, table);
                 }
                 if (testbeds.size() > 1) {
                     table.addRatios(testbeds.get(0).name(), testbeds.get(1).name(), " in_flight=" + inFlight);
@@ -66,7 +66,8 @@ final class LogRounds {
         }
     }
 
-    private void measure(Testbed testbed, int inFlight) throws IOException, InterruptedException {
+    static void measure(Testbed testbed, int inFlight, GroupComparisonOptions options, RoundTable table)
+            throws IOException, InterruptedException {
         testbed.client().ask("start-load", inFlight);
         TimeUnit.SECONDS.sleep(options.settleSeconds);
         testbed.client().ask("interval");

@@ -15,7 +15,7 @@ interface MeasuredSystem {
     int SERVERS = 3;
     Duration TIMEOUT = Duration.ofMinutes(20);
 
-    /** A cluster uses 13 ports after {@code basePort}. A heartbeat of 0 selects the library's default. */
+    /** A cluster uses 15 ports after {@code basePort}. A heartbeat of 0 selects the library's default. */
     record ClusterShape(int groups, int basePort, int heartbeatMillis) {}
 
     /** Only a refused command is certainly not applied. */

@@ -4,20 +4,23 @@ package io.paxos.examples.groupbench;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.client.NettyClientEndpoint;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** One log of this library, with the default settings and without a client endpoint. */
+/** One log of this library, with the default settings. */
 final class PaxosLogSystem implements MeasuredSystem {
     public static void main(String[] arguments) {
         new WorkerCommands(new PaxosLogSystem()).serve();
     }
 
     @Override
-    public MeasuredServer start(ClusterShape shape, int server, Path directory) {
+    public MeasuredServer start(ClusterShape shape, int server, Path directory) throws IOException {
         var machine = new PaxosDigestMachine();
         PaxosNode node = PaxosNode.builder()
                 .cluster("bench")
@@ -30,10 +33,18 @@ final class PaxosLogSystem implements MeasuredSystem {
                         .build())
                 .stateMachine(machine)
                 .start();
-        return new LoneReplica(node, machine, "n" + server);
+        NettyClientEndpoint endpoint = NettyClientEndpoint.on(ADDRESS, PaxosSystem.clientPort(shape, server))
+                .gateway(node.clients())
+                .start();
+        return new LoneReplica(node, endpoint, machine, "n" + server);
     }
 
-    private record LoneReplica(PaxosNode node, PaxosDigestMachine machine, String name)
+    @Override
+    public MeasuredClient connect(ClusterShape shape) {
+        return PaxosSystem.connect(shape, List::of);
+    }
+
+    private record LoneReplica(PaxosNode node, NettyClientEndpoint endpoint, PaxosDigestMachine machine, String name)
             implements MeasuredServer, MeasuredClient {
         @Override
         public void awaitReady() throws InterruptedException {
@@ -65,6 +76,7 @@ final class PaxosLogSystem implements MeasuredSystem {
 
         @Override
         public void stop() {
+            endpoint.close();
             node.close();
         }
     }

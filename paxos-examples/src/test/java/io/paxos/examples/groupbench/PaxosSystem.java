@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -35,14 +36,20 @@ final class PaxosSystem implements MeasuredSystem {
 
     @Override
     public MeasuredClient connect(ClusterShape shape) {
+        return connect(shape, client -> IntStream.rangeClosed(1, shape.groups())
+                .mapToObj(client::log)
+                .toList());
+    }
+
+    /** @param viewsOf returns the client of each group */
+    static MeasuredClient connect(ClusterShape shape, Function<PaxosClient, List<PaxosClient>> viewsOf) {
         PaxosClientBuilder builder = PaxosClient.builder();
         for (int server = 1; server <= SERVERS; server++) {
             builder.address(ADDRESS, clientPort(shape, server));
         }
         PaxosClient client = builder.connect();
         client.awaitReady(TIMEOUT);
-        List<PaxosClient> views =
-                IntStream.rangeClosed(1, shape.groups()).mapToObj(client::log).toList();
+        List<PaxosClient> views = viewsOf.apply(client);
         return new MeasuredClient() {
             @Override
             public void write(int group, byte[] command, Consumer<WriteResult> onResult) {

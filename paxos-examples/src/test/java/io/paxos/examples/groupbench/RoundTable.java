@@ -70,11 +70,22 @@ final class RoundTable {
         });
     }
 
+    double median(String name, String column) {
+        return medianOf(sorted(roundsByCase.get(name), column));
+    }
+
+    private static double[] sorted(List<Measures> rounds, String column) {
+        return rounds.stream().mapToDouble(row -> row.get(column)).sorted().toArray();
+    }
+
+    private static double medianOf(double[] sorted) {
+        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+
     private static String summarize(List<Measures> rounds, String column) {
-        double[] values =
-                rounds.stream().mapToDouble(row -> row.get(column)).sorted().toArray();
+        double[] values = sorted(rounds, column);
         int last = values.length - 1;
-        String median = Measures.format((values[last / 2] + values[values.length / 2]) / 2);
+        String median = Measures.format(medianOf(values));
         return values[0] < values[last]
                 ? median + " (" + Measures.format(values[0]) + "-" + Measures.format(values[last]) + ")"
                 : median;

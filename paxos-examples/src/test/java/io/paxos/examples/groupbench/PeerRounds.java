@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.groupbench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Measures one log of several libraries. Each round founds a new cluster of each in the same JVMs, so only one runs at
+ * a time. The rows {@code paxos/ratis} divide the figures of the same round.
+ *
+ * <p>jgroups-raft has no remote client, so its load runs inside the leader. It is compared with {@code paxos-local},
+ * which does the same.
+ */
+final class PeerRounds {
+    static final String LOCAL = "paxos-local";
+    private static final Duration WARM_UP_STEP = Duration.ofSeconds(4);
+    private static final int QUIET_COMPILER_PERCENT = 5;
+
+    private final GroupComparisonOptions options;
+    private final RoundTable table = new RoundTable();
+
+    PeerRounds(GroupComparisonOptions options) {
+        this.options = options;
+    }
+
+    void run(List<Testbed> testbeds) throws IOException, InterruptedException {
+        for (Testbed testbed : testbeds) {
+            warmUp(testbed);
+        }
+        List<String> names = testbeds.stream().map(Testbed::name).toList();
+        List<Testbed> order = new ArrayList<>(testbeds);
+        for (int round = 0; round < options.rounds; round++) {
+            for (Testbed testbed : order) {
+                measure(testbed);
+            }
+            names.stream().filter(name -> !name.startsWith("paxos")).forEach(this::compare);
+            Collections.reverse(order);
+        }
+        table.printMedians("ops_s", "p50_ms", "p99_ms", "jit_pct", "elections");
+        Path plot = testbeds.get(0).directoryOf(1).getParent().resolveSibling("peers.svg");
+        Files.writeString(
+                plot,
+                ThroughputPlot.svg(
+                        names, options.inFlight, (name, inFlight) -> table.median(name + loadOf(inFlight), "ops_s")));
+        System.out.println("The plot is " + plot);
+    }
+
+    private static boolean isLocal(String name) {
+        return name.equals(LOCAL) || name.equals("jgroups");
+    }
+
+    private static String loadOf(int inFlight) {
+        return " in_flight=" + inFlight;
+    }
+
+    private static void found(Testbed testbed) throws IOException, InterruptedException {
+        if (isLocal(testbed.name())) {
+            testbed.foundLog();
+        } else {
+            testbed.found(1);
+        }
+    }
+
+    /** Runs the loads from the last to the first, each until the compilers are quiet. They share the time limit. */
+    private void warmUp(Testbed testbed) throws IOException, InterruptedException {
+        found(testbed);
+        long stepsLeft = options.warmUp().dividedBy(WARM_UP_STEP);
+        for (int i = options.inFlight.size() - 1; i >= 0; i--) {
+            testbed.client().ask("start-load", options.inFlight.get(i));
+            double percent;
+            do {
+                percent = RoundTable.compilerPercent(testbed.measure(WARM_UP_STEP));
+            } while (--stepsLeft > 2L * i && percent >= QUIET_COMPILER_PERCENT);
+            testbed.client().ask("stop-load", options.inFlight.get(i));
+        }
+        testbed.verifyAndRemove();
+    }
+
+    private void measure(Testbed testbed) throws IOException, InterruptedException {
+        found(testbed);
+        for (int inFlight : options.inFlight) {
+            LogRounds.measure(testbed, inFlight, options, table);
+        }
+        testbed.verifyAndRemove();
+    }
+
+    private void compare(String peer) {
+        options.inFlight.forEach(inFlight -> table.addRatios(isLocal(peer) ? LOCAL : "paxos", peer, loadOf(inFlight)));
+    }
+}
