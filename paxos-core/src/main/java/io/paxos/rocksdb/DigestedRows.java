@@ -128,7 +128,7 @@ final class DigestedRows {
         HashSlotSums digests = new HashSlotSums(store, 1);
         if (!digests.load(digest)) {
             store.visitCommittedWhile(new byte[] {TABLE_LETTER}, new byte[] {TABLE_LETTER + 1}, (row, value) -> {
-                digests.add(LAYOUT.hashSlotOf(row), 0, isIn(valid, row) ? hash(row, value) : 0);
+                digests.add(LAYOUT.hashSlotOf(row), 0, isIn(valid, row) ? RowHash.ofRow(row, value) : 0);
                 return true;
             });
         }
@@ -173,12 +173,8 @@ final class DigestedRows {
                 closedStore,
                 new byte[] {TABLE_LETTER},
                 new byte[] {TABLE_LETTER + 1},
-                (row, value) -> sum[0] += isIn(valid, row) ? hash(row, value) : 0);
+                (row, value) -> sum[0] += isIn(valid, row) ? RowHash.ofRow(row, value) : 0);
         return sum[0];
-    }
-
-    private static long hash(byte[] row, byte @Nullable [] value) {
-        return value == null ? 0 : new RowHash().add(row).add(value).value();
     }
 
     synchronized byte @Nullable [] get(byte[] row) {
@@ -233,7 +229,7 @@ final class DigestedRows {
         } else {
             open.store.put(row, value);
         }
-        long change = hash(row, value) - hash(row, old);
+        long change = RowHash.ofRow(row, value) - RowHash.ofRow(row, old);
         digest += change;
         if (open.digests != null) {
             open.digests.add(LAYOUT.hashSlotOf(row), 0, change);

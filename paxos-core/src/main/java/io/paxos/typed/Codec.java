@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.typed;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -109,9 +111,7 @@ public final class Codec<T> {
     }
 
     private static long decodeLong(byte[] bytes) throws IOException {
-        if (bytes.length != Long.BYTES) {
-            throw new IOException("a long has 8 bytes");
-        }
+        checkIo(bytes.length == Long.BYTES, "a long has 8 bytes");
         return ByteBuffer.wrap(bytes).getLong();
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.typed;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.Snapshot;
 import io.paxos.internal.store.RowHash;
 import io.paxos.model.HashSlotRange;
@@ -51,7 +53,7 @@ final class HashSlotMap {
         Bucket old = buckets.get(hashSlot);
         Bucket bucket = old == null ? new Bucket() : old.isCaptured ? old.copy() : old;
         byte[] replaced = value == null ? bucket.entries.remove(key) : bucket.entries.put(key, value);
-        long change = hash(key, value) - hash(key, replaced);
+        long change = RowHash.ofRow(key, value) - RowHash.ofRow(key, replaced);
         bucket.digest += change;
         digest += change;
         if (bucket.entries.isEmpty()) {
@@ -59,10 +61,6 @@ final class HashSlotMap {
         } else {
             buckets.put(hashSlot, bucket);
         }
-    }
-
-    private static long hash(byte[] key, byte @Nullable [] value) {
-        return value == null ? 0 : new RowHash().add(key).add(value).value();
     }
 
     long digest() {
@@ -97,9 +95,7 @@ final class HashSlotMap {
 
     static HashSlotMap read(DataInput in) throws IOException {
         long count = in.readByte() == SNAPSHOT_VERSION ? in.readLong() : -1;
-        if (count < 0) {
-            throw new IOException("the snapshot was not written by a KeyedValueMachine");
-        }
+        checkIo(count >= 0, "the snapshot was not written by a KeyedValueMachine");
         HashSlotMap map = new HashSlotMap();
         for (long i = 0; i < count; i++) {
             map.set(readBytes(in), readBytes(in));

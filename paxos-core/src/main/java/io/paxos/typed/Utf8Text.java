@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.typed;
 
+import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.internal.base.EmittedEvents;
@@ -90,9 +91,7 @@ final class Utf8Text {
                     && bytes[at] == (byte) 0xed
                     && (bytes[at + 1] & 0xe0) == 0xa0
                     && (bytes[at + 2] & 0xc0) == 0x80;
-            if (!isSurrogate || CHOSEN.get() != Fallback.KEEP) {
-                throw new IOException("the text is not UTF-8");
-            }
+            checkIo(isSurrogate && CHOSEN.get() == Fallback.KEEP, "the text is not UTF-8");
             out.put((char) (0xd000 | ((bytes[at + 1] & 0x3f) << 6) | (bytes[at + 2] & 0x3f)));
             in.position(at + 3);
         }

@@ -205,18 +205,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
      * @param isRefusal returns whether a result refuses the transaction or the message. It must be deterministic
      */
     public ValueMachine<S, C, R, Q, A> withTransactions(Predicate<? super R> isRefusal) {
-        Objects.requireNonNull(isRefusal, "isRefusal");
-        return new ValueMachine<>(
-                new Definition<>(
-                        definition.codecs,
-                        definition.initial,
-                        definition.states,
-                        definition.step,
-                        isRefusal,
-                        definition.history),
-                queries,
-                commandCheck,
-                releases);
+        return with(Objects.requireNonNull(isRefusal, "isRefusal"), definition.history);
     }
 
     /**
@@ -229,12 +218,13 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
         if (duration.isNegative() || duration.compareTo(Duration.ofDays(1)) > 0) {
             throw new IllegalArgumentException("history: " + duration + " is outside the allowed range PT0S..PT24H");
         }
+        return with(definition.refusals, duration);
+    }
+
+    private ValueMachine<S, C, R, Q, A> with(@Nullable Predicate<? super R> refusals, Duration history) {
         Definition<S, C, R, Q, A> old = definition;
-        return new ValueMachine<>(
-                new Definition<>(old.codecs, old.initial, old.states, old.step, old.refusals, duration),
-                queries,
-                commandCheck,
-                releases);
+        var next = new Definition<>(old.codecs, old.initial, old.states, old.step, refusals, history);
+        return new ValueMachine<>(next, queries, commandCheck, releases);
     }
 
     /**

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.store;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Hashes the values of one row. A store's digest is the sum of these hashes, so each write can update it.
  *
@@ -8,6 +10,11 @@ package io.paxos.internal.store;
  */
 public final class RowHash {
     private long state = 0x9e3779b97f4a7c15L;
+
+    /** Returns what a row adds to a digest. A missing row adds 0. */
+    public static long ofRow(byte[] key, byte @Nullable [] value) {
+        return value == null ? 0 : new RowHash().add(key).add(value).value();
+    }
 
     /** Adds a number with the finalizer of SplitMix64. */
     public RowHash add(long number) {

@@ -53,6 +53,10 @@ public final class RocksStore {
             Path directory,
             RocksDamage damage) {}
 
+    private interface RocksAction {
+        void run() throws RocksDBException, IOException;
+    }
+
     private final RocksMemory memory;
 
     /** Keeps the native objects alive during a compaction. */
@@ -260,11 +264,7 @@ public final class RocksStore {
     public void commit() throws IOException {
         Handles open = handles();
         open.damage.requireNone();
-        try {
-            open.db.write(open.writes, transaction());
-        } catch (RocksDBException failed) {
-            throw failure(failed);
-        }
+        run(() -> open.db.write(open.writes, transaction()));
         if (transactionBytes > RETAINED_BYTES_MAX) {
             releaseTransaction();
         } else {
@@ -283,11 +283,7 @@ public final class RocksStore {
 
     /** Makes all earlier commits durable. */
     public void flush() throws IOException {
-        try {
-            flush(handles().db);
-        } catch (RocksDBException failed) {
-            throw failure(failed);
-        }
+        run(() -> flush(handles().db));
     }
 
     private static void flush(RocksDB db) throws RocksDBException {
@@ -298,24 +294,20 @@ public final class RocksStore {
 
     /** Flushes the store, and creates a copy from hard links. Reads all blocks, so that damage does not spread. */
     public void checkpoint(Path emptyDirectory) throws IOException {
-        try {
+        run(() -> {
             RocksCopies.link(handles().db, emptyDirectory);
             RocksCopies.verify(emptyDirectory);
-        } catch (RocksDBException failed) {
-            throw failure(failed);
-        }
+        });
     }
 
     /** Like {@link #checkpoint}, but reads no block. Without a concurrent commit, the copy holds the last one. */
     public void fork(Path emptyDirectory) throws IOException {
         Handles open = handles();
         open.damage.requireNone();
-        try {
+        run(() -> {
             flush(open.db); // Unlike the flush of the copy, this one waits for no compaction.
             RocksCopies.link(open.db, emptyDirectory);
-        } catch (RocksDBException failed) {
-            throw failure(failed);
-        }
+        });
     }
 
     /** Returns the size of the files that hold the flushed rows. */
@@ -336,12 +328,8 @@ public final class RocksStore {
     public void compact() throws IOException {
         synchronized (compactionLock) {
             Handles open = handles;
-            try {
-                if (open != null) {
-                    open.db.compactRange(open.db.getDefaultColumnFamily(), null, null, open.compaction);
-                }
-            } catch (RocksDBException failed) {
-                throw failure(failed);
+            if (open != null) {
+                run(() -> open.db.compactRange(open.db.getDefaultColumnFamily(), null, null, open.compaction));
             }
         }
     }
@@ -366,6 +354,14 @@ public final class RocksStore {
             open.reads.close();
             open.writes.close();
             open.settings.close();
+        }
+    }
+
+    private void run(RocksAction action) throws IOException {
+        try {
+            action.run();
+        } catch (RocksDBException failed) {
+            throw failure(failed);
         }
     }
 
