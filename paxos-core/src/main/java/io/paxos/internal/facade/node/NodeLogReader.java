@@ -13,6 +13,7 @@ import io.paxos.MemberStatus;
 import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
 import io.paxos.internal.base.jvm.Futures;
+import io.paxos.internal.facade.PageReads;
 import io.paxos.internal.facade.routed.CallValues;
 import io.paxos.internal.node.apply.LogRules;
 import io.paxos.internal.node.callback.CallbackDispatcher;

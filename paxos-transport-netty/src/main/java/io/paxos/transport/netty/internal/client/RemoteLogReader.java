@@ -7,7 +7,7 @@ import io.paxos.LogOrigin;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.internal.base.jvm.Futures;
-import io.paxos.internal.facade.node.PageReads;
+import io.paxos.internal.facade.PageReads;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.internal.facade.node;
+package io.paxos.internal.facade;
 
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.model.Position;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** The steps of a read that a node's {@link LogReader} and a host's have in common. */
+/** The steps of a read that every {@link LogReader} has in common. */
 public final class PageReads {
 
     private static final Duration WAIT_MAX = Duration.ofDays(1);
