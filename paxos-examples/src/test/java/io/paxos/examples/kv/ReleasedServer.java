@@ -41,8 +41,12 @@ final class ReleasedServer {
 
     /** Returns the JVM arguments that start the released program. Skips the calling test if the history is missing. */
     static List<String> program(Release release) throws IOException {
-        String classPath = jar(release) + File.pathSeparator + Tools.libraries(LIBRARIES);
-        return List.of("-cp", classPath, "io.paxos.examples.kv.Main");
+        return List.of("-cp", classPath(release), "io.paxos.examples.kv.Main");
+    }
+
+    /** Returns the released classes that the server needs, and their libraries. */
+    static String classPath(Release release) throws IOException {
+        return jar(release) + File.pathSeparator + Tools.libraries(LIBRARIES);
     }
 
     /**
