@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bounds the forces and frames of three hosts with 64 busy groups. Unshared, a command needs more than one of each. */
+/** Bounds the forces, frames and slots of three hosts with 64 busy groups.  */
 class GroupsCostTest {
     private static final int HOSTS = 3;
     private static final int GROUPS = 64;
@@ -26,27 +26,38 @@ class GroupsCostTest {
     private static final Bound FRAMES =
             new Bound("64 groups", "frames between hosts per command", 0.25, "Lane and FrameBundles");
 
+    /** Without waves, a command needs more than 0.5 slots. */
+    private static final Bound SLOTS = new Bound("64 groups", "slots per command", 0.4, "SlotWaves and SlotPacer");
+
     @Test
-    void busyGroupsShareForcesAndFrames(@TempDir Path root) throws IOException {
+    void busyGroupsShareForcesFramesAndSlots(@TempDir Path root) throws IOException {
         try (SocketHosts hosts = new SocketHosts(root, HOSTS, GROUPS, HOSTS).start()) {
             LongAdder forces = new LongAdder();
+            LongAdder slots = new LongAdder();
             for (int number = 1; number <= HOSTS; number++) {
                 var unused = hosts.host(number).metrics().observe(new NodeTimings() {
                     @Override
                     public void forced(long nanos, long bytes) {
                         forces.increment();
                     }
+
+                    @Override
+                    public void chosen(long nanos, int commands) {
+                        slots.increment();
+                    }
                 });
             }
             PaxosClient client = hosts.connect(1);
             Costs.of(BLOCKS_MAX, costs -> {
                 forces.reset();
+                slots.reset();
                 long framesBefore = framesSent(hosts);
                 AtomicInteger left = new AtomicInteger(COMMANDS);
                 IntStream.range(0, IN_FLIGHT)
                         .mapToObj(caller -> submitAll(client, left))
                         .toList()
                         .forEach(CompletableFuture::join);
+                costs.saw(SLOTS, slots.doubleValue() / COMMANDS);
                 costs.saw(FORCES, forces.doubleValue() / COMMANDS);
                 costs.saw(FRAMES, (double) (framesSent(hosts) - framesBefore) / COMMANDS);
             });
