@@ -19,8 +19,8 @@ import java.util.OptionalLong;
  * random numbers, hash order or the environment.
  *
  * <p><b>Time.</b> {@link Entry#agreedTimeMillis()} measures durations, such as the term of a lease. It is not a time of
- * day. If the state needs a date, the client puts the date into the command. The state machine sees this clock advance
- * only with commands, so a {@link #query} can show a lease that has expired.
+ * day. The state machine sees this clock advance only with commands, so a {@link #query} can show a lease that has
+ * expired. If the state needs a date, turn on {@link NodeBuilder#commitTime} and use {@link Entry#commitTime()}.
  *
  * <p><b>Restart.</b> A {@link DiskStateMachine} keeps its state on disk. Otherwise the state lives in memory. After a
  * restart, the node restores its newest snapshot and applies the
