@@ -135,7 +135,7 @@ class DormantHostsIT {
     /** A connected client would keep the replicas running. */
     private void writeOnce(CounterHosts hosts, IntStream groups) {
         try (PaxosClient client = hosts.connect()) {
-            groups.mapToObj(group -> write(client.group(group), group)).toList().forEach(CompletableFuture::join);
+            groups.mapToObj(group -> write(client.log(group), group)).toList().forEach(CompletableFuture::join);
         }
     }
 
@@ -150,7 +150,7 @@ class DormantHostsIT {
 
     private void startLoad(CounterHosts hosts, PaxosClient client) {
         for (int group = 1; group <= BUSY_GROUPS; group++) {
-            PaxosClient view = client.group(group);
+            PaxosClient view = client.log(group);
             for (int i = 0; i < IN_FLIGHT_PER_GROUP; i++) {
                 CompletableFuture<Boolean> ended = new CompletableFuture<>();
                 writers.add(ended);
