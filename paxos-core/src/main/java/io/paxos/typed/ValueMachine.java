@@ -157,7 +157,8 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     /**
      * Same as {@link #withValidation}.
      *
-     * @deprecated use {@link #withValidation}, because a <em>check</em> also votes on a transaction. This method stays available
+     * @deprecated use {@link #withValidation}, because a <em>check</em> also votes on a transaction. This method
+     *     stays available
      */
     @Deprecated
     public ValueMachine<S, C, R, Q, A> withCheck(Consumer<? super C> check) {

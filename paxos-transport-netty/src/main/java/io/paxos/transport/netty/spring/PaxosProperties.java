@@ -58,8 +58,8 @@ record PaxosProperties(Environment environment) {
     }
 
     /**
-     * Returns whether an environment variable begins like a property, but is none. Other programs may use the prefix too.
-     * For example, Kubernetes sets PAXOS_NODE_SERVICE_HOST for a service named paxos-node.
+     * Returns whether an environment variable begins like a property, but is none. Other programs may use the prefix
+     * too. For example, Kubernetes sets PAXOS_NODE_SERVICE_HOST for a service named paxos-node.
      */
     private static boolean isMisspelt(String variable) {
         if (!variable.startsWith("PAXOS_") || variable.matches(".*_(SERVICE_(HOST|PORT.*)|PORT(_\\d.*)?)")) {

@@ -30,10 +30,13 @@ final class LagTrend {
             double seconds = (now.atMillis - first.atMillis) / 1_000.0;
             long chosen = now.knownChosen - first.knownChosen;
             long applied = Math.max(0, chosen - (now.lag - first.lag));
-            String clause = ", and cannot keep up: it applies %,.1f slots per second, but needs more than %,.1f."
-                    + " Lower the load, or use a faster machine";
+            String rates = String.format(
+                    Locale.ROOT,
+                    "it applies %,.1f slots per second, but needs more than %,.1f",
+                    applied / seconds,
+                    chosen / seconds);
             boolean keepsUp = applied > chosen || chosen == 0;
-            verdict = keepsUp ? "" : String.format(Locale.ROOT, clause, applied / seconds, chosen / seconds);
+            verdict = keepsUp ? "" : ", and cannot keep up: " + rates + ". Lower the load, or use a faster machine";
             first = now;
         }
         return verdict;
