@@ -177,7 +177,7 @@ public final class TaskApplier {
                 continue;
             }
             ApplyTask.Install install = snapshots.queuedInstall;
-            if (install != null) {
+            if (install != null && !owner.runsCoreNext()) { // A restore must not block an event loop.
                 runTask(install, owner);
                 owner.afterTask();
                 overtaking = install;

@@ -4,6 +4,7 @@ package io.paxos.internal.node.driver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.internal.node.apply.InstallResult;
 import io.paxos.internal.node.apply.NodeProcesses;
@@ -50,6 +51,15 @@ class InstallWhileReadingTest {
         feed.onSnapshotInstalled(30);
 
         assertEquals(0, feed.backlogBytes());
+    }
+
+    @Test
+    void snapshotBelowAFedSlotIsRefused() {
+        var ballot = new Ballot(1, new MemberId(new NodeId(1), new Incarnation(1)));
+        var value = Batch.noOp(0).encode();
+        feed.onPageRead(List.of(new Proposal(1, ballot, value), new Proposal(2, ballot, value)), 0);
+
+        assertThrows(IllegalStateException.class, () -> feed.onSnapshotInstalled(1));
     }
 
     @Test

@@ -73,9 +73,31 @@ class OvertakingSnapshotTest {
         ApplyTask install = receiveSnapshot();
 
         applier.run(List.of(slot(3)), () -> false);
-        applier.run(List.of(slot(4), install, slot(6)), () -> false);
+        applier.run(List.of(slot(4), slot(5), install, slot(6)), () -> false);
 
         assertEquals(List.of("apply 2", "restore 1", "apply 6"), calls);
+    }
+
+    @Test
+    void threadThatRunsTheCoreLeavesTheRestoreToTheApplyThread() throws IOException {
+        var borrowed = new TaskApplier.Owner() {
+            @Override
+            public boolean isStopped() {
+                return false;
+            }
+
+            @Override
+            public boolean runsCoreNext() {
+                return true;
+            }
+        };
+        ApplyTask install = receiveSnapshot();
+
+        applier.run(List.of(slot(1), slot(2)), borrowed);
+        assertEquals(List.of("apply 2"), calls);
+
+        applier.run(List.of(slot(3), install), () -> false);
+        assertEquals(List.of("apply 2", "restore 1"), calls);
     }
 
     @Test
