@@ -191,7 +191,8 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
 
     /**
      * Submits a command and waits for its result. If the node is overloaded, the call first waits for capacity, and
-     * throws an {@link OverloadedException} only after the timeout.
+     * throws an {@link OverloadedException} only after the timeout. It does not wait while thousands of callbacks
+     * are blocked.
      *
      * <p>An interrupted caller keeps its interrupt status. It gets an {@link UnknownOutcomeException}, unless it was
      * still waiting for capacity.
@@ -212,7 +213,13 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     @Override
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
         local.prepareToBlock();
-        return LocalNode.await(local.submitter.execute(command, timeout, NodeRuntime::submitWhenAdmitted));
+        Outcome outcome = LocalNode.await(local.submitter.execute(command, timeout, NodeRuntime::submitWhenAdmitted));
+        if (outcome instanceof Outcome.Refused refused
+                && refused.reason() == Outcome.Reason.OVERLOADED
+                && Thread.interrupted()) {
+            throw new InterruptedException("the caller was interrupted while it waited for capacity");
+        }
+        return outcome;
     }
 
     // ---- reads ----------------------------------------------------------------------------------------------

@@ -2,12 +2,14 @@
 package io.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.testing.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -78,6 +80,45 @@ class WaitingForCapacityTest {
 
         assertThrows(OverloadedException.class, () -> node.submitAndWait(COMMAND, Duration.ofHours(1)));
         assertTrue(Thread.interrupted());
+    }
+
+    @Test
+    void interruptEndsTheWaitForAnOutcomeWithItsException() {
+        Thread.currentThread().interrupt();
+
+        assertThrows(InterruptedException.class, () -> node.executeAndWait(COMMAND, Duration.ofHours(1)));
+        assertFalse(Thread.interrupted());
+    }
+
+    /** More callbacks wait than the pool has threads. Without a refusal, none would be left to deliver a result. */
+    @Test
+    void callbacksThatOccupyAllThreadsAreRefused() throws Exception {
+        try (var roomy = TestCluster.<StateMachine>builder(() -> entry -> {
+                    released.join();
+                    return entry.command();
+                })
+                .voters(1)
+                .configure(builder -> builder.submittedCommandsMax(10_000))
+                .start()) {
+            PaxosNode leader = roomy.leader();
+            List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+            for (var result : leader.submitAll(Collections.nCopies(2_500, COMMAND), TIMEOUT)) {
+                outcomes.add(result.thenApply(command -> executeWithinAnHour(leader)));
+            }
+            released.complete(true);
+
+            for (CompletableFuture<Outcome> outcome : outcomes) {
+                assertFalse(outcome.get() instanceof Outcome.Unknown);
+            }
+        }
+    }
+
+    private static Outcome executeWithinAnHour(PaxosNode leader) {
+        try {
+            return leader.executeAndWait(COMMAND, Duration.ofHours(1));
+        } catch (InterruptedException interrupted) {
+            throw new AssertionError(interrupted);
+        }
     }
 
     @Test

@@ -92,7 +92,7 @@ public final class NodeRuntime {
     private final SubmissionLimiter limiter;
     private final CallbackExecutor callbacks;
     private final OpenSubmissions submissions;
-    private final CapacityQueue capacity = new CapacityQueue();
+    private final CapacityQueue capacity = new CapacityQueue(this::refusesWaiting);
     private final OpenReads reads;
     private final CoreInbox inbox;
     private final SnapshotWorker snapshotWorker;
@@ -312,8 +312,7 @@ public final class NodeRuntime {
     /** Works like {@link #submit}, but waits for capacity. The wait counts towards the command's timeout. */
     public @Nullable CommandOutcome submitWhenAdmitted(SubmittedCommand submission) {
         long beganNanos = System.nanoTime();
-        boolean isAdmitted =
-                capacity.await(() -> stop.isRequested() || tryAdmit(submission), submission.timeoutMillis());
+        boolean isAdmitted = capacity.await(() -> tryAdmit(submission), submission.timeoutMillis());
         long leftMillis = Math.max(1, submission.timeoutMillis() - (System.nanoTime() - beganNanos) / 1_000_000);
         var shortened = new SubmittedCommand(
                 submission.payload(), leftMillis, submission.requiredRelease(), submission.completion());
@@ -330,6 +329,11 @@ public final class NodeRuntime {
         if (!submissions.willRunCore() && !coreLock.isHeldByCurrentThread()) {
             inbox.wakeCore();
         }
+    }
+
+    /** Callbacks that wait for capacity would take the last threads of a saturated pool, which deliver results. */
+    private boolean refusesWaiting() {
+        return stop.isRequested() || callbacks.isSaturated();
     }
 
     /** Reserves capacity for the command, unless the node is overloaded or has stopped. */

@@ -81,6 +81,11 @@ public final class CallbackExecutor {
         return completions.backlog() >= backlogMax || completions.isSaturated();
     }
 
+    /** Returns whether blocked callbacks occupy almost all threads. No further callback may then wait for the node. */
+    public boolean isSaturated() {
+        return completions.isSaturated();
+    }
+
     /** Delivers the outcome of a command. */
     void complete(SubmittedCommand.Completion completion, CommandOutcome outcome) {
         run(() -> completion.complete(outcome));

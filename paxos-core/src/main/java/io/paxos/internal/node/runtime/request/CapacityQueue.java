@@ -14,7 +14,14 @@ public final class CapacityQueue {
 
     private final ReentrantLock turn = new ReentrantLock(true);
 
-    /** Returns false after the timeout or an interrupt. The thread keeps its interrupt status. */
+    private final BooleanSupplier mustRefuse;
+
+    /** @param mustRefuse whether waiting is useless, or would even keep the capacity from becoming free */
+    public CapacityQueue(BooleanSupplier mustRefuse) {
+        this.mustRefuse = mustRefuse;
+    }
+
+    /** Returns false after a refusal, the timeout or an interrupt. The thread keeps its interrupt status. */
     public boolean await(BooleanSupplier tryAdmit, long timeoutMillis) {
         if (!turn.isLocked() && tryAdmit.getAsBoolean()) {
             return true;
@@ -31,7 +38,7 @@ public final class CapacityQueue {
     private boolean pollAndUnlock(BooleanSupplier tryAdmit, long deadlineNanos) throws InterruptedException {
         try {
             while (!tryAdmit.getAsBoolean()) {
-                if (System.nanoTime() - deadlineNanos >= 0) {
+                if (mustRefuse.getAsBoolean() || System.nanoTime() - deadlineNanos >= 0) {
                     return false;
                 }
                 Thread.sleep(POLL_MILLIS);
