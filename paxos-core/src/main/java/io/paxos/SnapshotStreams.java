@@ -23,8 +23,10 @@ import java.io.OutputStream;
  * }
  * }</pre>
  *
- * <p>Closing a stream has no effect. The streams add no bytes, and a reader may read ahead to the end. So write all
- * other fields before the stream.
+ * <p>The streams add no bytes, and a reader may read ahead to the end. So write all other fields before the stream.
+ *
+ * <p>A restore fails if it leaves bytes unread, and a parser may stop before a trailer or a last line break. <b>So
+ * close the input</b>, which skips the remaining bytes. Closing the output has no effect.
  */
 public final class SnapshotStreams {
     private SnapshotStreams() {}
@@ -53,7 +55,9 @@ public final class SnapshotStreams {
         checkArgument(in instanceof InputStream, "the input must be an InputStream, such as a DataInputStream");
         return new FilterInputStream((InputStream) in) {
             @Override
-            public void close() {}
+            public void close() throws IOException {
+                transferTo(OutputStream.nullOutputStream());
+            }
         };
     }
 }

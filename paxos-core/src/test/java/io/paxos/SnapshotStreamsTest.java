@@ -7,7 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.model.Entry;
 import io.paxos.testing.TestCluster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
@@ -61,6 +65,27 @@ class SnapshotStreamsTest {
             cluster.restart(cluster.leader());
 
             assertArrayEquals(command, cluster.leader().submit(new byte[1]).join());
+        }
+    }
+
+    /** The reader stops at the last byte of its value. The trailer's place in the buffer then depends on the state. */
+    @Test
+    void closingTheInputSkipsATrailerThatTheReaderHasLeft() throws IOException {
+        var random = new SplittableRandom(1);
+        for (int length = 480; length < 520; length++) {
+            byte[] state = new byte[length];
+            random.nextBytes(state);
+            var written = new ByteArrayOutputStream();
+            try (var zip = new GZIPOutputStream(SnapshotStreams.output(new DataOutputStream(written)))) {
+                zip.write(state);
+            }
+            var in = new DataInputStream(new ByteArrayInputStream(written.toByteArray()));
+
+            try (var zip = new GZIPInputStream(SnapshotStreams.input(in))) {
+                assertArrayEquals(state, zip.readNBytes(length));
+            }
+
+            assertEquals(0, in.available(), "unread bytes after a state of " + length);
         }
     }
 
