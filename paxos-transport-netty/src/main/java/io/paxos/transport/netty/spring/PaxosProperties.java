@@ -50,7 +50,8 @@ record PaxosProperties(Environment environment) {
                         .flatMap(source -> source instanceof SystemEnvironmentPropertySource system
                                 ? Stream.of(system.getPropertyNames())
                                 : null);
-        Stream.concat(writtenNames().filter(name -> !isKnown(name)), variables.filter(PaxosProperties::isMisspelt))
+        Stream<String> misspelt = variables.filter(name -> isMisspelt(name) && !isInPlaceholder(name));
+        Stream.concat(writtenNames().filter(name -> !isKnown(name)), misspelt)
                 .findFirst()
                 .ifPresent(name -> {
                     throw new PropertyException(name + ": unknown; the properties are " + NAMES, null);
@@ -69,6 +70,15 @@ record PaxosProperties(Environment environment) {
                 variable.substring("PAXOS_".length()).replaceAll("[^A-Z]", "").toLowerCase(Locale.ROOT);
         List<String> known = List.of(NAMES.replace("-", "").split(", "));
         return !known.contains(letters) && known.stream().anyMatch(name -> letters.startsWith(name.substring(0, 3)));
+    }
+
+    /** Returns whether a property uses the variable, as in {@code paxos.node=${PAXOS_NODE_ID}}. */
+    private boolean isInPlaceholder(String variable) {
+        var unresolved = new Binder(ConfigurationPropertySources.get(environment));
+        return writtenNames()
+                .map(name -> String.valueOf(
+                        unresolved.bind(name.toString(), String.class).orElse("")))
+                .anyMatch(value -> value.contains("${" + variable));
     }
 
     private static boolean isKnown(ConfigurationPropertyName name) {

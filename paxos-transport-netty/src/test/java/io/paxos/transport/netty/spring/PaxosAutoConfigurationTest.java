@@ -343,6 +343,8 @@ class PaxosAutoConfigurationTest {
                 "tcp://service",
                 "PAXOS_NODE_SERVICE_HOST",
                 "service",
+                "PAXOS_NODE_PORT_7201_TCP",
+                "tcp://service",
                 "PAXOS_HOME",
                 "/opt",
                 "PAXOS_ADMIN_PORT",
@@ -410,6 +412,15 @@ class PaxosAutoConfigurationTest {
 
         String description = new PropertyException.Analyzer().analyze(failure).getDescription();
         assertTrue(description.startsWith(name + ": unknown; the properties are "), description);
+    }
+
+    @Test
+    void variableThatAPropertyUsesIsNotMisspelt() {
+        properties.put("paxos.node", "${PAXOS_NODE_ID}");
+        setVariables(Map.of("PAXOS_NODE_ID", "n1"));
+        start(Accounts.class);
+
+        assertEquals(5, deposit(context.getBean(ReplicatedLog.class)));
     }
 
     @Test
