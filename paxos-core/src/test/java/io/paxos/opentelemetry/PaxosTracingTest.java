@@ -13,6 +13,7 @@ import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.context.Context;
 import io.opentelemetry.context.Scope;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
@@ -140,7 +141,10 @@ class PaxosTracingTest {
                                 .map(PaxosTracingTest::describe)
                                 .toList());
                 var read = groups.jointRead().add("ann", Accounts.get("ann")).add("bob", Accounts.get("bob"));
-                assertEquals(15, Accounts.balanceIn(read.run().join().values().get(0)));
+                try (Scope unusedRoot = Context.root().makeCurrent()) {
+                    assertEquals(
+                            15, Accounts.balanceIn(read.run().join().values().get(0)));
+                }
             }
 
             assertTrue(exporter.getFinishedSpanItems().size() >= 7, "the joint read has a span for each query");

@@ -2,6 +2,7 @@
 package io.paxos.internal.node.driver.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.NodeId;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,12 @@ class LagTrendTest {
         assertEquals(tooSlow, describe(4, 800, 1_800, 10_000));
         assertEquals(tooSlow, describe(4, 700, 1_900, 15_000));
         assertEquals("", describe(4, 799, 2_000, 20_000));
+    }
+
+    @Test
+    void constantLagIsNoGain() {
+        assertEquals("", describe(4, 400, 1_000, 0));
+        assertTrue(describe(4, 400, 1_800, 10_000).contains("cannot keep up"));
     }
 
     @Test

@@ -259,6 +259,21 @@ class RemoteReadsTest {
     }
 
     @Test
+    void lateAnswerFreesTheCapacityOfTheOtherAttemptsNode() {
+        give(ReadLevel.LINEARIZABLE, 1, 0);
+        reads.tick(300);
+        reads.flush(300);
+        answer(1, ReadStatus.ANSWERED, 400);
+        sent.clear();
+
+        for (int i = 0; i < 6; i++) {
+            give(ReadLevel.LINEARIZABLE, 2, 400);
+        }
+
+        assertEquals(6, sent.size());
+    }
+
+    @Test
     void lateAnswerToAFinishedReadLeavesTheNextReadInFlight() {
         give(ReadLevel.LINEARIZABLE, 1, 0);
         reads.tick(300);
