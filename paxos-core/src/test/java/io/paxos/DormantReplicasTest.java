@@ -161,8 +161,10 @@ class DormantReplicasTest {
 
     @Test
     @Order(7)
-    void aReplicaThatTheApplicationHasLookedUpKeepsRunning() {
-        HostedGroup<Accounts> replica = hosts.host(2).group(5).orElseThrow();
+    void aFollowerThatTheApplicationHasLookedUpKeepsRunningWithItsLeader() {
+        List<NodeId> target = hosts.host(1).layout().group(5).orElseThrow().target();
+        PaxosHost<Accounts> follower = hosts.host(target.get(1).number());
+        HostedGroup<Accounts> replica = follower.group(5).orElseThrow();
         assertEquals(
                 5,
                 balanceIn(replica.node()
@@ -170,7 +172,12 @@ class DormantReplicasTest {
                         .join()
                         .value()));
 
-        eventually("a follower is dormant", () -> isDormant(hosts.host(1), 5) || isDormant(hosts.host(3), 5));
+        eventually("a follower is dormant", () -> hosts.hosts().stream().anyMatch(host -> isDormant(host, 5)));
+        long elections = replica.node().counts().elections();
+        assertEquals(1, balance(1, accountIn(7)));
+        eventually("a group that was used later is dormant", () -> hosts.hosts().stream()
+                .allMatch(host -> isDormant(host, 7)));
+        assertEquals(elections, replica.node().counts().elections());
         assertEquals(
                 1,
                 hosts.hosts().stream()
@@ -179,7 +186,7 @@ class DormantReplicasTest {
                                 .leader()
                                 .equals(Optional.of(running.node().node())))
                         .count());
-        assertEquals(List.of(replica), hosts.host(2).runningGroups());
+        assertEquals(List.of(replica), follower.runningGroups());
         assertEquals(6, balanceIn(replica.node().submit(add(accountIn(5), 1)).join()));
     }
 }
