@@ -304,8 +304,8 @@ class ChangingPeersTest {
         return NettyTransport.builder()
                 .bind(HOST, 0)
                 .reconnect(Duration.ofMillis(10), Duration.ofMillis(100))
-                .helloTimeout(Duration.ofMillis(60_000))
-                .deadPeerTimeout(Duration.ofMillis(60_000));
+                .helloTimeout(Duration.ofMinutes(1))
+                .deadPeerTimeout(Duration.ofMinutes(1));
     }
 
     private Started start(int number, NettyTransportBuilder builder) throws IOException {

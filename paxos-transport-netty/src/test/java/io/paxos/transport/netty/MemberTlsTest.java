@@ -272,8 +272,7 @@ class MemberTlsTest {
     }
 
     private void assertVerdict(boolean valid, TlsFiles files, String host) throws IOException {
-        NettyTransportBuilder n1 =
-                n1().peer(N2, host, n2Port).reconnect(Duration.ofMillis(60_000), Duration.ofMillis(60_000));
+        NettyTransportBuilder n1 = n1().peer(N2, host, n2Port).reconnect(Duration.ofMinutes(1), Duration.ofMinutes(1));
         SSLContext context = RawConnection.contextOf(files);
         try (ServerSocket n2 =
                 context.getServerSocketFactory().createServerSocket(n2Port, 5, InetAddress.getLoopbackAddress())) {

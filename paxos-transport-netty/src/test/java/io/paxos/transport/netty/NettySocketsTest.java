@@ -118,7 +118,7 @@ class NettySocketsTest {
             NettyTransport node = start(
                     1,
                     1,
-                    builder().deadPeerTimeout(Duration.ofMillis(1_000)).peer(N2, LOOPBACK, silent.port()),
+                    builder().deadPeerTimeout(Duration.ofSeconds(1)).peer(N2, LOOPBACK, silent.port()),
                     frame -> {});
             until("connected", () -> node.isReachable(N2));
             until("reconnected", () -> {
@@ -135,7 +135,7 @@ class NettySocketsTest {
             NettyTransport node = start(
                     1,
                     1,
-                    builder().deadPeerTimeout(Duration.ofMillis(1_000)).peer(N2, LOOPBACK, silent.port()),
+                    builder().deadPeerTimeout(Duration.ofSeconds(1)).peer(N2, LOOPBACK, silent.port()),
                     frame -> {});
             until("connected", () -> node.isReachable(N2));
             assertFalse(new CountDownLatch(1).await(1_600, TimeUnit.MILLISECONDS));

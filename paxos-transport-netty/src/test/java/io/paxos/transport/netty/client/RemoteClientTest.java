@@ -205,8 +205,8 @@ class RemoteClientTest {
     @Test
     void lostCommandsAreResentWhenTheCurrentNodeBecomesLeader() throws Exception {
         cluster.leads(3);
-        PaxosClient client = opened(
-                builder(port(1)).answerTimeout(Duration.ofMillis(120_000)).connect());
+        PaxosClient client =
+                opened(builder(port(1)).answerTimeout(Duration.ofMinutes(2)).connect());
         assertAllDone(0, execute(client, 0, 10));
         FakeCluster.Node home = cluster.node(1);
         home.loses = true;
@@ -250,7 +250,7 @@ class RemoteClientTest {
     void clientWaitsAndStaysConnectedWhileTheNodeIsFull() throws Exception {
         PaxosClient client = opened(builder(port(1))
                 .silenceTimeout(Duration.ofMillis(6 * EndpointLimits.BUSY_PONG_INTERVAL_MILLIS))
-                .answerTimeout(Duration.ofMillis(60_000))
+                .answerTimeout(Duration.ofMinutes(1))
                 .connect());
         assertAllDone(0, execute(client, 0, 10));
         cluster.node(1).hasNoRoom = true;
