@@ -191,7 +191,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
 
     /**
      * Submits a command and waits for its result. If the node is overloaded, the call first waits for capacity, and
-     * throws an {@link OverloadedException} only after the timeout. It does not wait while thousands of callbacks
+     * throws an {@link OverloadedException} after three quarters of the timeout. It does not wait while thousands of callbacks
      * are blocked.
      *
      * <p>An interrupted caller keeps its interrupt status. It gets an {@link UnknownOutcomeException}, unless it was

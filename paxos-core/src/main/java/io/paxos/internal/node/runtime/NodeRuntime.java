@@ -309,10 +309,13 @@ public final class NodeRuntime {
         return submit(submission, tryAdmit(submission), !submissions.willRunCore());
     }
 
-    /** Works like {@link #submit}, but waits for capacity. The wait counts towards the command's timeout. */
+    /**
+     * Works like {@link #submit}, but waits for capacity. The wait leaves a quarter of the timeout for the command.
+     * Under a lasting overload, each caller would otherwise be admitted at its deadline, and get an unknown outcome.
+     */
     public @Nullable CommandOutcome submitWhenAdmitted(SubmittedCommand submission) {
         long beganNanos = System.nanoTime();
-        boolean isAdmitted = capacity.await(() -> tryAdmit(submission), submission.timeoutMillis());
+        boolean isAdmitted = capacity.await(() -> tryAdmit(submission), 3 * submission.timeoutMillis() / 4);
         long leftMillis = Math.max(1, submission.timeoutMillis() - (System.nanoTime() - beganNanos) / 1_000_000);
         var shortened = new SubmittedCommand(
                 submission.payload(), leftMillis, submission.requiredRelease(), submission.completion());
