@@ -158,6 +158,27 @@ class SpringBootPageIT {
 
     @Test
     @Tag("thorough")
+    void processWithoutAWebServerRunsUntilItsNodeFails() throws Exception {
+        int admin = Ports.free();
+        Process shop = start(
+                1,
+                Ports.free(),
+                "--spring.main.web-application-type=none",
+                "--paxos.voters=n1",
+                "--paxos.peers=n1=127.0.0.1:" + Ports.free(),
+                "--paxos.format=true",
+                "--paxos.admin-port=" + admin);
+        eventually("the node is ready", () -> HttpAnswer.get(admin, "/ready").code() == 200);
+        assertFalse(shop.waitFor(2, TimeUnit.SECONDS), () -> logOf(1));
+
+        Files.delete(home.resolve("data/n1/identity"));
+
+        assertTrue(shop.waitFor(1, TimeUnit.MINUTES), () -> logOf(1));
+        assertEquals(1, shop.exitValue(), () -> logOf(1));
+    }
+
+    @Test
+    @Tag("thorough")
     void threeProcessesServeThroughAKillOfEach() throws Exception {
         int[] web = {0, Ports.free(), Ports.free(), Ports.free()};
         String peers = "--paxos.peers=n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d"

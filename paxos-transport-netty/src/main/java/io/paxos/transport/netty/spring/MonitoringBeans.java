@@ -106,7 +106,7 @@ final class MonitoringBeans {
         @ConditionalOnBean(PaxosNode.class)
         @ConditionalOnMissingBean(ignored = PaxosNode.class)
         ReplicatedLog paxosTracedLog(PaxosNode node, ObjectProvider<OpenTelemetry> telemetry) {
-            return PaxosTracing.traceLog(node, telemetry.getIfUnique(OpenTelemetry::noop));
+            return PaxosTracing.traceLog(node, telemetry.getIfAvailable(OpenTelemetry::noop));
         }
 
         @Bean
@@ -114,7 +114,7 @@ final class MonitoringBeans {
         @ConditionalOnBean(PaxosHost.class)
         @ConditionalOnMissingBean(ignored = PaxosHost.class)
         ReplicatedGroups paxosTracedGroups(PaxosHost<?> host, ObjectProvider<OpenTelemetry> telemetry) {
-            return PaxosTracing.traceGroups(host, telemetry.getIfUnique(OpenTelemetry::noop));
+            return PaxosTracing.traceGroups(host, telemetry.getIfAvailable(OpenTelemetry::noop));
         }
     }
 }

@@ -24,7 +24,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @Import({ServerBeans.class, MonitoringBeans.class, Boot4Health.class, Boot3Health.class, Meters.class, Spans.class})
 final class PaxosAutoConfiguration {
 
-    /** Leaves an application alone if it starts its own server, has no state machine, or has not asked for a start. */
+    /** Leaves an application alone if it starts its own server, or has not asked for a start. */
     static final class IsWanted implements ConfigurationCondition {
         @Override
         public ConfigurationPhase getConfigurationPhase() {
@@ -34,9 +34,16 @@ final class PaxosAutoConfiguration {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
             ListableBeanFactory beans = Objects.requireNonNull(context.getBeanFactory());
-            return !has(beans, ResolvableType.forClass(PaxosServer.class))
-                    && (has(beans, ResolvableType.forClass(StateMachine.class)) || has(beans, ServerBeans.FACTORY))
-                    && new PaxosProperties(context.getEnvironment()).startsServer();
+            var properties = new PaxosProperties(context.getEnvironment());
+            if (has(beans, ResolvableType.forClass(PaxosServer.class))) {
+                return false;
+            }
+            boolean hasMachine =
+                    has(beans, ResolvableType.forClass(StateMachine.class)) || has(beans, ServerBeans.FACTORY);
+            if (!hasMachine && properties.isOn("auto-start")) {
+                throw new PropertyException("paxos.auto-start: it needs a bean of the type StateMachine", null);
+            }
+            return hasMachine && properties.startsServer();
         }
 
         private static boolean has(ListableBeanFactory beans, ResolvableType type) {

@@ -32,7 +32,8 @@ record PaxosProperties(Environment environment) {
 
     /** {@code META-INF/spring-configuration-metadata.json} describes each of them. */
     static final String NAMES = "auto-start, cluster, node, voters, peers, directory, format, rejoin, join, groups"
-            + ", tls-ca, tls-certificate, tls-key, tls-mode, admin-host, admin-port, admin-secret, on-failed-command";
+            + ", tls-ca, tls-certificate, tls-key, tls-mode, admin-host, admin-port, admin-secret, on-failed-command"
+            + ", automatic-release-max, exit-on-failure";
 
     /** Needs an explicit setting, because an application may use the other properties to start its own node. */
     boolean startsServer() {
@@ -83,7 +84,7 @@ record PaxosProperties(Environment environment) {
 
     private static boolean isKnown(ConfigurationPropertyName name) {
         Stream<String> known = Stream.of(NAMES.split(", ")).map(each -> "paxos." + each);
-        return name.toString().matches("paxos\\.voters\\[\\d+]")
+        return name.toString().matches("paxos\\.(voters|peers)\\[\\d+]")
                 || known.map(ConfigurationPropertyName::of).anyMatch(name::equals);
     }
 
@@ -103,6 +104,8 @@ record PaxosProperties(Environment environment) {
             return Optional.ofNullable(value).map(use);
         } catch (BindException | IllegalArgumentException wrong) {
             String problem = String.valueOf(getMostSpecificCause(wrong).getMessage());
+            problem +=
+                    type.isEnum() && wrong instanceof BindException ? "; use " + List.of(type.getEnumConstants()) : "";
             throw new PropertyException("paxos." + name + ": " + problem.replaceFirst("^" + name + ": ", ""), wrong);
         }
     }
@@ -111,13 +114,18 @@ record PaxosProperties(Environment environment) {
         return find(name, type, use).orElseThrow(() -> new PropertyException("paxos." + name + ": missing", null));
     }
 
+    /** Accepts a list, or one string with commas. */
+    <R> R peers(Function<String, R> use) {
+        return require("peers", String[].class, list -> use.apply(String.join(",", list)));
+    }
+
     boolean isOn(String name) {
         return find(name, Boolean.class, identity()).orElse(false);
     }
 
     /** Returns {@code paxos.node}. It is an id, or the host name of a peer, with or without its domain. */
     NodeId node() {
-        Map<NodeId, Address> peers = require("peers", String.class, list -> AddressList.parseByNode("peers", list));
+        Map<NodeId, Address> peers = peers(list -> AddressList.parseByNode("peers", list));
         return require("node", String.class, name -> name.matches("n?\\d+") ? NodeId.parse(name) : idOf(name, peers));
     }
 
@@ -138,6 +146,7 @@ record PaxosProperties(Environment environment) {
             String original = String.valueOf(failed.getMessage());
             String message = original.replaceFirst("^(hosts|founding voters):", "voters:")
                     .replaceFirst("^tlsMode:", "paxos.tls-mode:")
+                    .replace("automaticReleaseMax", "paxos.automatic-release-max")
                     .replaceFirst("^tls:", "paxos.tls-certificate, paxos.tls-key or paxos.tls-ca:")
                     .replaceFirst("^(cluster|node|voters|peers|directory|rejoin|join|groups)\\b", "paxos.$1")
                     .replaceFirst("^the transport cannot be opened", "paxos.peers: $0")

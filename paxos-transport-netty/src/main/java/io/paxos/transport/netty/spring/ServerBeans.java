@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.spring;
 
+import static java.util.function.Function.identity;
+
 import io.paxos.FailedCommand;
 import io.paxos.HostBuilder;
 import io.paxos.NodeBuilder;
@@ -21,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
@@ -28,6 +31,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
  * Starts the admin port, and then the node or host. Spring closes them in the opposite order, after the web server has
@@ -94,6 +98,10 @@ final class ServerBeans {
         if (machine == null) {
             throw new PropertyException("paxos.groups: missing; a factory of state machines needs it", null);
         }
+        if (!ClassUtils.getUserClass(machine).equals(machine.getClass())) { // Its final methods would see empty fields.
+            throw new PropertyException(
+                    "the StateMachine bean is a proxy; move @Async and its like to another bean", null);
+        }
         NodeBuilder node = PaxosNode.builder().stateMachine(machine);
         properties.require("cluster", String.class, node::cluster);
         properties.require("voters", String[].class, node::voters);
@@ -103,7 +111,26 @@ final class ServerBeans {
         return start(node::start);
     }
 
+    /** Keeps an application without a web server running, and reports a failure to its service manager. */
+    @Bean
+    ApplicationRunner paxosEndWatcher(PaxosServer server) {
+        boolean exits =
+                properties.find("exit-on-failure", Boolean.class, identity()).orElse(true);
+        return arguments -> new Thread(() -> awaitEnd(server, exits), "paxos-end").start();
+    }
+
+    private static void awaitEnd(PaxosServer server, boolean exits) {
+        try {
+            if (server.awaitEnd().failed() && exits) {
+                System.exit(server.needsOperator() ? 4 : 1); // Spring's shutdown hook closes the beans.
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     private void customize(NodeBuilder node) {
+        properties.find("automatic-release-max", Integer.class, node::automaticReleaseMax);
         properties.find("on-failed-command", FailedCommand.Policy.class, node::onFailedCommand);
         customizers.forEach(each -> each.node(node));
     }
@@ -119,7 +146,7 @@ final class ServerBeans {
     }
 
     private NettyTransport transport() {
-        NettyTransportBuilder transport = properties.require("peers", String.class, NettyTransport.builder()::peers);
+        NettyTransportBuilder transport = properties.peers(NettyTransport.builder()::peers);
         Stream<String> files = Stream.of("tls-certificate", "tls-key", "tls-ca");
         if (files.anyMatch(name -> properties.find(name, String.class, Path::of).isPresent())) {
             transport.tls(path("tls-certificate"), path("tls-key"), path("tls-ca"));

@@ -25,8 +25,10 @@ import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
+import io.paxos.StateMachine;
 import io.paxos.micrometer.PaxosMetrics;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.opentelemetry.PaxosTracing;
 import io.paxos.testing.TestCluster;
@@ -59,6 +61,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -187,7 +190,7 @@ class PaxosAutoConfigurationTest {
         assertTrue(Files.exists(home.resolve("data")));
         assertEquals(5, deposit(assertInstanceOf(PaxosNode.class, context.getBean(ReplicatedLog.class))));
         assertEquals(
-                List.of("paxosNode"),
+                List.of("paxosNode", "paxosEndWatcher"),
                 beansOfLibrary().stream()
                         .filter(name -> name.startsWith("paxos"))
                         .toList());
@@ -282,7 +285,8 @@ class PaxosAutoConfigurationTest {
         properties.remove("paxos.voters");
         properties.put("paxos.voters[0]", "n1");
         properties.put("paxos.voters[1]", "n2");
-        properties.put("paxos.peers", properties.get("paxos.peers") + ",n2=127.0.0.1:" + Ports.free());
+        properties.put("paxos.peers[0]", properties.remove("paxos.peers"));
+        properties.put("paxos.peers[1]", "n2=127.0.0.1:" + Ports.free());
         start(Accounts.class);
         AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
         AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
@@ -363,6 +367,7 @@ class PaxosAutoConfigurationTest {
     void podNameSelectsThePeerWithThatHost(String name, String id) {
         properties.put("paxos.peers", "n1=orders-0.orders:7101,n2=orders-1.orders:7101,n11=orders-10:7101");
         properties.put("paxos.node", name);
+        properties.put("paxos.auto-start", "false");
         start();
 
         assertEquals(NodeId.parse(id), new PaxosProperties(context.getEnvironment()).node());
@@ -391,7 +396,8 @@ class PaxosAutoConfigurationTest {
             groups            | 2             | paxos.groups: it needs a bean .*
             tls-key           | n1.key        | paxos.tls-certificate: missing
             tls-mode          | required      | paxos.tls-mode: REQUIRED needs .*
-            on-failed-command | ignore        | paxos.on-failed-command: .*ignore.*
+            on-failed-command | ignore        | paxos.on-failed-command: .*ignore; use .*WAIT.*
+            automatic-release-max | -1        | paxos.automatic-release-max: .*-1.*
             admin-port        | 70000         | paxos.admin-port: .*70000.*
             """)
     void wrongPropertyStopsTheStartAndIsNamed(String name, String value, String message) {
@@ -421,6 +427,22 @@ class PaxosAutoConfigurationTest {
         start(Accounts.class);
 
         assertEquals(5, deposit(context.getBean(ReplicatedLog.class)));
+    }
+
+    @Test
+    void proxyOfAStateMachineIsRefused() {
+        var proxies = new ProxyFactory(new Echo());
+        proxies.setProxyTargetClass(true);
+        context.registerBean(StateMachine.class, () -> (StateMachine) proxies.getProxy());
+
+        assertEquals("the StateMachine bean is a proxy; move @Async and its like to another bean", failureOf());
+    }
+
+    static class Echo implements StateMachine {
+        @Override
+        public byte[] apply(Entry entry) {
+            return entry.command();
+        }
     }
 
     @Test
@@ -462,7 +484,15 @@ class PaxosAutoConfigurationTest {
     }
 
     @Test
+    void requestedStartWithoutAStateMachineNamesTheMissingBean() {
+        var failure = assertThrows(PropertyException.class, this::start);
+
+        assertEquals("paxos.auto-start: it needs a bean of the type StateMachine", failure.getMessage());
+    }
+
+    @Test
     void applicationWithoutAStateMachineIsLeftAlone() {
+        properties.remove("paxos.auto-start");
         properties.put("paxos.own-setting", "1");
         start();
 
