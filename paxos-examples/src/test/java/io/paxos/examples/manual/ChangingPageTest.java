@@ -32,6 +32,7 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -179,7 +180,11 @@ class ChangingPageTest {
     void everySnippetIsPartOfThisTest() {
         String source = MarkdownPage.contentOf(Path.of("src/test/java/io/paxos/examples/manual/ChangingPageTest.java"))
                 .replaceAll("\\s", "");
-        List<String> snippets = MarkdownPage.read("docs/one-log/changing.md").codeBlocks("java");
+        List<String> snippets =
+                new ArrayList<>(MarkdownPage.read("docs/one-log/changing.md").codeBlocks("java"));
+        snippets.addAll(MarkdownPage.read("docs/groups/embedding.md")
+                .section("Migrate the schema of all groups")
+                .codeBlocks("java"));
 
         assertFalse(snippets.isEmpty());
         assertEquals(
