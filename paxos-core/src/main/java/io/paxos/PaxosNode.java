@@ -190,9 +190,9 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     }
 
     /**
-     * Submits a command and waits for its result. If the node is overloaded, the call first waits for capacity, and
-     * throws an {@link OverloadedException} after three quarters of the timeout. It does not wait while thousands of callbacks
-     * are blocked.
+     * Submits a command and waits for its result. If the node is overloaded, the call first waits for capacity.
+     * It throws an {@link OverloadedException} after three quarters of the timeout. It does not wait while
+     * thousands of callbacks are blocked.
      *
      * <p>An interrupted caller keeps its interrupt status. It gets an {@link UnknownOutcomeException}, unless it was
      * still waiting for capacity.

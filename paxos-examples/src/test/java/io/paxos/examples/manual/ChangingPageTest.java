@@ -182,7 +182,7 @@ class ChangingPageTest {
                 .replaceAll("\\s", "");
         List<String> snippets =
                 new ArrayList<>(MarkdownPage.read("docs/one-log/changing.md").codeBlocks("java"));
-        snippets.addAll(MarkdownPage.read("docs/groups/embedding.md")
+        snippets.addAll(MarkdownPage.read("docs/groups/operations.md")
                 .section("Migrate the schema of all groups")
                 .codeBlocks("java"));
 
