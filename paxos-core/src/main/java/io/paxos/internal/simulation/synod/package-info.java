@@ -20,6 +20,10 @@
  *
  * <p>What must never happen here: using a clock, thread, file, socket, logger, global randomness or hash order. This
  * package is an introduction to the protocol, so it must also stay easy to read.
+ *
+ * <p>Fast Paxos is not a mode of the log. It saves the forwarding only while commands rarely overlap. With majority
+ * elections, its fast quorum is three of three nodes, or four of five. The log's reads, leases and agreed time also
+ * need a leader.
  */
 @NullMarked
 package io.paxos.internal.simulation.synod;
