@@ -88,7 +88,7 @@ record PaxosProperties(Environment environment) {
                 || known.map(ConfigurationPropertyName::of).anyMatch(name::equals);
     }
 
-    /** Leaves out the environment variables. */
+    /** Leaves out the environment variables, because other programs may use the prefix too. */
     private Stream<ConfigurationPropertyName> writtenNames() {
         return StreamSupport.stream(
                         ConfigurationPropertySources.get(environment).spliterator(), false)
