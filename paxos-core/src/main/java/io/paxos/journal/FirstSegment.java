@@ -44,20 +44,17 @@ final class FirstSegment {
     }
 
     /** Returns whether no process has written to the segment. Each one stores its boot before its first record. */
-    static boolean isUnused(Identity beforeStart, Recovery.Log log) {
+    static boolean isUnused(Identity beforeStart, Recovery.Result found) {
         return beforeStart.boot() == 0
                 && beforeStart.activated()
-                && log.lastSegment() == 1
-                && log.lastRecord() == 0
-                && log.beforeTail().equals(Checkpoint.EMPTY)
-                && log.damage().isEmpty();
+                && found.lastSegment() == 1
+                && found.log().lastRecord() == 0
+                && found.log().beforeTail().equals(Checkpoint.EMPTY)
+                && found.damage().isEmpty();
     }
 
-    static SegmentHeader headerOf(Identity identity) {
-        return headerOf(identity, Checkpoint.EMPTY);
-    }
-
-    private static SegmentHeader headerOf(Identity identity, Checkpoint before) {
+    /** Returns the header of the first segment, whose records follow the given state. */
+    static SegmentHeader headerOf(Identity identity, Checkpoint before) {
         FoundingId founding = Objects.requireNonNull(identity.founding()).id();
         return new SegmentHeader(
                 founding, identity.cluster(), identity.self(), 1, 1, 1, DurableWatermark.NOTHING, before);

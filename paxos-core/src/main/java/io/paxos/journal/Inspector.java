@@ -178,7 +178,7 @@ final class Inspector implements RecoveryObserver {
         MembershipHistory missingHistory = null;
         try {
             newRecovery.read();
-            Recovery.Log completeLog = newRecovery.log();
+            RecoveredLog completeLog = newRecovery.result().log();
             completeLog.indexTail();
             ChosenValueReader reader =
                     new ChosenValueReader(storage, directory.identity().self().incarnation(), completeLog.index());
@@ -190,8 +190,8 @@ final class Inspector implements RecoveryObserver {
         } catch (IOException refused) {
             recordRefusal(refused);
         }
-        Recovery.Log log = newRecovery.log();
-        for (long sequence : log.superseded()) {
+        RecoveredLog log = newRecovery.result().log();
+        for (long sequence : newRecovery.result().superseded()) {
             notes(sequence).reading = Reading.SUPERSEDED;
         }
         Identity nextIdentity =

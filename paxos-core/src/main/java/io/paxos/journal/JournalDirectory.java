@@ -15,7 +15,6 @@ import io.paxos.storage.StorageIo;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -305,20 +304,11 @@ final class JournalDirectory implements Closeable {
         identityStatus = storage.status(IDENTITY);
     }
 
-    /** Returns the sequences of all segment files in ascending order. */
-    List<Long> segments() throws IOException {
-        return segments(storage);
-    }
-
     static List<Long> segments(Storage storage) throws IOException {
-        List<Long> sequences = new ArrayList<>();
-        for (String file : storage.list()) {
-            long sequence = SegmentHeader.sequenceOf(file);
-            if (sequence > 0) {
-                sequences.add(sequence);
-            }
-        }
-        return sequences;
+        return storage.list().stream()
+                .map(SegmentHeader::sequenceOf)
+                .filter(sequence -> sequence > 0)
+                .toList();
     }
 
     /**

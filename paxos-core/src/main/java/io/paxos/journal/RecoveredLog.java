@@ -82,9 +82,24 @@ final class RecoveredLog {
     /** Moves the records that are known to be forced from the tail to the index. */
     void indexProven() {
         while (!tail.isEmpty() && tail.getFirst().sequence() <= provenRecord) {
-            RecordLocation record = tail.removeFirst();
-            index.add(segment, record.offset(), record.length(), record.valueSlot());
+            addToIndex(tail.removeFirst());
         }
+    }
+
+    /** Adds the tail to the index. Only for callers that read the log without writing the tail again. */
+    void indexTail() {
+        tail.forEach(this::addToIndex);
+    }
+
+    private void addToIndex(RecordLocation record) {
+        index.add(segment, record.offset(), record.length(), record.valueSlot());
+    }
+
+    /** Returns the state before the first record of the tail. */
+    Checkpoint beforeTail() {
+        return tail.isEmpty()
+                ? stateBuilder.summary().checkpoint()
+                : tail.getFirst().before();
     }
 
     boolean isProven(long record) {
@@ -104,6 +119,7 @@ final class RecoveredLog {
         return segments;
     }
 
+    /** Returns the records to write again, including all unproven ones. */
     List<RecordLocation> tail() {
         return List.copyOf(tail);
     }
@@ -113,10 +129,12 @@ final class RecoveredLog {
         return segment;
     }
 
+    /** Returns the sequence of the last record, or 0. */
     long lastRecord() {
         return lastRecord;
     }
 
+    /** Returns the last record known to be forced. */
     long provenRecord() {
         return provenRecord;
     }

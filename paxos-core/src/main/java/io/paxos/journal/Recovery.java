@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,11 +54,7 @@ final class Recovery {
     private long lastSegment;
     private boolean hasReachedEnd;
 
-    Recovery(JournalDirectory directory, RecoveryObserver observer) {
-        this(directory, directory.identity(), observer);
-    }
-
-    /** Checks the log against this identity instead of the stored one. */
+    /** Checks the log against this identity, which may differ from the stored one. */
     Recovery(JournalDirectory directory, Identity identity, RecoveryObserver observer) {
         this.directory = directory;
         this.identity = identity;
@@ -70,45 +65,18 @@ final class Recovery {
     /**
      * The result of a recovery.
      *
-     * @param stateBuilder the state that results from all records
-     * @param index the locations of all records except the tail
-     * @param segments the first record of each needed segment, by segment sequence
+     * @param log the records. Its index lacks the tail
      * @param lastSegment the highest segment sequence, or 0
-     * @param lastRecord sequence of the last record, or 0
-     * @param provenRecord the last record known to be forced
-     * @param tailSegment the segment that holds the tail
-     * @param tail the records to write again, including all unproven ones
      * @param superseded segments that are no longer needed
      * @param damage the tolerated damage
      * @param deferred the segments that are not verified yet, or null
      */
-    record Log(
-            DurableStateBuilder stateBuilder,
-            SlotIndex index,
-            NavigableMap<Long, Long> segments,
+    record Result(
+            RecoveredLog log,
             long lastSegment,
-            long lastRecord,
-            long provenRecord,
-            long tailSegment,
-            List<RecoveredLog.RecordLocation> tail,
             List<Long> superseded,
             List<JournalDamage> damage,
-            @Nullable DeferredSegments deferred) {
-
-        /** Adds the tail to the index. Only for callers that read the log without writing the tail again. */
-        void indexTail() {
-            for (RecoveredLog.RecordLocation each : tail) {
-                index.add(tailSegment, each.offset(), each.length(), each.valueSlot());
-            }
-        }
-
-        /** Returns the state before the first record of the tail. */
-        Checkpoint beforeTail() {
-            return tail.isEmpty()
-                    ? stateBuilder.summary().checkpoint()
-                    : tail.get(0).before();
-        }
-    }
+            @Nullable DeferredSegments deferred) {}
 
     /**
      * Recovers the log of a directory.
@@ -116,14 +84,14 @@ final class Recovery {
      * @param coveredSlot the slot up to which snapshots cover the log, or 0 to verify all segments
      * @throws JournalException if the table refuses the start
      */
-    static Log run(JournalDirectory directory, long coveredSlot) throws IOException {
-        Recovery recovery = new Recovery(directory, new TornTailLogger(directory.storage()));
+    static Result run(JournalDirectory directory, long coveredSlot) throws IOException {
+        Recovery recovery = new Recovery(directory, directory.identity(), new TornTailLogger(directory.storage()));
         recovery.coveredSlot = coveredSlot;
         recovery.read();
         // In these rare cases, startup itself may read old slots.
         boolean needsWholeLog = !recovery.findings.damage().isEmpty()
                 || recovery.log.stateBuilder().mayLackHistory(directory.identity());
-        return recovery.deferred != null && needsWholeLog ? run(directory, 0) : recovery.log();
+        return recovery.deferred != null && needsWholeLog ? run(directory, 0) : recovery.result();
     }
 
     /** Reads the log, and throws like {@link #run}. Call it only once. */
@@ -135,7 +103,7 @@ final class Recovery {
     }
 
     private void readSegments() throws IOException {
-        List<Long> segmentSequences = directory.segments();
+        List<Long> segmentSequences = JournalDirectory.segments(directory.storage());
         if (!segmentSequences.isEmpty()) {
             lastSegment = segmentSequences.get(segmentSequences.size() - 1);
         }
@@ -152,19 +120,8 @@ final class Recovery {
     }
 
     /** Returns the result. After a refusal, it covers the records before the refused location. */
-    Log log() {
-        return new Log(
-                log.stateBuilder(),
-                log.index(),
-                log.segments(),
-                lastSegment,
-                log.lastRecord(),
-                log.provenRecord(),
-                log.tailSegment(),
-                log.tail(),
-                superseded,
-                findings.damage(),
-                deferred);
+    Result result() {
+        return new Result(log, lastSegment, superseded, findings.damage(), deferred);
     }
 
     /** Logs a torn tail, which is an incomplete last write that startup discards. */

@@ -23,20 +23,14 @@ record RecoveryCase(DirectoryState directory, SegmentState segment, Place place,
      * node.
      */
     enum DirectoryState {
-        EMPTY("no identity, no segment"),
-        IDENTITY_MISSING("segments, but no identity"),
-        LOCKED("locked by a process"),
-        IDENTITY_DAMAGED("identity damaged"),
-        IDENTITY_NEWER("identity of a newer format"),
-        OTHER_OWNER("another cluster's or node's"),
-        NOT_ACTIVATED("founding not activated"),
-        ACTIVATED("founding activated");
-
-        final String description;
-
-        DirectoryState(String description) {
-            this.description = description;
-        }
+        EMPTY,
+        IDENTITY_MISSING,
+        LOCKED,
+        IDENTITY_DAMAGED,
+        IDENTITY_NEWER,
+        OTHER_OWNER,
+        NOT_ACTIVATED,
+        ACTIVATED
     }
 
     /** The state of a segment file. */
@@ -66,46 +60,31 @@ record RecoveryCase(DirectoryState directory, SegmentState segment, Place place,
 
     /** The position of a segment in the log. */
     enum Place {
-        FOLLOWED("not last"),
-        LAST("last");
-
-        final String description;
-
-        Place(String description) {
-            this.description = description;
-        }
+        /** Another segment follows. */
+        FOLLOWED,
+        LAST
     }
 
     /** The content where the next record is expected. */
     enum RecordState {
-        WHOLE("whole"),
-        END_OF_FILE("end of the file"),
-        ZEROS("zeros"),
-        OLD_BYTES("bytes of an older generation"),
-        HEADER_CUT("header truncated"),
-        HEADER_DAMAGED("header damaged"),
-        OUT_OF_SEQUENCE("wrong sequence"),
-        PAYLOAD_CUT("payload truncated"),
-        PAYLOAD_DAMAGED("payload damaged"),
-        NEWER("newer format"),
-        IMPOSSIBLE("contradicts earlier records");
-
-        final String description;
-
-        RecordState(String description) {
-            this.description = description;
-        }
+        WHOLE,
+        END_OF_FILE,
+        ZEROS,
+        /** Bytes of an older generation of the file. */
+        OLD_BYTES,
+        HEADER_CUT,
+        HEADER_DAMAGED,
+        OUT_OF_SEQUENCE,
+        PAYLOAD_CUT,
+        PAYLOAD_DAMAGED,
+        NEWER,
+        /** An intact record that contradicts earlier records. */
+        IMPOSSIBLE
     }
 
     /** Whether a later record, a segment header or the {@link Identity} file proves that the record was forced. */
     enum Proof {
-        NONE("unproven"),
-        FORCED("proven forced");
-
-        final String description;
-
-        Proof(String description) {
-            this.description = description;
-        }
+        NONE,
+        FORCED
     }
 }

@@ -4,6 +4,7 @@ package io.paxos.journal;
 import io.paxos.model.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up each finding of a recovery in the {@link RecoveryTable}, and collects the tolerated damage. */
@@ -31,21 +32,16 @@ final class RecoveryFindings {
     /** Returns the matching row, or throws if that row refuses the start. */
     RecoveryTable decide(RecoveryCase recoveryCase, String file, long offset, String detail) throws JournalException {
         RecoveryTable row = RecoveryTable.rowFor(recoveryCase);
-        return switch (row.decision()) {
-            case BEGIN, TAKE, STOP, UNKNOWN_SLOT, UNKNOWN_SLOTS -> row;
-            case REFUSE_NOT_FORMATTED,
-                    REFUSE_LOCKED,
-                    REFUSE_FOREIGN,
-                    REFUSE_DAMAGED,
-                    REFUSE_UNSUPPORTED,
-                    REFUSE_PROMISE_LOST -> throw refusal(row, file, offset, detail);
-        };
+        if (row.decision().refusal != null) {
+            throw refusal(row, file, offset, detail);
+        }
+        return row;
     }
 
     JournalException refusal(RecoveryTable row, String file, long offset, String detail) {
         observer.onRefusal(row);
         return new JournalException(
-                row.decision().kind(),
+                Objects.requireNonNull(row.decision().refusal),
                 "journal file " + file + " at offset " + offset + ": " + detail + " (" + row.label() + ": "
                         + row.reason() + ")");
     }

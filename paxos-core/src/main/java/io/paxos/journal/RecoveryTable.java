@@ -15,6 +15,7 @@ import io.paxos.journal.RecoveryCase.SegmentState;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The decisions of {@link Recovery}. Every {@link RecoveryCase} matches exactly one row. Users see the names of the
@@ -131,34 +132,26 @@ enum RecoveryTable {
 
     /** The action of a row. */
     enum Decision {
-        BEGIN("begin an empty log"),
-        TAKE("take the record"),
-        STOP("the log ends here"),
-        UNKNOWN_SLOT("mark its slot unknown and continue"),
-        UNKNOWN_SLOTS("mark all open slots unknown and continue"),
-        REFUSE_NOT_FORMATTED("refuse: not formatted"),
-        REFUSE_LOCKED("refuse: locked"),
-        REFUSE_FOREIGN("refuse: foreign"),
-        REFUSE_DAMAGED("refuse: damaged"),
-        REFUSE_UNSUPPORTED("refuse: unsupported"),
-        REFUSE_PROMISE_LOST("refuse: the promise is lost, treat the node as wiped");
+        BEGIN("begin an empty log", null),
+        TAKE("take the record", null),
+        STOP("the log ends here", null),
+        UNKNOWN_SLOT("mark its slot unknown and continue", null),
+        UNKNOWN_SLOTS("mark all open slots unknown and continue", null),
+        REFUSE_NOT_FORMATTED("refuse: not formatted", JournalException.Kind.NOT_FORMATTED),
+        REFUSE_LOCKED("refuse: locked", JournalException.Kind.LOCKED),
+        REFUSE_FOREIGN("refuse: foreign", JournalException.Kind.FOREIGN),
+        REFUSE_DAMAGED("refuse: damaged", JournalException.Kind.DAMAGED),
+        REFUSE_UNSUPPORTED("refuse: unsupported", JournalException.Kind.UNSUPPORTED),
+        REFUSE_PROMISE_LOST("refuse: the promise is lost, treat the node as wiped", JournalException.Kind.PROMISE_LOST);
 
         final String description;
 
-        Decision(String description) {
-            this.description = description;
-        }
+        /** The kind of the exception, or null if the decision is no refusal. */
+        final JournalException.@Nullable Kind refusal;
 
-        /** Returns the exception kind of a refusal, and {@code DAMAGED} for all other decisions. */
-        JournalException.Kind kind() {
-            return switch (this) {
-                case REFUSE_NOT_FORMATTED -> JournalException.Kind.NOT_FORMATTED;
-                case REFUSE_LOCKED -> JournalException.Kind.LOCKED;
-                case REFUSE_FOREIGN -> JournalException.Kind.FOREIGN;
-                case REFUSE_UNSUPPORTED -> JournalException.Kind.UNSUPPORTED;
-                case REFUSE_PROMISE_LOST -> JournalException.Kind.PROMISE_LOST;
-                case BEGIN, TAKE, STOP, UNKNOWN_SLOT, UNKNOWN_SLOTS, REFUSE_DAMAGED -> JournalException.Kind.DAMAGED;
-            };
+        Decision(String description, JournalException.@Nullable Kind refusal) {
+            this.description = description;
+            this.refusal = refusal;
         }
     }
 
@@ -175,15 +168,6 @@ enum RecoveryTable {
             Set<RecordState> records,
             Set<Proof> proofs,
             boolean requiresForced) {
-
-        Condition(
-                Set<DirectoryState> directories,
-                Set<SegmentState> segments,
-                Set<Place> places,
-                Set<RecordState> records,
-                Set<Proof> proofs) {
-            this(directories, segments, places, records, proofs, false);
-        }
 
         boolean matches(RecoveryCase recoveryCase) {
             return directories.contains(recoveryCase.directory())
@@ -207,16 +191,21 @@ enum RecoveryTable {
 
     private static Condition directory(DirectoryState state) {
         return new Condition(
-                EnumSet.of(state), all(SegmentState.class), all(Place.class), all(RecordState.class), all(Proof.class));
+                EnumSet.of(state),
+                all(SegmentState.class),
+                all(Place.class),
+                all(RecordState.class),
+                all(Proof.class),
+                false);
     }
 
     private static Condition segment(Set<SegmentState> states, Set<Place> places) {
-        return new Condition(EnumSet.of(ACTIVATED), states, places, all(RecordState.class), all(Proof.class));
+        return new Condition(EnumSet.of(ACTIVATED), states, places, all(RecordState.class), all(Proof.class), false);
     }
 
     private static Condition record(
             Set<SegmentState> segments, Set<Place> places, Set<RecordState> states, Set<Proof> proofs) {
-        return new Condition(EnumSet.of(ACTIVATED), segments, places, states, proofs);
+        return new Condition(EnumSet.of(ACTIVATED), segments, places, states, proofs, false);
     }
 
     private static EnumSet<SegmentState> readable() {
@@ -225,7 +214,7 @@ enum RecoveryTable {
 
     private static Condition beforeActivation(Set<SegmentState> segments, Set<RecordState> states) {
         return new Condition(
-                EnumSet.of(DirectoryState.NOT_ACTIVATED), segments, all(Place.class), states, all(Proof.class));
+                EnumSet.of(DirectoryState.NOT_ACTIVATED), segments, all(Place.class), states, all(Proof.class), false);
     }
 
     /** Matches a record that was forced: it has a proof, or lies before the last segment. */

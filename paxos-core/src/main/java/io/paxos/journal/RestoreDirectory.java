@@ -83,7 +83,7 @@ public final class RestoreDirectory implements Closeable {
         Identity fresh = Identity.fresh(cluster, founding.membership().voters().get(0));
         JournalOptions options = new JournalOptions(JournalOptions.DEFAULT.segmentBytesMax());
         try (JournalDirectory directory = new JournalDirectory(storage, () -> {}, fresh);
-                SegmentedJournal journal = new SegmentedJournal(directory, options, 0)) {
+                SegmentedJournal journal = new SegmentedJournal(directory, options, 0, null)) {
             journal.append(List.of(
                     new DurableRecord.FoundingAdopted(founding),
                     new DurableRecord.FoundingActivated(founding.id()),

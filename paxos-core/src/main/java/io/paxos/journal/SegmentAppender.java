@@ -42,7 +42,7 @@ final class SegmentAppender {
             SegmentAllocator allocator,
             SegmentTrimmer trimmer,
             JournalReadView readView,
-            Recovery.Log log,
+            Recovery.Result found,
             @Nullable WriteBuffers pool) {
         this.directory = directory;
         this.options = options;
@@ -56,9 +56,10 @@ final class SegmentAppender {
         this.allocator = allocator;
         this.trimmer = trimmer;
         this.readView = readView;
+        RecoveredLog log = found.log();
         summary = log.stateBuilder().summary();
         unforced = new UnforcedRecords(log.index(), log.stateBuilder().unknownSlots(), summary.knownChosen());
-        lastSegment = log.lastSegment();
+        lastSegment = found.lastSegment();
         lastRecord = log.lastRecord() - log.tail().size();
         forcedRecord = lastRecord;
     }
@@ -77,7 +78,8 @@ final class SegmentAppender {
     void useFirstSegment() throws IOException {
         StorageFile file = directory.storage().openInBlocks(SegmentHeader.fileName(1));
         try {
-            writer = new SegmentWriter(file, FirstSegment.headerOf(directory.identity()), buffer.get(), pool);
+            writer = new SegmentWriter(
+                    file, FirstSegment.headerOf(directory.identity(), Checkpoint.EMPTY), buffer.get(), pool);
             writer.skipHeader();
         } catch (Throwable failed) {
             file.close();
@@ -86,7 +88,7 @@ final class SegmentAppender {
     }
 
     /** Begins the first segment after a start. */
-    void beginAtStartup(Recovery.Log log) throws IOException {
+    void beginAtStartup(RecoveredLog log) throws IOException {
         beginSegment(
                 allocator.takeAtStartup(nextTemporaryName()),
                 log.beforeTail(),
@@ -98,7 +100,7 @@ final class SegmentAppender {
      * Writes the first batch after a start. It holds copies of the last records, which may not have been forced yet
      * (see {@link Recovery}), and a record with the new boot number.
      */
-    private void writeStartupRecords(SegmentWriter newSegment, Recovery.Log log) throws IOException {
+    private void writeStartupRecords(SegmentWriter newSegment, RecoveredLog log) throws IOException {
         if (!log.tail().isEmpty()) {
             try (SegmentReader old = SegmentReader.open(
                     directory.storage(),

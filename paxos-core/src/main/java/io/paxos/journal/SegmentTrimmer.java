@@ -23,15 +23,16 @@ final class SegmentTrimmer {
     private long lastSegment;
     private boolean isTrimDeferred;
 
-    SegmentTrimmer(JournalDirectory directory, SegmentAllocator allocator, JournalReadView readView, Recovery.Log log) {
+    SegmentTrimmer(
+            JournalDirectory directory, SegmentAllocator allocator, JournalReadView readView, Recovery.Result found) {
         this.readView = readView;
         this.directory = directory;
         this.allocator = allocator;
-        summary = log.stateBuilder().summary();
-        unknownSlots = log.stateBuilder().unknownSlots();
-        index = log.index();
-        segments = log.segments();
-        lastSegment = log.lastSegment();
+        summary = found.log().stateBuilder().summary();
+        unknownSlots = found.log().stateBuilder().unknownSlots();
+        index = found.log().index();
+        segments = found.log().segments();
+        lastSegment = found.lastSegment();
     }
 
     /** Adds the segment that receives records from now on. It stays until the next one is added. */

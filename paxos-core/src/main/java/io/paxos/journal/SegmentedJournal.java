@@ -49,14 +49,11 @@ public final class SegmentedJournal implements Journal {
     private volatile @Nullable Throwable failure;
     private volatile boolean isClosed;
 
-    SegmentedJournal(JournalDirectory directory, JournalOptions options, long coveredSlot) throws IOException {
-        this(directory, options, coveredSlot, null);
-    }
-
     SegmentedJournal(JournalDirectory directory, JournalOptions options, long coveredSlot, @Nullable WriteBuffers pool)
             throws IOException {
         this.directory = directory;
-        Recovery.Log log = Recovery.run(directory, coveredSlot);
+        Recovery.Result found = Recovery.run(directory, coveredSlot);
+        RecoveredLog log = found.log();
         Identity identity = directory.identity();
         LogSummary summary = log.stateBuilder().summary();
         unknownSlots = log.stateBuilder().unknownSlots();
@@ -64,21 +61,21 @@ public final class SegmentedJournal implements Journal {
         allocator = new SegmentAllocator(directory, options);
         ChosenValueReader reader =
                 new ChosenValueReader(directory.storage(), identity.self().incarnation(), log.index());
-        readView = new JournalReadView(reader, unknownSlots, log.damage());
-        DeferredSegments deferred = log.deferred();
+        readView = new JournalReadView(reader, unknownSlots, found.damage());
+        DeferredSegments deferred = found.deferred();
         if (deferred != null) {
             readView.defer(deferred);
         }
-        trimmer = new SegmentTrimmer(directory, allocator, readView, log);
-        appender = new SegmentAppender(directory, options, allocator, trimmer, readView, log, pool);
+        trimmer = new SegmentTrimmer(directory, allocator, readView, found);
+        appender = new SegmentAppender(directory, options, allocator, trimmer, readView, found, pool);
         boolean opened = false;
         try {
-            if (pool != null && FirstSegment.isUnused(identity, log)) {
+            if (pool != null && FirstSegment.isUnused(identity, found)) {
                 appender.useFirstSegment();
             } else if (identity.activated()) {
                 appender.beginAtStartup(log);
             }
-            trimmer.deleteSuperseded(log.superseded());
+            trimmer.deleteSuperseded(found.superseded());
             MembershipHistory missingHistory = log.stateBuilder().missingHistory(directory, reader);
             if (missingHistory != null) {
                 directory.writeIdentity(directory.identity().withHistory(missingHistory));
@@ -174,7 +171,7 @@ public final class SegmentedJournal implements Journal {
             throws IOException {
         JournalDirectory directory = JournalDirectory.open(storage, cluster, node);
         try {
-            return new SegmentedJournal(directory, options, coveredSlot);
+            return new SegmentedJournal(directory, options, coveredSlot, null);
         } catch (Throwable failed) {
             directory.close();
             throw failed;

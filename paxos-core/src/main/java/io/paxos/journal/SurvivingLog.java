@@ -50,8 +50,8 @@ public final class SurvivingLog {
         JournalDirectory directory = JournalDirectory.readIdentityOnly(view);
         stored = directory.identity();
         identity = view.load(stored);
-        Recovery recovery =
-                new Recovery(directory, withoutMissingSegments(directory.segments()), new RecoveryObserver() {});
+        Recovery recovery = new Recovery(
+                directory, withoutMissingSegments(JournalDirectory.segments(view)), new RecoveryObserver() {});
         try {
             recovery.read();
         } catch (JournalException refused) {
@@ -62,8 +62,8 @@ public final class SurvivingLog {
             damage.add(String.valueOf(refused.getMessage()));
             isEndUnknown |= !recovery.hasReachedEnd();
         }
-        Recovery.Log log = recovery.log();
-        log.damage().forEach(each -> damage.add(each.toString()));
+        RecoveredLog log = recovery.result().log();
+        recovery.result().damage().forEach(each -> damage.add(each.toString()));
         log.indexTail();
         stateBuilder = log.stateBuilder();
         index = log.index();

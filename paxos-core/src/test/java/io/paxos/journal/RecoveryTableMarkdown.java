@@ -4,6 +4,9 @@ package io.paxos.journal;
 import static io.paxos.journal.RecoveryCase.DirectoryState.ACTIVATED;
 import static io.paxos.journal.RecoveryCase.Proof.FORCED;
 
+import io.paxos.journal.RecoveryCase.DirectoryState;
+import io.paxos.journal.RecoveryCase.Place;
+import io.paxos.journal.RecoveryCase.Proof;
 import io.paxos.journal.RecoveryCase.RecordState;
 import io.paxos.journal.RecoveryTable.Condition;
 import java.util.ArrayList;
@@ -25,8 +28,8 @@ final class RecoveryTableMarkdown {
             out.append("| " + row.label() + " | " + conditionText(row.condition()) + " | " + row.decision().description
                     + " |\n");
         }
-        return out + "\n*Broken*: " + list(brokenStates(), each -> each.description) + ".\n\n*Absent*: "
-                + list(absentStates(), each -> each.description) + ".\n";
+        return out + "\n*Broken*: " + list(brokenStates(), RecoveryTableMarkdown::describe) + ".\n\n*Absent*: "
+                + list(absentStates(), RecoveryTableMarkdown::describe) + ".\n";
     }
 
     private static Set<RecordState> brokenStates() {
@@ -40,21 +43,21 @@ final class RecoveryTableMarkdown {
     private static String conditionText(Condition condition) {
         List<String> parts = new ArrayList<>();
         if (!condition.directories().contains(ACTIVATED)) {
-            parts.add(list(condition.directories(), each -> each.description));
+            parts.add(list(condition.directories(), RecoveryTableMarkdown::describe));
         }
         if (condition.segments().size() == 1) {
-            parts.add("segment: " + list(condition.segments(), each -> each.description));
+            parts.add("segment: " + list(condition.segments(), segment -> segment.description));
         }
         if (condition.places().size() == 1) {
-            parts.add(list(condition.places(), each -> each.description));
+            parts.add(list(condition.places(), RecoveryTableMarkdown::describe));
         }
         if (!condition.records().equals(EnumSet.allOf(RecordState.class))) {
             parts.add("record: " + describeRecordStates(condition));
         }
         if (condition.requiresForced()) {
-            parts.add(FORCED.description);
+            parts.add(describe(FORCED));
         } else if (condition.proofs().size() == 1) {
-            parts.add(list(condition.proofs(), each -> each.description));
+            parts.add(list(condition.proofs(), RecoveryTableMarkdown::describe));
         }
         return String.join("; ", parts);
     }
@@ -68,10 +71,53 @@ final class RecoveryTableMarkdown {
             return "not *absent*";
         }
         if (!states.containsAll(absentStates())) {
-            return list(states, each -> each.description);
+            return list(states, RecoveryTableMarkdown::describe);
         }
         states.removeAll(absentStates());
-        return states.isEmpty() ? "*absent*" : "*absent* · " + list(states, each -> each.description);
+        return states.isEmpty() ? "*absent*" : "*absent* · " + list(states, RecoveryTableMarkdown::describe);
+    }
+
+    private static String describe(DirectoryState value) {
+        return switch (value) {
+            case EMPTY -> "no identity, no segment";
+            case IDENTITY_MISSING -> "segments, but no identity";
+            case LOCKED -> "locked by a process";
+            case IDENTITY_DAMAGED -> "identity damaged";
+            case IDENTITY_NEWER -> "identity of a newer format";
+            case OTHER_OWNER -> "another cluster's or node's";
+            case NOT_ACTIVATED -> "founding not activated";
+            case ACTIVATED -> "founding activated";
+        };
+    }
+
+    private static String describe(Place value) {
+        return switch (value) {
+            case FOLLOWED -> "not last";
+            case LAST -> "last";
+        };
+    }
+
+    private static String describe(RecordState value) {
+        return switch (value) {
+            case WHOLE -> "whole";
+            case END_OF_FILE -> "end of the file";
+            case ZEROS -> "zeros";
+            case OLD_BYTES -> "bytes of an older generation";
+            case HEADER_CUT -> "header truncated";
+            case HEADER_DAMAGED -> "header damaged";
+            case OUT_OF_SEQUENCE -> "wrong sequence";
+            case PAYLOAD_CUT -> "payload truncated";
+            case PAYLOAD_DAMAGED -> "payload damaged";
+            case NEWER -> "newer format";
+            case IMPOSSIBLE -> "contradicts earlier records";
+        };
+    }
+
+    private static String describe(Proof value) {
+        return switch (value) {
+            case NONE -> "unproven";
+            case FORCED -> "proven forced";
+        };
     }
 
     private static <E> String list(Set<E> values, Function<E, String> description) {
