@@ -51,9 +51,7 @@ public interface DirectoryTree {
     void rename(String from, String to) throws IOException;
 
     /** Like {@link #rename}, into another tree of the same kind on the same file system. */
-    default void moveTo(String from, DirectoryTree target, String to) throws IOException {
-        throw new IOException("cannot move " + describe(from) + " to " + target.describe(to));
-    }
+    void moveTo(String from, DirectoryTree target, String to) throws IOException;
 
     /** Deletes a directory with its content. Does nothing if it is missing. */
     void delete(String directory) throws IOException;

@@ -156,10 +156,15 @@ public class FileStorage implements Storage {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        if (isWindows) {
-            WindowsFiles.rename(directory.resolve(from), directory.resolve(to));
+        rename(directory.resolve(from), directory.resolve(to));
+    }
+
+    /** Renames a file or a directory atomically. */
+    static void rename(Path from, Path to) throws IOException {
+        if (WindowsFiles.isWindows(from)) {
+            WindowsFiles.rename(from, to);
         } else {
-            Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         }
     }
 

@@ -18,14 +18,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A {@link DirectoryTree} on the file system. Its own directory may be a mount point or a symbolic link. */
-public final class FileTree implements DirectoryTree {
-    private final Path root;
-
-    /** Touches no file. */
-    public FileTree(Path root) {
-        this.root = root;
-    }
+/**
+ * A {@link DirectoryTree} on the file system. Its own directory may be a mount point or a symbolic link. Creating
+ * it touches no file.
+ */
+public record FileTree(Path root) implements DirectoryTree {
 
     public Path resolve(String path) {
         return root.resolve(path);
@@ -145,11 +142,7 @@ public final class FileTree implements DirectoryTree {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        if (WindowsFiles.isWindows(root)) {
-            WindowsFiles.rename(resolve(from), resolve(to));
-        } else {
-            Files.move(resolve(from), resolve(to), StandardCopyOption.ATOMIC_MOVE);
-        }
+        FileStorage.rename(resolve(from), resolve(to));
     }
 
     @Override

@@ -5,16 +5,15 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
 
 /** A directory whose writable files belong to a {@link FilePool}. It follows their names, to open them again. */
-final class PooledStorage implements Storage {
-    private final Storage storage;
+final class PooledStorage extends StorageView {
+
     private final FilePool pool;
     private final List<PooledFile> files = new CopyOnWriteArrayList<>();
 
     PooledStorage(Storage storage, FilePool pool) {
-        this.storage = storage;
+        super(storage);
         this.pool = pool;
     }
 
@@ -82,11 +81,6 @@ final class PooledStorage implements Storage {
     }
 
     @Override
-    public List<String> list() throws IOException {
-        return storage.list();
-    }
-
-    @Override
     public StorageFile open(String name) throws IOException {
         return storage.open(name);
     }
@@ -102,18 +96,8 @@ final class PooledStorage implements Storage {
     }
 
     @Override
-    public boolean isLocked(String name) throws IOException {
-        return storage.isLocked(name);
-    }
-
-    @Override
     public void renewLock() throws IOException {
         storage.renewLock();
-    }
-
-    @Override
-    public @Nullable FileStatus status(String name) throws IOException {
-        return storage.status(name);
     }
 
     @Override
@@ -129,15 +113,5 @@ final class PooledStorage implements Storage {
     @Override
     public long totalBytes() {
         return storage.totalBytes();
-    }
-
-    @Override
-    public @Nullable Storage sibling(String name) throws IOException {
-        return storage.sibling(name);
-    }
-
-    @Override
-    public String toString() {
-        return storage.toString();
     }
 }

@@ -4,15 +4,12 @@ package io.paxos.storage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** A view of a storage that rejects all changes and measures read progress. */
-public class ReadOnlyStorage implements Storage {
+public class ReadOnlyStorage extends StorageView {
 
-    private final Storage storage;
     private final LongConsumer onProgress;
     private final TreeMap<String, Long> highestOffsets = new TreeMap<>();
     private long highestOffsetsSum;
@@ -23,33 +20,13 @@ public class ReadOnlyStorage implements Storage {
      * @param onProgress receives the progress in bytes: the highest offset read in each file, summed over all files
      */
     public ReadOnlyStorage(Storage storage, LongConsumer onProgress) {
-        this.storage = storage;
+        super(storage);
         this.onProgress = onProgress;
-    }
-
-    @Override
-    public List<String> list() throws IOException {
-        return storage.list();
     }
 
     @Override
     public StorageFile open(String name) throws IOException {
         return new ReadOnlyFile(storage.open(name), name);
-    }
-
-    @Override
-    public @Nullable FileStatus status(String name) throws IOException {
-        return storage.status(name);
-    }
-
-    @Override
-    public boolean isLocked(String name) throws IOException {
-        return storage.isLocked(name);
-    }
-
-    @Override
-    public @Nullable Storage sibling(String name) throws IOException {
-        return storage.sibling(name);
     }
 
     @Override
@@ -99,11 +76,6 @@ public class ReadOnlyStorage implements Storage {
             highestOffsetsSum += offset - before;
             onProgress.accept(highestOffsetsSum);
         }
-    }
-
-    @Override
-    public String toString() {
-        return storage.toString();
     }
 
     private final class ReadOnlyFile implements StorageFile {
