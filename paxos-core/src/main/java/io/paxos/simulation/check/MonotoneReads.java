@@ -21,18 +21,9 @@ public final class MonotoneReads implements ClientRule {
 
     @Override
     public Optional<String> observe(Observation observation, Object key) {
-        if (observation instanceof Observation.ReadInvoked read) {
-            minimumVersions.begin(read);
-        } else if (observation instanceof Observation.ReadAnswered read) {
-            long versionMin = minimumVersions.end(read.client(), read.number());
+        if (observation instanceof Observation.ReadAnswered read) {
             minimumVersions.learn(read.client(), key, read.version());
-            if (read.version() < versionMin) {
-                return Optional.of("client " + read.client() + " read version " + read.version() + " of key " + key
-                        + ", but had read version " + versionMin + " before");
-            }
-        } else if (observation instanceof Observation.ReadAbandoned read) {
-            minimumVersions.end(read.client(), read.number());
         }
-        return Optional.empty();
+        return minimumVersions.check(observation, key, "had read");
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Indexes the operations of one key for the {@link LinearizationSearch}. Answered operations are numbered in the order
@@ -41,11 +42,10 @@ final class OperationTimeline<I, O> {
         openCountBefore = new int[count];
         firstResponseAfterInvocation = new int[count];
 
-        List<Integer> byInvocation = new ArrayList<>();
-        for (int j = 0; j < count; j++) {
-            byInvocation.add(j);
-        }
-        byInvocation.sort(Comparator.comparingInt(j -> history.invocation(byResponse.get(j))));
+        List<Integer> byInvocation = IntStream.range(0, count)
+                .boxed()
+                .sorted(Comparator.comparingInt(j -> history.invocation(byResponse.get(j))))
+                .toList();
         // The operations in flight, sorted so that the search first tries the one with the earliest response.
         SortedSet<Integer> active = new TreeSet<>();
         PriorityQueue<Integer> freeBits = new PriorityQueue<>();

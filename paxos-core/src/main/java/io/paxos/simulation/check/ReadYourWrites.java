@@ -24,17 +24,7 @@ public final class ReadYourWrites implements ClientRule {
     public Optional<String> observe(Observation observation, Object key) {
         if (observation instanceof Observation.WriteAnswered answer) {
             minimumVersions.learn(answer.client(), key, answer.version());
-        } else if (observation instanceof Observation.ReadInvoked read) {
-            minimumVersions.begin(read);
-        } else if (observation instanceof Observation.ReadAnswered read) {
-            long versionMin = minimumVersions.end(read.client(), read.number());
-            if (read.version() < versionMin) {
-                return Optional.of("client " + read.client() + " read version " + read.version() + " of key " + key
-                        + ", but its own write had made version " + versionMin + " before");
-            }
-        } else if (observation instanceof Observation.ReadAbandoned read) {
-            minimumVersions.end(read.client(), read.number());
         }
-        return Optional.empty();
+        return minimumVersions.check(observation, key, "its own write had made");
     }
 }

@@ -148,10 +148,8 @@ final class SearchPruner<S, I, O> {
      * later answers.
      */
     int[] openOrder() {
-        List<Integer> order = new ArrayList<>();
-        for (int k = 0; k < timeline.openCount(); k++) {
-            order.add(k);
-        }
+        List<Integer> order =
+                new ArrayList<>(IntStream.range(0, timeline.openCount()).boxed().toList());
         Comparator<? super S> stateOrder = sortedNeeds == null ? null : sortedNeeds.comparator();
         if (stateOrder != null) {
             order.sort((a, b) -> stateOrder.compare(stateAfterOpen(b), stateAfterOpen(a)));

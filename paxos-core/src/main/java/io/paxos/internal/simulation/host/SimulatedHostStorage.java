@@ -4,6 +4,7 @@ package io.paxos.internal.simulation.host;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.internal.host.agent.HostStorage;
+import io.paxos.internal.simulation.world.DirectoryEntries;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.internal.simulation.world.SimulatedTree;
 import io.paxos.internal.simulation.world.SimulatedVolume;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -25,8 +25,7 @@ public final class SimulatedHostStorage implements HostStorage {
     private final SplittableRandom random;
     private final Consumer<SimulatedDisk> deletionListener;
 
-    /** The state at the last force, and after each change since. */
-    private final List<SortedMap<String, SimulatedDisk>> versions = new ArrayList<>(List.of(new TreeMap<>()));
+    private final DirectoryEntries<SimulatedDisk> entries = new DirectoryEntries<>();
 
     /** Counts the calls of this class towards a power loss. */
     private final SimulatedDisk power;
@@ -60,23 +59,14 @@ public final class SimulatedHostStorage implements HostStorage {
     }
 
     private long usedBytes() {
-        return Stream.concat(otherDirectories.stream(), current().values().stream())
+        return Stream.concat(otherDirectories.stream(), entries.current().values().stream())
                 .mapToLong(SimulatedDisk::bytesUsed)
                 .sum();
     }
 
-    private SortedMap<String, SimulatedDisk> current() {
-        return versions.get(versions.size() - 1);
-    }
-
-    private SortedMap<String, SimulatedDisk> change() {
-        versions.add(new TreeMap<>(current()));
-        return current();
-    }
-
     @Override
     public List<String> list() {
-        return current().entrySet().stream()
+        return entries.current().entrySet().stream()
                 .filter(directory -> !directory.getValue().list().isEmpty())
                 .map(Map.Entry::getKey)
                 .toList();
@@ -84,12 +74,12 @@ public final class SimulatedHostStorage implements HostStorage {
 
     @Override
     public SimulatedDisk directory(String name) {
-        SimulatedDisk disk = current().get(name);
+        SimulatedDisk disk = entries.current().get(name);
         if (disk == null) {
             disk = new SimulatedDisk(host + "/" + name, random.split());
             disk.placeOn(volume);
             disk.placeNextTo(log);
-            change().put(name, disk);
+            entries.change().put(name, disk);
         }
         arm(disk);
         return disk;
@@ -104,8 +94,8 @@ public final class SimulatedHostStorage implements HostStorage {
     public void rename(String from, String to) throws IOException {
         power.failIfPowerIsCut();
         checkIo(list().contains(from) && !list().contains(to), "cannot rename " + from + " to " + to);
-        SimulatedDisk disk = Objects.requireNonNull(change().remove(from));
-        current().put(to, disk);
+        SimulatedDisk disk = Objects.requireNonNull(entries.change().remove(from));
+        entries.current().put(to, disk);
         if (to.endsWith(".deleted")) {
             deletionListener.accept(disk);
         }
@@ -114,8 +104,8 @@ public final class SimulatedHostStorage implements HostStorage {
     @Override
     public void delete(String name) throws IOException {
         power.failIfPowerIsCut();
-        if (current().containsKey(name)) {
-            Objects.requireNonNull(change().remove(name)).wipe();
+        if (entries.current().containsKey(name)) {
+            Objects.requireNonNull(entries.change().remove(name)).wipe();
         }
     }
 
@@ -132,12 +122,7 @@ public final class SimulatedHostStorage implements HostStorage {
     @Override
     public void force() throws IOException {
         power.failIfPowerIsCut();
-        keepOnly(current());
-    }
-
-    private void keepOnly(SortedMap<String, SimulatedDisk> version) {
-        versions.clear();
-        versions.add(version);
+        entries.force();
     }
 
     /**
@@ -171,14 +156,14 @@ public final class SimulatedHostStorage implements HostStorage {
 
     public void crash(boolean powerLost) {
         if (powerLost) {
-            keepOnly(versions.get(random.nextInt(versions.size())));
+            entries.keepAnyVersion(random);
         }
         allDirectories().forEach(powerLost ? SimulatedDisk::powerLoss : SimulatedDisk::kill);
     }
 
     void wipe() {
         allDirectories().forEach(SimulatedDisk::wipe);
-        keepOnly(new TreeMap<>());
+        entries.keepOnly(new TreeMap<>());
         isMarked = false;
     }
 
@@ -188,7 +173,7 @@ public final class SimulatedHostStorage implements HostStorage {
     }
 
     private Stream<SimulatedDisk> allDirectories() {
-        return Stream.concat(current().values().stream(), Stream.of(log));
+        return Stream.concat(entries.current().values().stream(), Stream.of(log));
     }
 
     /** So few that replicas close the files of each other. */

@@ -314,11 +314,9 @@ public final class SimulatedCluster {
 
     /** Returns a node other than {@code except} that takes commands as the leader, or null. */
     public @Nullable SimulatedNode leaderExcept(@Nullable SimulatedNode except) {
-        for (SimulatedNode node : nodes) {
-            if (node.isLeading() && !node.equals(except)) {
-                return node;
-            }
-        }
-        return null;
+        return nodes.stream()
+                .filter(node -> node.isLeading() && !node.equals(except))
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -328,11 +328,7 @@ public final class SimulatedDisk implements Storage {
     }
 
     public long bytesUsed() {
-        long bytes = 0;
-        for (SimulatedFile file : files.values()) {
-            bytes += file.length();
-        }
-        return bytes;
+        return files.values().stream().mapToLong(SimulatedFile::length).sum();
     }
 
     /** Returns a hash of all names and contents. */

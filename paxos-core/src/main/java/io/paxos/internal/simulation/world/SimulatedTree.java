@@ -7,7 +7,6 @@ import io.paxos.storage.StorageFile;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -21,36 +20,8 @@ import java.util.TreeMap;
 public final class SimulatedTree implements DirectoryTree {
     private static final String PREFIX = StoreArchive.STORE_DIRECTORY + "/";
 
-    /** The entries of a directory. */
-    private static final class Entries<T> {
-        /** The durable entries, and those after each later change. */
-        private final List<SortedMap<String, T>> versions = new ArrayList<>(List.of(new TreeMap<>()));
-
-        SortedMap<String, T> current() {
-            return versions.get(versions.size() - 1);
-        }
-
-        SortedMap<String, T> change() {
-            versions.add(new TreeMap<>(current()));
-            return current();
-        }
-
-        void keepOnly(SortedMap<String, T> version) {
-            versions.clear();
-            versions.add(version);
-        }
-
-        void force() {
-            keepOnly(current());
-        }
-
-        void losePower(SplittableRandom random) {
-            keepOnly(versions.size() == 1 ? current() : versions.get(random.nextInt(versions.size())));
-        }
-    }
-
     private final SimulatedDisk disk;
-    private final Entries<Entries<SimulatedFile>> root = new Entries<>();
+    private final DirectoryEntries<DirectoryEntries<SimulatedFile>> root = new DirectoryEntries<>();
 
     SimulatedTree(SimulatedDisk disk) {
         this.disk = disk;
@@ -60,7 +31,7 @@ public final class SimulatedTree implements DirectoryTree {
 
     void losePower(SplittableRandom random) {
         root.losePower(random);
-        for (Entries<SimulatedFile> directory : root.current().values()) {
+        for (DirectoryEntries<SimulatedFile> directory : root.current().values()) {
             directory.losePower(random);
             directory.current().values().forEach(file -> file.losePower(random));
         }
@@ -85,7 +56,7 @@ public final class SimulatedTree implements DirectoryTree {
             if (holds(path)) {
                 String relative = path.substring(PREFIX.length());
                 root.current()
-                        .computeIfAbsent(directoryOf(relative), name -> new Entries<>())
+                        .computeIfAbsent(directoryOf(relative), name -> new DirectoryEntries<>())
                         .current()
                         .put(nameOf(relative), new SimulatedFile(bytes.clone()));
             }
@@ -106,8 +77,8 @@ public final class SimulatedTree implements DirectoryTree {
         return path.substring(path.indexOf('/') + 1);
     }
 
-    private Entries<SimulatedFile> directory(String name) throws IOException {
-        Entries<SimulatedFile> directory = root.current().get(name);
+    private DirectoryEntries<SimulatedFile> directory(String name) throws IOException {
+        DirectoryEntries<SimulatedFile> directory = root.current().get(name);
         if (directory == null) {
             throw new FileNotFoundException(name);
         }
@@ -122,7 +93,7 @@ public final class SimulatedTree implements DirectoryTree {
     @Override
     public void createDirectory(String path) throws IOException {
         disk.failIfPowerIsCut();
-        root.change().putIfAbsent(path, new Entries<>());
+        root.change().putIfAbsent(path, new DirectoryEntries<>());
     }
 
     @Override
@@ -166,7 +137,7 @@ public final class SimulatedTree implements DirectoryTree {
         if (exists(to)) {
             throw new FileAlreadyExistsException(to);
         }
-        Entries<SimulatedFile> directory = directory(from);
+        DirectoryEntries<SimulatedFile> directory = directory(from);
         root.change().remove(from);
         root.current().put(to, directory);
     }
@@ -178,7 +149,7 @@ public final class SimulatedTree implements DirectoryTree {
         if (other.exists(to)) {
             throw new FileAlreadyExistsException(to);
         }
-        Entries<SimulatedFile> directory = directory(from);
+        DirectoryEntries<SimulatedFile> directory = directory(from);
         // A rename is atomic, so a power loss must not leave the same files in both trees.
         root.versions.forEach(version -> version.values().removeIf(directory::equals));
         other.root.change().put(to, directory);
@@ -197,7 +168,7 @@ public final class SimulatedTree implements DirectoryTree {
     @Override
     public void force(String directory) throws IOException {
         disk.failIfPowerIsCut();
-        Entries<?> entries = directory.equals(ROOT) ? root : directory(directory);
+        DirectoryEntries<?> entries = directory.equals(ROOT) ? root : directory(directory);
         entries.force();
     }
 
