@@ -4,7 +4,7 @@ package io.paxos.cost;
 import io.paxos.internal.node.apply.Appliers;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.DriverOptions;
-import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.IdealLinkPorts;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
 import io.paxos.internal.node.driver.read.LogRetention;
@@ -43,7 +43,7 @@ import java.util.Map;
  * A member with the real core, workers, journal, files and codec, but without threads. The test thread runs each part
  * and measures its allocations.
  */
-final class TurnedMember implements DriverPorts, Closeable {
+final class TurnedMember implements IdealLinkPorts, Closeable {
 
     /** A processing stage of a command. */
     enum Part {

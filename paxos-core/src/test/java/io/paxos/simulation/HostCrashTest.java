@@ -10,8 +10,9 @@ import io.paxos.internal.host.HostParts;
 import io.paxos.internal.host.agent.AgentSettings;
 import io.paxos.internal.host.agent.HostAgent;
 import io.paxos.internal.host.agent.HostIdentity;
-import io.paxos.internal.host.agent.HostPorts;
 import io.paxos.internal.host.agent.HostedNode;
+import io.paxos.internal.host.agent.PlainHostPorts;
+import io.paxos.internal.host.agent.PlainHostedNode;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementCommand;
 import io.paxos.internal.host.placement.PlacementPlanner;
@@ -54,7 +55,7 @@ class HostCrashTest {
     private static final int STEPS = 12;
 
     /** A host with one replica per group, whose reports reach the placement at once. */
-    private static final class Host implements HostPorts, HostedNode {
+    private static final class Host implements PlainHostPorts, PlainHostedNode {
         private final SplittableRandom random;
         private final SimulatedHostStorage storage;
         private final SimulatedDisk root;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.group.exchange.ExchangeLimits;
 import io.paxos.internal.group.exchange.ExchangeTables;
 import io.paxos.internal.simulation.node.StoreRig;
 import io.paxos.internal.simulation.world.SimulatedDisk;
@@ -150,7 +151,7 @@ class UnpackedTransferTest {
     void packedSnapshotWithARangeAndTheMarkOfTheExchangeIsReceived() throws IOException {
         var sections = new ByteArrayOutputStream();
         sections.write(GroupRange.settled(1, HashSlotRange.ALL).encodeSection());
-        sections.write(new ExchangeTables(0).encodeSection());
+        sections.write(new ExchangeTables(0, ExchangeLimits.STANDARD).encodeSection());
         SnapshotStore packing = SnapshotStore.open(source);
         try (SnapshotWriter writer = packing.create(metaOf(20), sections.toByteArray())) {
             StoreArchive.pack(source.stores(), "checkpoint-20", writer.state());

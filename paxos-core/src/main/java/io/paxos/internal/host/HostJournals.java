@@ -7,16 +7,12 @@ import io.paxos.hostlog.HostLog;
 import io.paxos.internal.host.agent.HostStorage;
 import io.paxos.internal.node.work.NodeStart;
 import io.paxos.journal.Journal;
-import io.paxos.journal.JournalInspection;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SharingJournals;
 import io.paxos.journal.SurvivingLog;
-import io.paxos.model.ClusterId;
-import io.paxos.model.Incarnation;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
-import java.util.random.RandomGenerator;
 
 /** Keeps the logs of a host's replicas. Threads may work on different replicas at once. */
 public final class HostJournals {
@@ -36,24 +32,9 @@ public final class HostJournals {
         return log;
     }
 
-    /** Reads the identity of a log, which may be open. */
-    public JournalInspection.Owner ownerOf(Storage directory) throws IOException {
-        return journals.register(directory);
-    }
-
-    /** Records a directory without reading it. */
-    public void register(Incarnation incarnation, ClusterId group) {
-        journals.register(incarnation, group);
-    }
-
-    /** Records a kept directory, which may still need the host log. */
-    public void registerKept(Storage directory) {
-        journals.registerIfReadable(directory);
-    }
-
-    /** Draws an incarnation that is new on this host. Never waits for the disk. */
-    public Incarnation drawIncarnation(ClusterId group, RandomGenerator random, boolean isWitness) {
-        return journals.drawIncarnation(group, random, isWitness);
+    /** Returns the journals that share the host log. They know the incarnations of all directories. */
+    public SharingJournals sharing() {
+        return journals;
     }
 
     /** Recovers a log for its node, which closes it. */

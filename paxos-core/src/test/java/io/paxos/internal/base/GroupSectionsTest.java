@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.paxos.internal.group.exchange.ExchangeLimits;
 import io.paxos.internal.group.exchange.ExchangeTables;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.HashSlotRange;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class GroupSectionsTest {
     private static final byte[] RANGE =
             GroupRange.settled(3, new HashSlotRange(5, 9)).encodeSection();
-    private static final byte[] EXCHANGE = new ExchangeTables(77).encodeSection();
+    private static final byte[] EXCHANGE = new ExchangeTables(77, ExchangeLimits.STANDARD).encodeSection();
     private static final byte[] REST = {1, 2, 3, 4, 5, 6, 7, 8, 9};
 
     private static byte[] join(byte[]... parts) {
@@ -28,7 +29,7 @@ class GroupSectionsTest {
 
     @Test
     void aSummaryHasTheRangeAndEmptyTablesOfTheExchange() {
-        byte[] empty = new ExchangeTables(0).encodeSection();
+        byte[] empty = new ExchangeTables(0, ExchangeLimits.STANDARD).encodeSection();
 
         assertArrayEquals(join(RANGE, empty), GroupSections.summarize(join(RANGE, EXCHANGE, REST)));
         assertArrayEquals(empty, GroupSections.summarize(join(EXCHANGE, REST)));

@@ -77,15 +77,6 @@ public final class RelayedLog extends RoutedLog {
         return relay.host.placement().groups().get(group);
     }
 
-    boolean isReachable(NodeId host) {
-        return relay.host.isReachable(host);
-    }
-
-    /** Runs a task that completes a future, or calls a listener. */
-    void runCallback(Runnable callback) {
-        relay.runCallback(callback);
-    }
-
     // ---- commands ----
 
     @Override
@@ -271,7 +262,7 @@ public final class RelayedLog extends RoutedLog {
         return relay.host
                 .group(group)
                 .map(own -> own.node().leader().isPresent())
-                .orElseGet(() -> known != null && known.fullVoters().stream().anyMatch(this::isReachable));
+                .orElseGet(() -> known != null && known.fullVoters().stream().anyMatch(relay.host::isReachable));
     }
 
     @Override

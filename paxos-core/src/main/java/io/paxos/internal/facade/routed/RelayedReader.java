@@ -52,7 +52,7 @@ final class RelayedReader implements LogReader {
 
     RelayedReader(RelayedLog log) {
         this.log = log;
-        this.followers = new LogFollowers(this::read, log::runCallback);
+        this.followers = new LogFollowers(this::read, log.relay::runCallback);
     }
 
     /** Returns the group's present log, or {@link FoundingId#NONE} while it has none. */
@@ -78,7 +78,7 @@ final class RelayedReader implements LogReader {
 
     void endSubscriptions(PaxosException reason) {
         followers.end(reason);
-        run(session::forgetHolds, log::runCallback);
+        run(session::forgetHolds, log.relay::runCallback);
     }
 
     /**
@@ -238,7 +238,7 @@ final class RelayedReader implements LogReader {
 
         @Override
         public boolean isReachable(NodeId host) {
-            return log.isReachable(host);
+            return log.relay.host.isReachable(host);
         }
 
         @Override
@@ -253,7 +253,7 @@ final class RelayedReader implements LogReader {
 
         @Override
         public Runnable schedule(long delayMillis, Runnable task) {
-            return RetryTimer.schedule(delayMillis, RetryTimer.TIMER, () -> run(task, log::runCallback));
+            return RetryTimer.schedule(delayMillis, RetryTimer.TIMER, () -> run(task, log.relay::runCallback));
         }
 
         @Override

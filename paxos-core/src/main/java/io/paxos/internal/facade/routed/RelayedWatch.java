@@ -85,7 +85,7 @@ final class RelayedWatch extends WatchDelivery<ReadResult<byte[]>> implements Wa
         if (result != null) {
             byte[] known = result.value().clone(); // The listener owns the original.
             if (offer(result)) {
-                target.log.get().runCallback(this::deliver);
+                target.log.get().relay.runCallback(this::deliver);
             }
             call(known);
         } else if (thrown != null && (LogReader.canRetry(thrown) || target.follows.test(thrown))) {

@@ -40,10 +40,6 @@ public final class ExchangeTables {
     private volatile boolean isUpgraded;
 
     /** Creates the tables of a group that has exchanged nothing. See {@link #identity}. */
-    public ExchangeTables(long identity) {
-        this(identity, ExchangeLimits.STANDARD);
-    }
-
     public ExchangeTables(long identity, ExchangeLimits limits) {
         this(identity, limits, new Outbox(limits));
     }

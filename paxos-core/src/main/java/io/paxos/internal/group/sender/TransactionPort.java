@@ -51,10 +51,8 @@ public interface TransactionPort {
      * Calls one of the two callbacks by the deadline, depending on whether each group has the release that its part
      * needs. A client has no state machine, and leaves that check to its host.
      */
-    default void checkReleases(
-            List<Part> parts, long deadlineMillis, Runnable onPassed, Consumer<CommandOutcome.Refused> onFailed) {
-        onPassed.run();
-    }
+    void checkReleases(
+            List<Part> parts, long deadlineMillis, Runnable onPassed, Consumer<CommandOutcome.Refused> onFailed);
 
     /** A host adds its marks here. A client leaves them to the host that gets the transaction. */
     default byte[] encode(Submission submission) {

@@ -53,13 +53,9 @@ public interface HostPorts {
     boolean isReachable(NodeId host);
 
     /** Returns whether the host is reachable, and reads all levels of the placement. */
-    default boolean hasThisRelease(NodeId host) {
-        return isReachable(host);
-    }
+    boolean hasThisRelease(NodeId host);
 
-    default CapacitySource capacity() {
-        return CapacitySource.UNLIMITED;
-    }
+    CapacitySource capacity();
 
     /** Runs work that uses the disk on another thread. Runs the agent again afterwards. */
     <T> CompletableFuture<T> runInBackground(Supplier<T> work);
@@ -68,24 +64,16 @@ public interface HostPorts {
     HostedNode start(ReplicaStart start) throws IOException;
 
     /** Ends a replica, and waits until it has released its directory. Called in the background. */
-    default void close(int group, HostedNode replica) {
-        replica.close();
-    }
+    void close(int group, HostedNode replica);
 
     /** Like {@link #close}, but no peer notices. Returns false if a request has just arrived. */
-    default boolean tryCloseUnused(DormantTable.Row row, HostedNode replica) {
-        return false;
-    }
+    boolean tryCloseUnused(DormantTable.Row row, HostedNode replica);
 
     /** See {@link TickGate#idleState}. */
-    default TickGate.@Nullable IdleState idleStateOf(int group) {
-        return null;
-    }
+    TickGate.@Nullable IdleState idleStateOf(int group);
 
     /** Records that a replica has failed. Returns whether a restart has already failed alike. */
-    default boolean repeatsFailure(int group, HostedNode replica) {
-        return false;
-    }
+    boolean repeatsFailure(int group, HostedNode replica);
 
     /** Reports that the group gets a new directory, so verdicts about the old one end. Called in the background. */
     default void onNewDirectory(int group) {}

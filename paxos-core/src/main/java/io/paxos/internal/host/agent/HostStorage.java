@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.agent;
 
-import io.paxos.hostlog.HostLog;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.Storage;
 import java.io.IOException;
@@ -19,9 +18,7 @@ public interface HostStorage {
     DirectoryTree storesIn(String name);
 
     /** Returns the directory of the host log. Its {@link Storage#lock} creates it durably. */
-    default Storage logDirectory() {
-        return directory(HostLog.DIRECTORY);
-    }
+    Storage logDirectory();
 
     /** Returns how many files all replicas together may keep open for writing. Each takes up to two descriptors. */
     default int openFilesMax() {

@@ -45,9 +45,7 @@ public interface HostedNode {
     }
 
     /** Returns whether the node has stopped because its directory is a copy. */
-    default boolean hasStoppedAsCopy() {
-        return false;
-    }
+    boolean hasStoppedAsCopy();
 
     /** Returns whether the node has stopped because {@code apply} ran out of memory. */
     default boolean hasApplyLackedMemory() {
@@ -75,19 +73,15 @@ public interface HostedNode {
     void transferLeadership(NodeId target);
 
     /** See {@link RangeKeeper#range}. */
-    default @Nullable GroupRange range() {
-        return null;
-    }
+    @Nullable
+    GroupRange range();
 
     /** See {@link RangeKeeper#takeFork}. */
-    default @Nullable Fork takeFork() {
-        return null;
-    }
+    @Nullable
+    Fork takeFork();
 
     /** Submits a range step. The node resends it until it is applied. */
-    default void submitRange(GroupRange step) {
-        throw new UnsupportedOperationException("this node cannot split");
-    }
+    void submitRange(GroupRange step);
 
     /** Sets the action that wakes the replica's courier. It runs only when there is work. */
     default void setCourier(Runnable wake) {}
@@ -97,9 +91,8 @@ public interface HostedNode {
      *
      * @param olderHosts the hosts that may apply the split with version 0.4.0
      */
-    default @Nullable String splitObstacle(List<NodeId> olderHosts) {
-        return "it cannot split";
-    }
+    @Nullable
+    String splitObstacle(List<NodeId> olderHosts);
 
     /** Begins a snapshot, unless one is in progress. */
     default void requestSnapshot() {}
@@ -110,14 +103,10 @@ public interface HostedNode {
     }
 
     /** Returns how many commands the state machine has applied since the start. */
-    default long appliedCommands() {
-        return 0;
-    }
+    long appliedCommands();
 
     /** Returns whether the node must keep running although it sleeps, for example for a watch or a transaction. */
-    default boolean hasDuty() {
-        return true;
-    }
+    boolean hasDuty();
 
     /** Ends the node, and waits until it has released its directory. */
     void close();

@@ -58,7 +58,7 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
             if (LEFTOVER.matcher(name).matches()) {
                 storage.delete(name);
             } else if (name.endsWith(KEPT_SUFFIX)) {
-                journals.registerKept(storage.directory(name));
+                journals.sharing().registerIfReadable(storage.directory(name));
             }
             ReplicaDirectory directory = ReplicaDirectory.named(name)
                     .map(named -> isDormant.test(named) ? named : read(named))
@@ -100,7 +100,7 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
             if (!directory.damage().isEmpty()) {
                 storage.force(); // The failure may have come between a rename and its force.
             }
-            JournalInspection.Owner owner = journals.ownerOf(files);
+            JournalInspection.Owner owner = journals.sharing().register(files);
             boolean isOwn = owner.member().node().equals(self)
                     && GroupName.parse(owner.cluster())
                             .filter(name -> name.cluster().equals(cluster) && name.group() == directory.group())
@@ -116,8 +116,10 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
 
     /** Records the incarnation of a directory that stays unread. */
     void register(DormantTable.Row row) {
-        journals.register(
-                row.claim().incarnation(), new GroupName(cluster, row.group(), row.hashSlotGroups()).toClusterId());
+        journals.sharing()
+                .register(
+                        row.claim().incarnation(),
+                        new GroupName(cluster, row.group(), row.hashSlotGroups()).toClusterId());
     }
 
     /** Returns false also if the directory is unreadable. */
@@ -153,7 +155,7 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
     @Nullable
     IOException failureOf(ReplicaDirectory directory) {
         try {
-            var unused = journals.ownerOf(storage.directory(directory.name()));
+            var unused = journals.sharing().register(storage.directory(directory.name()));
             return null;
         } catch (IOException unreadable) {
             return unreadable;
@@ -162,7 +164,8 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
 
     /** Draws the incarnation for {@link #format}. Never waits for the disk. */
     Incarnation drawIncarnation(int group, int hashSlotGroups, RandomGenerator random, boolean isWitness) {
-        return journals.drawIncarnation(new GroupName(cluster, group, hashSlotGroups).toClusterId(), random, isWitness);
+        return journals.sharing()
+                .drawIncarnation(new GroupName(cluster, group, hashSlotGroups).toClusterId(), random, isWitness);
     }
 
     /**

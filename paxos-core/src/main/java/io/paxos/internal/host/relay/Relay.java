@@ -103,7 +103,7 @@ public final class Relay {
 
     /** Submits a command of a courier, in a session of its own. */
     void submitApart(int group, PendingCommand command, long nowMillis) {
-        accept(new Submission(group, true, command), nowMillis);
+        accept(requestFor(group, true, command), nowMillis);
     }
 
     /** Returns the group that owns the hash slot, or 0 if that is unknown. */
@@ -127,7 +127,7 @@ public final class Relay {
     }
 
     public void call(RelayCall call, long nowMillis) {
-        accept(new CallRequest(call), nowMillis);
+        accept(requestFor(call), nowMillis);
     }
 
     /** Ends a call early. It then needs no result. */
@@ -184,80 +184,68 @@ public final class Relay {
 
         @Override
         public void send(int group, PendingCommand command, long nowMillis) {
-            accept(new Submission(group, false, command), nowMillis);
+            accept(requestFor(group, false, command), nowMillis);
         }
     }
 
-    private final class Submission implements UnlistedGroups.Request {
-        private final int group;
-        private final boolean isApart;
-        private final PendingCommand command;
-
-        Submission(int group, boolean isApart, PendingCommand command) {
-            this.group = group;
-            this.isApart = isApart;
-            this.command = command;
-        }
-
-        @Override
-        public int group() {
-            return group;
-        }
-
-        @Override
-        public long deadlineMillis() {
-            return command.deadlineMillis();
-        }
-
-        @Override
-        public void proceed(GroupRecord listed, long nowMillis) {
-            UsedGroup used = use(isApart ? -group : group, nowMillis);
-            if (used.session == null) {
-                used.session = new RelayedSession(parts, listed, used.choice, () -> changed.add(used), nowMillis);
+    private UnlistedGroups.Request requestFor(int group, boolean isApart, PendingCommand command) {
+        return new UnlistedGroups.Request() {
+            @Override
+            public int group() {
+                return group;
             }
-            used.session.preferOwnReplica(nowMillis);
-            used.session.submit(command);
-            changed.add(used);
-        }
 
-        @Override
-        public void refuse(CommandOutcome.Refused refusal) {
-            command.complete(refusal);
-        }
+            @Override
+            public long deadlineMillis() {
+                return command.deadlineMillis();
+            }
+
+            @Override
+            public void proceed(GroupRecord listed, long nowMillis) {
+                UsedGroup used = use(isApart ? -group : group, nowMillis);
+                if (used.session == null) {
+                    used.session = new RelayedSession(parts, listed, used.choice, () -> changed.add(used), nowMillis);
+                }
+                used.session.preferOwnReplica(nowMillis);
+                used.session.submit(command);
+                changed.add(used);
+            }
+
+            @Override
+            public void refuse(CommandOutcome.Refused refusal) {
+                command.complete(refusal);
+            }
+        };
     }
 
-    private final class CallRequest implements UnlistedGroups.Request {
-        private final RelayCall call;
+    private UnlistedGroups.Request requestFor(RelayCall call) {
+        return new UnlistedGroups.Request() {
+            @Override
+            public int group() {
+                return call.group();
+            }
 
-        CallRequest(RelayCall call) {
-            this.call = call;
-        }
+            @Override
+            public long deadlineMillis() {
+                return call.deadlineMillis();
+            }
 
-        @Override
-        public int group() {
-            return call.group();
-        }
+            @Override
+            public void proceed(GroupRecord listed, long nowMillis) {
+                calls.add(call, use(call.group(), nowMillis).choice, nowMillis);
+            }
 
-        @Override
-        public long deadlineMillis() {
-            return call.deadlineMillis();
-        }
-
-        @Override
-        public void proceed(GroupRecord listed, long nowMillis) {
-            calls.add(call, use(call.group(), nowMillis).choice, nowMillis);
-        }
-
-        @Override
-        public void refuse(CommandOutcome.Refused refusal) {
-            call.completion()
-                    .accept(
-                            switch (refusal.reason()) {
-                                case CLOSED -> new RelayCall.Closed();
-                                case INVALID -> new RelayCall.NoGroup(refusal.detail());
-                                default -> new RelayCall.Unanswered(refusal.detail());
-                            });
-        }
+            @Override
+            public void refuse(CommandOutcome.Refused refusal) {
+                call.completion()
+                        .accept(
+                                switch (refusal.reason()) {
+                                    case CLOSED -> new RelayCall.Closed();
+                                    case INVALID -> new RelayCall.NoGroup(refusal.detail());
+                                    default -> new RelayCall.Unanswered(refusal.detail());
+                                });
+            }
+        };
     }
 
     // ---- running ----

@@ -21,12 +21,7 @@ public final class LogIndex {
      * @param agreedTimeMillis agreed time at the slot, which can exceed the batch's timestamp
      * @param commitMicros the slot's commit time if it exceeds the batch's time of day; otherwise 0
      */
-    public record Note(long slot, int firstSkipped, int skippedCount, long agreedTimeMillis, long commitMicros) {
-
-        public Note(long slot, int firstSkipped, int skippedCount, long agreedTimeMillis) {
-            this(slot, firstSkipped, skippedCount, agreedTimeMillis, 0);
-        }
-    }
+    public record Note(long slot, int firstSkipped, int skippedCount, long agreedTimeMillis, long commitMicros) {}
 
     /**
      * The size and time of the log at a slot. The log can be trimmed there.

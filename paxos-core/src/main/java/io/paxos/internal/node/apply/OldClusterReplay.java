@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * cluster's state and log. The log is applied at its old positions, without its members. Used only by the applying
  * thread.
  */
-public final class OldClusterReplay {
+public record OldClusterReplay(LogApplier log, SnapshotReader reader) {
 
     /** The {@link LogRules} refuse the old state, because it lacks keys that the new log must serve. */
     public static final class MissingKeysException extends IllegalStateException {
@@ -28,14 +28,6 @@ public final class OldClusterReplay {
         public MissingKeysException(String message) {
             super(message);
         }
-    }
-
-    private final LogApplier log;
-    private final SnapshotReader reader;
-
-    public OldClusterReplay(LogApplier log, SnapshotReader reader) {
-        this.log = log;
-        this.reader = reader;
     }
 
     /** Replaces a state in memory, and continues after the snapshot's slot. */

@@ -13,12 +13,7 @@ import org.jspecify.annotations.Nullable;
  * restores an earlier one, and repeats the slots since then. Their outputs exist already, so {@link LogRecording} and
  * {@link AttachedSessions} ignore the repetition. Used only by the applying thread.
  */
-public final class StateRebuild {
-    private final LogApplier log;
-
-    public StateRebuild(LogApplier log) {
-        this.log = log;
-    }
+public record StateRebuild(LogApplier log) {
 
     /**
      * Returns the command that was being applied when the state machine threw. Call it before the rebuild.

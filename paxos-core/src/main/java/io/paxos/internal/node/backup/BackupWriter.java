@@ -59,11 +59,6 @@ public final class BackupWriter {
         SnapshotId run(BackupContent content, SnapshotMeta header) throws IOException;
     }
 
-    /** Prepares a backup without a date, of whatever the directory still holds. */
-    public BackupWriter(Storage storage, BackupObserver observer) {
-        this(storage, observer, 0, true);
-    }
-
     /**
      * @param storage the directory of a running or stopped node
      * @param epochMillis the time of day

@@ -4,7 +4,6 @@ package io.paxos.internal.node.driver;
 import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
 import io.paxos.message.Skip;
 import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
@@ -24,25 +23,17 @@ public interface DriverPorts {
     /** Sends the frame, without a delivery guarantee. */
     void send(NodeId to, Frame frame);
 
-    /** The highest frame version that can be sent to the node. The default suits members that all run this code. */
-    default int frameVersion(NodeId node) {
-        return FrameCodec.VERSION_MAX;
-    }
+    /** The highest frame version that can be sent to the node.  */
+    int frameVersion(NodeId node);
 
     /** Whether the transport seems to reach the node. Otherwise its {@link #frameVersion} is the last one, or 1. */
-    default boolean isReachable(NodeId node) {
-        return true;
-    }
+    boolean isReachable(NodeId node);
 
     /** See {@link io.paxos.transport.Transport#backloggedPeers}. */
-    default Set<NodeId> backloggedPeers() {
-        return Set.of();
-    }
+    Set<NodeId> backloggedPeers();
 
     /** See {@link io.paxos.transport.Transport#congestedPeers}. */
-    default Map<NodeId, Duration> congestedPeers() {
-        return Map.of();
-    }
+    Map<NodeId, Duration> congestedPeers();
 
     /** Passes the peers to {@link io.paxos.transport.Transport#members}, once they are known and at each change. */
     default void setPeers(List<Peer> peers) {}
@@ -52,9 +43,7 @@ public interface DriverPorts {
     }
 
     /** Returns the operations on the connections and addresses of peers. */
-    default PeerPorts peers() {
-        return PeerPorts.NONE;
-    }
+    PeerPorts peers();
 
     /** Reports newly chosen slots, for monitoring. */
     default void onChosen(List<Proposal> values) {}

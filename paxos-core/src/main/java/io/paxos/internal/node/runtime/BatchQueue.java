@@ -155,12 +155,7 @@ public final class BatchQueue<T> {
 
     /** Takes all items without waiting. The result may be empty. */
     public List<T> poll() {
-        lock.lock();
-        try {
-            return items.isEmpty() ? List.of() : swap();
-        } finally {
-            lock.unlock();
-        }
+        return pollIf(all -> true);
     }
 
     /** Takes all items if they satisfy the condition together, and otherwise none. Does not wait. */

@@ -83,7 +83,7 @@ public final class SimulatedRestore {
         }
         Founding founding = SurvivingLog.ownerOf(source).founding();
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
-        new BackupWriter(source, warning -> {}).writeToStream(backup);
+        new BackupWriter(source, warning -> {}, 0, true).writeToStream(backup);
         source.rollBack(Map.of(BACKUP_FILE, backup.toByteArray()));
         RestoredSlots slots = restoreOnceOrTwice(source, target);
         if (founding == null || founding.membership().voters().size() > 1) {

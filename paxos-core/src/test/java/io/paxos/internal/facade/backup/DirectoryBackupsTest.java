@@ -9,6 +9,7 @@ import io.paxos.Backup;
 import io.paxos.RestoreReport;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.base.GroupSections;
+import io.paxos.internal.group.exchange.ExchangeLimits;
 import io.paxos.internal.group.exchange.ExchangeTables;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
@@ -41,7 +42,7 @@ class DirectoryBackupsTest {
 
     @Test
     void aRestoreRefusesTablesOfTheExchangeThatNoReplicaCanLoad() throws IOException {
-        byte[] exchange = new ExchangeTables(77).encodeSection();
+        byte[] exchange = new ExchangeTables(77, ExchangeLimits.STANDARD).encodeSection();
         assertEquals(100, restore("intact", exchange).lastSlot());
 
         Arrays.fill(exchange, GroupSections.EXCHANGE_HEADER_BYTES, exchange.length, (byte) -1);

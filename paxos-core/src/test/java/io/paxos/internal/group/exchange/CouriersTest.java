@@ -92,7 +92,7 @@ class CouriersTest {
             while (relay.getState() != Thread.State.BLOCKED) { // It has read the tables with work.
                 Thread.onSpinWait();
             }
-            one.tables = new ExchangeTables(0);
+            one.tables = new ExchangeTables(0, ExchangeLimits.STANDARD);
             exchange.publish(one.tables, one.slot, 0);
         }
         relay.join();

@@ -30,7 +30,7 @@ final class ScriptedGroup implements ExchangeMachine {
     final List<String> applied = new ArrayList<>();
     final List<Integer> entries = new ArrayList<>();
     final List<Long> appliedMillis = new ArrayList<>();
-    ExchangeTables tables = new ExchangeTables(0);
+    ExchangeTables tables = new ExchangeTables(0, ExchangeLimits.STANDARD);
     GroupRange range;
     long slot = 1;
     long timeMillis;

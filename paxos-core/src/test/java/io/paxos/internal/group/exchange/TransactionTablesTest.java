@@ -297,7 +297,7 @@ class TransactionTablesTest {
     void aRestoredCoordinatorEndsTheLocksThatItHasForgotten() {
         submit("1 a", "2 b");
         ask(due(2));
-        one.tables = new ExchangeTables(0);
+        one.tables = new ExchangeTables(0, ExchangeLimits.STANDARD);
         one.slot = 1_000;
         submit("1 c", "2 d");
 

@@ -428,7 +428,7 @@ final class WaitingPartsTest {
 
     @Test
     void aLockOfVersion1EndsAfterTheUpgrade() {
-        group.tables = new ExchangeTables(0);
+        group.tables = new ExchangeTables(0, ExchangeLimits.STANDARD);
         assertEquals(Status.PREPARED, request(6, Step.PREPARE, "1 a"));
         Position waiter = transfer("1 b");
         group.timeMillis = 10;

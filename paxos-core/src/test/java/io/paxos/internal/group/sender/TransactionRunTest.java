@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.group.exchange.ExchangeCommand.Part;
 import io.paxos.internal.group.exchange.TransactionReply;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
 import io.paxos.internal.node.client.CommandOutcome;
@@ -114,6 +115,12 @@ class TransactionRunTest implements TransactionPort, TransactionPort.Routes {
         assertEquals(2, outcomes.size());
         assertInstanceOf(TransactionOutcome.Unknown.class, outcomes.get(1));
         assertTrue(submissions.isEmpty());
+    }
+
+    @Override
+    public void checkReleases(
+            List<Part> parts, long deadlineMillis, Runnable onPassed, Consumer<CommandOutcome.Refused> onFailed) {
+        onPassed.run();
     }
 
     @Override

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-class AgentPlansTest implements HostPorts {
+class AgentPlansTest implements PlainHostPorts {
     private static final Placement PLANNED = planned(3, 0, 1, 3);
 
     private static final AgentSettings FIRST_HOST =

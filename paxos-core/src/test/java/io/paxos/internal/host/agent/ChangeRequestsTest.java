@@ -34,7 +34,7 @@ class ChangeRequestsTest {
     private final StuckNode node = new StuckNode();
     private Placement placement = founded(plan(planned(5, 0, 1, 3), planner -> planner.pinGroup(1, nodes(1, 2, 3))));
 
-    private static final class StuckNode implements HostedNode {
+    private static final class StuckNode implements PlainHostedNode {
         private final List<String> requests = new ArrayList<>();
         private CompletableFuture<Boolean> outcome = new CompletableFuture<>();
 

@@ -7,7 +7,7 @@ import io.paxos.model.NodeId;
 import java.util.concurrent.CompletableFuture;
 
 /** A replica that only reports one status. */
-record FixedStatusNode(DriverStatus status) implements HostedNode {
+record FixedStatusNode(DriverStatus status) implements PlainHostedNode {
     @Override
     public HostedNode.Failure failure() {
         return null;

@@ -92,7 +92,7 @@ class HostReportsTest {
     }
 
     /** Starts the node on the calling thread. */
-    private record StartingPorts(HostedNode node) implements HostPorts {
+    private record StartingPorts(HostedNode node) implements PlainHostPorts {
         @Override
         public <T> CompletableFuture<T> runInBackground(Supplier<T> work) {
             return CompletableFuture.completedFuture(work.get());

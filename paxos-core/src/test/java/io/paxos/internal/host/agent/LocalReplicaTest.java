@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.paxos.hostlog.HostLog;
 import io.paxos.internal.host.HostParts;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementCommand;
@@ -221,6 +222,11 @@ class LocalReplicaTest {
         }
 
         @Override
+        public Storage logDirectory() {
+            return directory(HostLog.DIRECTORY);
+        }
+
+        @Override
         public void rename(String from, String to) throws IOException {
             files.rename(from, to);
         }
@@ -246,7 +252,7 @@ class LocalReplicaTest {
         }
     }
 
-    private final class Ports implements HostPorts {
+    private final class Ports implements PlainHostPorts {
         @Override
         public <T> CompletableFuture<T> runInBackground(Supplier<T> work) {
             return CompletableFuture.supplyAsync(work, background::add);

@@ -72,16 +72,18 @@ class LogIndexTest {
         applier.apply(List.of(slot(2, 0, 2)));
         applier.recording().trimIndex(1);
 
-        assertEquals(List.of(new LogIndex.Note(1, 2, 1, 0)), earlier.notes());
+        assertEquals(List.of(new LogIndex.Note(1, 2, 1, 0, 0)), earlier.notes());
         assertEquals(
-                List.of(new LogIndex.Note(2, 0, 1, 0)),
+                List.of(new LogIndex.Note(2, 0, 1, 0, 0)),
                 applier.recording().index().notes());
     }
 
     @Test
     void aStoredIndexIsCutAtTheSnapshotOrDiscardedIfItDoesNotReachIt() {
-        var notes =
-                List.of(new LogIndex.Note(12, 0, 1, 0), new LogIndex.Note(20, 0, 1, 0), new LogIndex.Note(21, 0, 1, 0));
+        var notes = List.of(
+                new LogIndex.Note(12, 0, 1, 0, 0),
+                new LogIndex.Note(20, 0, 1, 0, 0),
+                new LogIndex.Note(21, 0, 1, 0, 0));
         var samples =
                 List.of(new LogIndex.Sample(10, 0, 1), new LogIndex.Sample(20, 70, 2), new LogIndex.Sample(30, 90, 3));
         LogIndex stored = LogIndex.of(10, notes, samples);

@@ -49,7 +49,7 @@ import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
 /** A node without threads. The test runs the iterations and controls the disk, state machine and network. */
-public final class TurnedNode implements DriverPorts {
+public final class TurnedNode implements IdealLinkPorts {
 
     /** A frame in flight. */
     public record Sent(NodeId to, Frame frame) {}

@@ -34,7 +34,7 @@ class LogFilesTest {
 
     private static final LogIndex INDEX = LogIndex.of(
             10,
-            List.of(new LogIndex.Note(12, 3, 2, 500)),
+            List.of(new LogIndex.Note(12, 3, 2, 500, 0)),
             List.of(new LogIndex.Sample(10, 0, 400), new LogIndex.Sample(20, 4_096, 900)));
     private static final StoredIndex WITHOUT_EVENTS = new StoredIndex(INDEX, EventManifest.EMPTY);
     private static final SortedMap<HoldName, Long> HOLDS =

@@ -9,7 +9,7 @@ import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.CapturedState;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.DriverOptions;
-import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.IdealLinkPorts;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
 import io.paxos.internal.node.driver.member.PreferredLeaders;
@@ -43,7 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The core and the workers of a cluster's only node. The test runs them in virtual time. */
-public final class SoleVoter implements DriverPorts, Application {
+public final class SoleVoter implements IdealLinkPorts, Application {
 
     static final MemberId SELF = new MemberId(new NodeId(1), new Incarnation(11));
     static final SessionId SESSION = SessionId.ofNode(SELF);

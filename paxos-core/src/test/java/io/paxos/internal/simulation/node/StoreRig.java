@@ -325,6 +325,11 @@ public final class StoreRig {
         }
 
         @Override
+        public void fork(String emptyDirectory) throws IOException {
+            throw new IOException("this store cannot fork");
+        }
+
+        @Override
         public void close() {
             file = null;
         }

@@ -26,9 +26,7 @@ public interface DiskApplication extends Application {
     void checkpoint(String emptyDirectory) throws IOException;
 
     /** Copies the last commit, on the applying thread. */
-    default void fork(String emptyDirectory) throws IOException {
-        throw new IOException("this store cannot fork");
-    }
+    void fork(String emptyDirectory) throws IOException;
 
     void close() throws IOException;
 }

@@ -26,7 +26,7 @@ import java.util.List;
  *   slot u64 | agreedTimeMillis u64 | tables | crc32c u32
  * </pre>
  */
-public final class StoreFork implements Fork.Content {
+public record StoreFork(DirectoryTree tree, String name, StoreBase base) implements Fork.Content {
 
     static final String FORKED = "forked";
 
@@ -37,16 +37,6 @@ public final class StoreFork implements Fork.Content {
     private static final String BIRTH = "birth";
     private static final String BASE_FILE = BIRTH + "/base";
     private static final int HEADER_BYTES = 2 * Long.BYTES;
-
-    private final DirectoryTree tree;
-    private final String name;
-    private final StoreBase base;
-
-    private StoreFork(DirectoryTree tree, String name, StoreBase base) {
-        this.tree = tree;
-        this.name = name;
-        this.base = base;
-    }
 
     /** Forks the parent's last commit. Runs on the applying thread. */
     public static StoreFork create(DiskApplication application, long version, StoreBase base) throws IOException {

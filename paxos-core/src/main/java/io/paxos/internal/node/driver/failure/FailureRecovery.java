@@ -157,7 +157,7 @@ public final class FailureRecovery {
 
     /** The feed holds already. */
     public void onFailed(ApplyFailure failure) {
-        view = new FailureView(failure, REPORTING);
+        view = new FailureView(failure, REPORTING, false);
         begin(Stage.FAILED, failure);
         parts.commandFeeder.setPaused(true);
     }
@@ -184,7 +184,7 @@ public final class FailureRecovery {
             return;
         }
         stage = Stage.REBUILDING;
-        view = new FailureView(incident.failure(), "The command is skipped, and this node rebuilds its state");
+        view = new FailureView(incident.failure(), "The command is skipped, and this node rebuilds its state", false);
         proposer.onSkipped(parts.clock.iterationMillis());
         send(new ApplyTask.Rewind());
     }

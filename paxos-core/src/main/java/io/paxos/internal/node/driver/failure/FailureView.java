@@ -11,10 +11,6 @@ import io.paxos.internal.node.failure.ApplyFailure;
  */
 public record FailureView(ApplyFailure failure, String advice, boolean isLocal) {
 
-    FailureView(ApplyFailure failure, String advice) {
-        this(failure, advice, false);
-    }
-
     /** Returns the reason for the health. It omits the exception's text, which can hold the application's data. */
     public String describe() {
         return "the state machine threw " + failure.call().exceptionType() + " at position " + failure.position() + ". "

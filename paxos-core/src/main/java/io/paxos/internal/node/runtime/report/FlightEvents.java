@@ -18,17 +18,11 @@ import org.jspecify.annotations.Nullable;
  * Emits the events for the JDK Flight Recorder. The event classes load only after the recorder has started, because
  * loading them initializes parts of the recorder and delays the node's start.
  */
-public final class FlightEvents {
+public record FlightEvents(String node) {
 
     /** False in a runtime image that was linked without the recorder. */
     private static final boolean RECORDER_PRESENT =
             ModuleLayer.boot().findModule("jdk.jfr").isPresent();
-
-    private final String node;
-
-    FlightEvents(String node) {
-        this.node = node;
-    }
 
     private static boolean isRecorderStarted() {
         return RECORDER_PRESENT && FlightRecorder.isInitialized();

@@ -4,7 +4,7 @@ package io.paxos.internal.node.driver.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.IdealLinkPorts;
 import io.paxos.internal.node.driver.PeerPorts;
 import io.paxos.internal.node.driver.TurnedCluster;
 import io.paxos.internal.node.driver.TurnedNode;
@@ -33,7 +33,7 @@ class MemberStatesTest {
     private final List<NodeId> asked = new ArrayList<>();
     private long connectedBoot = 1;
 
-    private final class Ports implements DriverPorts, PeerPorts {
+    private final class Ports implements IdealLinkPorts, PeerPorts {
         @Override
         public PeerPorts peers() {
             return this;
