@@ -34,13 +34,4 @@ public enum ChangeObstacle {
     int code() {
         return code;
     }
-
-    static ChangeObstacle ofCode(int code) {
-        for (ChangeObstacle obstacle : values()) {
-            if (obstacle.code == code) {
-                return obstacle;
-            }
-        }
-        throw new MalformedFrameException("change obstacle: " + code + " is unknown to this version");
-    }
 }

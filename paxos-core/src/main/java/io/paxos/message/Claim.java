@@ -36,15 +36,6 @@ public record Claim(State state, Incarnation incarnation, Ballot ballot, long kn
         State(int code) {
             this.code = code;
         }
-
-        static State ofCode(int code) {
-            for (State state : values()) {
-                if (state.code == code) {
-                    return state;
-                }
-            }
-            throw new MalformedFrameException("claim state: " + code + " is unknown to this version");
-        }
     }
 
     /** The claim of the sender's replica of a group. */

@@ -16,6 +16,7 @@ import io.paxos.model.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * Receives the fields of a message in order. {@link FieldMeter} measures them, and {@link FieldWriter} writes them.
@@ -74,40 +75,36 @@ interface FieldSink {
         return putLong(proposal.slot()).putBallot(proposal.ballot()).putValue(proposal.value());
     }
 
-    default FieldSink putProposals(List<Proposal> proposals) {
-        putInt(proposals.size());
-        proposals.forEach(this::putProposal);
+    private <T> FieldSink putList(List<T> items, Consumer<T> putItem) {
+        putInt(items.size());
+        items.forEach(putItem);
         return this;
+    }
+
+    default FieldSink putProposals(List<Proposal> proposals) {
+        return putList(proposals, this::putProposal);
     }
 
     default FieldSink putRanges(List<SlotRange> ranges) {
-        putInt(ranges.size());
-        ranges.forEach(this::putRange);
-        return this;
+        return putList(ranges, this::putRange);
     }
 
     default FieldSink putAddresses(List<MemberAddress> addresses) {
-        putInt(addresses.size());
-        for (MemberAddress each : addresses) {
+        return putList(addresses, each -> {
             putMember(each.member()).putLong(each.boot()).putByte(each.address().length());
             each.address().chars().forEach(this::putByte);
-        }
-        return this;
+        });
     }
 
     default FieldSink putSkips(List<Skip> skips) {
-        putInt(skips.size());
-        for (Skip skip : skips) {
+        return putList(skips, skip -> {
             putLong(skip.position().slot()).putInt(skip.position().index()).putInt(skip.check());
             putValue(Value.of(skip.reason().getBytes(StandardCharsets.UTF_8)));
-        }
-        return this;
+        });
     }
 
     default FieldSink putCommands(List<Command> commands) {
-        putInt(commands.size());
-        commands.forEach(this::putCommand);
-        return this;
+        return putList(commands, this::putCommand);
     }
 
     default FieldSink putCount(Message.Beat.Count count) {
@@ -115,14 +112,12 @@ interface FieldSink {
     }
 
     default FieldSink putClaims(List<Claim.OfGroup> claims) {
-        putInt(claims.size());
-        for (Claim.OfGroup each : claims) {
+        return putList(claims, each -> {
             Claim claim = each.claim();
             putInt(each.group())
                     .putByte(claim.state().code)
                     .putLong(claim.incarnation().bits());
             putBallot(claim.ballot()).putLong(claim.knownChosen());
-        }
-        return this;
+        });
     }
 }

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * Reads the fields that a {@link FieldWriter} wrote. Checks every count and length against the remaining bytes before
@@ -74,6 +75,17 @@ final class FieldSource {
             throw new MalformedFrameException("flag: " + code + " is neither 0 nor 1");
         }
         return code == 1;
+    }
+
+    /** Reads a byte, and returns the constant that has it as its code. */
+    <T> T getCoded(String name, T[] constants, ToIntFunction<T> codeOf) {
+        int code = getByte();
+        for (T constant : constants) {
+            if (codeOf.applyAsInt(constant) == code) {
+                return constant;
+            }
+        }
+        throw new MalformedFrameException(name + ": " + code + " is unknown to this version");
     }
 
     OptionalLong getHash() {
@@ -176,7 +188,8 @@ final class FieldSource {
     }
 
     private Claim getClaim() {
-        return new Claim(Claim.State.ofCode(getByte()), new Incarnation(getLong()), getBallot(), getLong());
+        Claim.State state = getCoded("claim state", Claim.State.values(), each -> each.code);
+        return new Claim(state, new Incarnation(getLong()), getBallot(), getLong());
     }
 
     private String getText() {

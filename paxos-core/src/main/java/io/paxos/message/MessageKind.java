@@ -229,8 +229,7 @@ enum MessageKind {
                     .putMember(m.origin())
                     .putBallot(m.leader())
                     .putLong(m.knownChosen()),
-            in -> new Message.ForwardRefused(
-                    reasonOf(in.getByte()), in.getLong(), in.getMember(), in.getBallot(), in.getLong())),
+            in -> new Message.ForwardRefused(reasonIn(in), in.getLong(), in.getMember(), in.getBallot(), in.getLong())),
     CLIENT_REFUSED(
             98,
             Message.ClientRefused.class,
@@ -241,7 +240,7 @@ enum MessageKind {
                     .putBallot(m.leader())
                     .putLong(m.knownChosen()),
             in -> new Message.ClientRefused(
-                    reasonOf(in.getByte()),
+                    reasonIn(in),
                     new SessionId(in.getLong(), in.getLong()),
                     in.getLong(),
                     in.getBallot(),
@@ -316,7 +315,7 @@ enum MessageKind {
             in -> new Message.ChangeAnswer(
                     in.getNode(),
                     in.getLong(),
-                    ChangeObstacle.ofCode(in.getByte()),
+                    in.getCoded("change obstacle", ChangeObstacle.values(), ChangeObstacle::code),
                     in.getLong(),
                     in.getNode(),
                     in.getLong())),
@@ -413,7 +412,7 @@ enum MessageKind {
             FrameCodec.HOST_VERSION,
             Message.WitnessState.class,
             (m, out) -> out.putLong(m.floor()).putByte(codeOf(m.level())).putNode(m.awaited()),
-            in -> new Message.WitnessState(in.getLong(), levelOf(in.getByte()), in.getNode())),
+            in -> new Message.WitnessState(in.getLong(), levelIn(in), in.getNode())),
     STORED_SKIPS(
             160,
             FrameCodec.RELEASE_VERSION,
@@ -515,25 +514,15 @@ enum MessageKind {
         };
     }
 
-    private static Message.WitnessLevel levelOf(int code) {
-        for (Message.WitnessLevel level : Message.WitnessLevel.values()) {
-            if (codeOf(level) == code) {
-                return level;
-            }
-        }
-        throw new MalformedFrameException("witness level: " + code + " is unknown to this version");
+    private static Message.WitnessLevel levelIn(FieldSource in) {
+        return in.getCoded("witness level", Message.WitnessLevel.values(), MessageKind::codeOf);
     }
 
     private static Message.Tenure tenureIn(FieldSource in) {
         return new Message.Tenure(in.getLong(), in.getLong());
     }
 
-    private static RefusalReason reasonOf(int code) {
-        for (RefusalReason reason : RefusalReason.values()) {
-            if (codeOf(reason) == code) {
-                return reason;
-            }
-        }
-        throw new MalformedFrameException("refusal reason: " + code + " is unknown to this version");
+    private static RefusalReason reasonIn(FieldSource in) {
+        return in.getCoded("refusal reason", RefusalReason.values(), MessageKind::codeOf);
     }
 }
