@@ -19,10 +19,10 @@ public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSys
     public FoundingPlan {
         voters = voters.stream().sorted().toList();
         AllowedRange.require("founding voters", voters.size(), 1, Membership.VOTERS_MAX);
-        requireDistinct("founding voters", voters);
+        Membership.requireDistinct("founding voters: ", voters);
         learners = learners.stream().sorted().toList();
         AllowedRange.require("founding learners", learners.size(), 0, Membership.MEMBERS_MAX - voters.size());
-        requireDistinct("founding learners", learners);
+        Membership.requireDistinct("founding learners: ", learners);
         for (NodeId learner : learners) {
             checkArgument(
                     !voters.contains(learner),
@@ -47,14 +47,6 @@ public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSys
     public String describe() {
         return "voters " + voters + (learners.isEmpty() ? "" : ", learners " + learners) + ", quorums " + quorums
                 + ", alpha " + alpha;
-    }
-
-    private static void requireDistinct(String field, List<NodeId> nodes) {
-        for (int i = 0; i < nodes.size(); i++) {
-            if (nodes.get(i).isNone() || (i > 0 && nodes.get(i).equals(nodes.get(i - 1)))) {
-                throw new IllegalArgumentException(field + ": " + nodes.get(i) + " is named twice, or is none");
-            }
-        }
     }
 
     /** Whether the membership equals this plan, ignoring incarnations (the ids of the voters' data directories). */

@@ -2,9 +2,9 @@
 package io.paxos.model;
 
 import io.paxos.internal.base.AllowedRange;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The voters, learners and quorum system of a cluster.
@@ -34,8 +34,8 @@ public record Membership(long version, List<MemberId> voters, List<NodeId> learn
     public static final int ALPHA_MAX = 65_536;
 
     public Membership {
-        voters = sorted(voters);
-        learners = sorted(learners);
+        voters = List.copyOf(voters.stream().sorted().toList());
+        learners = List.copyOf(learners.stream().sorted().toList());
         if (version < 1) {
             throw new IllegalArgumentException("membership version: " + version + " is below 1");
         }
@@ -58,21 +58,16 @@ public record Membership(long version, List<MemberId> voters, List<NodeId> learn
         }
     }
 
-    private static <T extends Comparable<T>> List<T> sorted(List<T> members) {
-        List<T> copy = new ArrayList<>(members);
-        Collections.sort(copy);
-        return List.copyOf(copy);
+    private static void requireDistinctNodes(List<MemberId> voters, List<NodeId> learners) {
+        Stream<NodeId> nodes = Stream.concat(learners.stream(), voters.stream().map(MemberId::node));
+        requireDistinct("membership: node ", nodes.sorted().toList());
     }
 
-    private static void requireDistinctNodes(List<MemberId> voters, List<NodeId> learners) {
-        List<NodeId> nodes = new ArrayList<>(learners);
-        for (MemberId member : voters) {
-            nodes.add(member.node());
-        }
-        Collections.sort(nodes);
-        for (int i = 0; i < nodes.size(); i++) {
-            if (nodes.get(i).isNone() || (i > 0 && nodes.get(i).equals(nodes.get(i - 1)))) {
-                throw new IllegalArgumentException("membership: node " + nodes.get(i) + " is named twice, or is none");
+    /** Requires that no node is none or named twice. The prefix begins the message. */
+    static void requireDistinct(String prefix, List<NodeId> sorted) {
+        for (int i = 0; i < sorted.size(); i++) {
+            if (sorted.get(i).isNone() || (i > 0 && sorted.get(i).equals(sorted.get(i - 1)))) {
+                throw new IllegalArgumentException(prefix + sorted.get(i) + " is named twice, or is none");
             }
         }
     }

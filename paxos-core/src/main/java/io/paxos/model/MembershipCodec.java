@@ -96,7 +96,8 @@ public final class MembershipCodec {
         return read("membership", in, MembershipCodec::get);
     }
 
-    private static <T> T read(String name, ByteBuffer in, Function<ByteBuffer, T> reader) {
+    /** Advances the buffer only if the reader succeeds. */
+    static <T> T read(String name, ByteBuffer in, Function<ByteBuffer, T> reader) {
         ByteBuffer slice = in.slice();
         try {
             T value = reader.apply(slice);

@@ -2,7 +2,6 @@
 package io.paxos.model;
 
 import io.paxos.internal.base.AllowedRange;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedSet;
@@ -157,8 +156,7 @@ public record MembershipHistory(
      * @throws CorruptValueException if the bytes are malformed; the position is unchanged
      */
     public static MembershipHistory decode(ByteBuffer in) {
-        ByteBuffer slice = in.slice();
-        try {
+        return MembershipCodec.read("membership history", in, slice -> {
             int level = Short.toUnsignedInt(slice.getShort());
             long effectiveFrom = slice.getLong();
             long lastChangeSlot = slice.getLong();
@@ -168,11 +166,7 @@ public record MembershipHistory(
             if (previous != null && previousBytes != MembershipCodec.encodedLength(previous)) {
                 throw new CorruptValueException("previous membership: the length " + previousBytes + " is wrong");
             }
-            MembershipHistory history = new MembershipHistory(level, lastChangeSlot, current, effectiveFrom, previous);
-            in.position(in.position() + slice.position());
-            return history;
-        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
-            throw new CorruptValueException("membership history: " + malformed);
-        }
+            return new MembershipHistory(level, lastChangeSlot, current, effectiveFrom, previous);
+        });
     }
 }
