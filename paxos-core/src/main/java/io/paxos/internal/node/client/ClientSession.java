@@ -368,7 +368,7 @@ public final class ClientSession {
      * afterwards.
      */
     public void onClusterReplaced(String detail) {
-        commands.endSessionAsUnknown(detail);
+        commands.discardWindow(detail);
         resetSession();
         lastRefusal = null;
         onHomeLost();

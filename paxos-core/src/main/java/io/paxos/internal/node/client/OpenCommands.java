@@ -167,11 +167,6 @@ final class OpenCommands {
         discardWindow("the session was fenced");
     }
 
-    /** Ends the session without resending any command that was sent. Queued commands stay. */
-    void endSessionAsUnknown(String detail) {
-        discardWindow(detail);
-    }
-
     private void requeueFrom(long sequence) {
         while (!window.isEmpty() && window.next() > sequence) {
             PendingCommand command = window.removeLast();
@@ -187,7 +182,8 @@ final class OpenCommands {
         }
     }
 
-    private void discardWindow(String detail) {
+    /** Ends the session without resending any command that was sent. Queued commands stay. */
+    void discardWindow(String detail) {
         lateOutcomes.completeAllQueries();
         deferred.onSessionEnded();
         for (long sequence = window.first(); sequence < window.next(); sequence++) {

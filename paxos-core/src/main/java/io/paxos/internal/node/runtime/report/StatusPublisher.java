@@ -58,13 +58,8 @@ public final class StatusPublisher {
 
     /** Ends all current and later waits, because the node stops. */
     public void end() {
-        lock.lock();
-        try {
-            ended = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        ended = true;
+        wake();
         observers.forEach(StatusObserver::onStop);
     }
 
