@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * leader had a phase-1 quorum for slot 41 above ballot 7 <em>before the round began</em>. That quorum intersects A's,
  * and the common member does not confirm. A confirmation sent before the round began would prove nothing.
  *
+ * <p><b>Under load,</b> a round first asks only the members that confirmed the previous one. If they are late, it asks
+ * the others too, and the next rounds find the fastest quorum again. A round for a lease always asks every voter.
+ *
  * <p><b>Leases.</b> The confirming members may also grant a lease ({@link LeaseGrants}). Until it ends, a leased read
  * needs no round. The leader measures the lease from the start of the round. It drops the lease after a process pause,
  * because its clock may have missed time.
@@ -50,6 +53,12 @@ public final class ReadRounds {
 
     /** Maximum number of waiting nodes. Later requests are dropped, and their senders retry. */
     private static final int ORIGINS_MAX = 256;
+
+    /** A round is fast if the next one begins within this time. A round that asks only a quorum is late after it. */
+    private static final long FAST_MILLIS_MAX = 5;
+
+    /** After this many fast rounds in a row, a round asks only a quorum. */
+    private static final int FAST_ROUNDS_MIN = 8;
 
     private final Timing timing;
     private final LeaseTerms terms;
@@ -71,6 +80,7 @@ public final class ReadRounds {
     private Ballot surrenderedBallot = Ballot.NONE;
     private @Nullable Round current;
     private long lastRound;
+    private long fastRounds;
     private long leaseWantedUntilMillis;
     private long renewalDueMillis;
     private @Nullable Round leaseRound;
@@ -87,11 +97,18 @@ public final class ReadRounds {
         final long point;
         final long beganMillis;
         final List<Request> requests;
+
+        /** The members that answered until the round was confirmed. */
         final TreeSet<MemberId> answered = new TreeSet<>();
+
         final TreeSet<MemberId> granted = new TreeSet<>();
         List<ReaderLeases.Request> readerRequests = List.of();
         long sentMillis;
         boolean confirmed;
+
+        /** The only members that the round has asked, or null if it has asked all voters. */
+        @Nullable
+        Set<MemberId> asked;
 
         /** False after a pause, when the age of the round is unknown. */
         boolean ageKnown = true;
@@ -187,7 +204,9 @@ public final class ReadRounds {
         if (round == null || !answer.ballot().equals(ballot) || answer.round() != round.number) {
             return; // a late answer to an earlier round does not prove that this replica still leads
         }
-        round.answered.add(from);
+        if (!round.confirmed) {
+            round.answered.add(from);
+        }
         if (answer.granted()) {
             round.granted.add(from);
         }
@@ -252,17 +271,31 @@ public final class ReadRounds {
         Round round = new Round(++lastRound, learner.knownChosen(), out.nowMillis(), new ArrayList<>(waiting.values()));
         waiting.clear();
         round.readerRequests = readers.takeRequests();
+        Round previous = current;
+        fastRounds = previous != null && isFast(previous, out.nowMillis()) ? fastRounds + 1 : 0;
+        // A crowded host ticks too rarely to ask the others in time.
+        if (previous != null
+                && fastRounds >= FAST_ROUNDS_MIN
+                && !mayLease()
+                && !peers.load().isCrowded()) {
+            round.asked = previous.answered;
+        }
         current = round;
         renewalDueMillis = out.nowMillis() + timing.heartbeatMillis();
         send(round, out);
         checkQuorums(round, out); // the leader alone may be a quorum
     }
 
+    private static boolean isFast(Round round, long nowMillis) {
+        return nowMillis - round.beganMillis <= FAST_MILLIS_MAX;
+    }
+
     private void send(Round round, EffectsBuilder out) {
         round.sentMillis = out.nowMillis();
         ReadRound message = new ReadRound(ballot, round.number, mayLease() ? terms.leaseMillis() : 0);
         for (MemberId voter : memberships.forSlot(round.point + 1).voters()) {
-            if (!voter.equals(memberships.self()) && !round.answered.contains(voter)) {
+            boolean isAsked = round.asked == null || round.asked.contains(voter);
+            if (isAsked && !voter.equals(memberships.self()) && !round.answered.contains(voter)) {
                 out.sendNow(voter.node(), message);
             }
         }
@@ -271,7 +304,12 @@ public final class ReadRounds {
     /** Retransmits the current round to the voters that have not answered. */
     public void onTime(EffectsBuilder out) {
         Round round = current;
-        if (round != null && !round.confirmed && out.nowMillis() - round.sentMillis >= timing.retransmitMillis()) {
+        if (round == null || round.confirmed) {
+            return;
+        }
+        boolean isQuorumLate = round.asked != null && !isFast(round, out.nowMillis());
+        if (isQuorumLate || out.nowMillis() - round.sentMillis >= timing.retransmitMillis()) {
+            round.asked = null;
             send(round, out);
         }
     }

@@ -132,6 +132,50 @@ class ReadRoundsTest {
         wanted().notice(new ReadPointReady(71, 1, 0)).of(a.step(WANTED));
     }
 
+    /** Lets C confirm each of the first rounds before B does. */
+    private static void confirmRounds(Stepper leader, Ballot ballot, int count, long millisEach) {
+        for (int number = 1; number <= count; number++) {
+            ReadRound round = new ReadRound(ballot, number, 0);
+            wanted().now(B, round).now(C, round).of(leader.step(WANTED));
+            leader.hear(C, yes(ballot, number));
+            leader.hear(B, yes(ballot, number));
+            leader.later(millisEach);
+        }
+    }
+
+    @Test
+    void afterEightFastRoundsTheLeaderAsksOnlyTheFastestQuorum() {
+        Ballot[] mine = new Ballot[1];
+        Stepper a = recovered(mine);
+        confirmRounds(a, mine[0], 8, 5);
+        for (int number = 9; number <= 10; number++) {
+            wanted().now(C, new ReadRound(mine[0], number, 0)).of(a.step(WANTED));
+            wanted().notice(new ReadPointReady(71, 1, 0)).of(a.hear(C, yes(mine[0], number)));
+        }
+    }
+
+    @Test
+    void slowRoundsAlwaysAskAllVoters() {
+        Ballot[] mine = new Ballot[1];
+        confirmRounds(recovered(mine), mine[0], 12, 6);
+    }
+
+    @Test
+    void lateQuorumMakesTheLeaderAskTheOthersOnce() {
+        Ballot[] mine = new Ballot[1];
+        Stepper a = recovered(mine);
+        confirmRounds(a, mine[0], 8, 0);
+        a.step(WANTED);
+        ReadRound late = new ReadRound(mine[0], 9, 0);
+        assertEquals(List.of(), messagesIn(a.later(5).sendNow(), ReadRound.class));
+        assertEquals(List.of(late, late), messagesIn(a.later(1).sendNow(), ReadRound.class));
+        assertEquals(List.of(), messagesIn(a.later(1).sendNow(), ReadRound.class));
+        wanted().notice(new ReadPointReady(71, 1, 0)).of(a.hear(B, yes(mine[0], 9)));
+
+        ReadRound next = new ReadRound(mine[0], 10, 0);
+        wanted().now(B, next).now(C, next).of(a.step(WANTED));
+    }
+
     @Test
     void roundIsResentToMembersThatHaveNotAnswered() {
         Ballot[] mine = new Ballot[1];
