@@ -232,7 +232,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
             return true;
         }
         out.add(refusal.isEmpty() ? new RespRequest.Call(arguments) : refusedRequest(refusal, name));
-        arguments = new ArrayList<>();
+        arguments = List.of();
         refusal = "";
         state = State.START;
         return true;
