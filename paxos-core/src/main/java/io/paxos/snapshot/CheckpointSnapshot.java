@@ -35,15 +35,7 @@ final class CheckpointSnapshot {
     }
 
     private SnapshotId scan(ChunkWriter.Destination destination, WriteThrottle throttle) throws IOException {
-        ChunkWriter chunks = new ChunkWriter(
-                (chunk, position) -> {
-                    if ((position + chunk.remaining()) / SnapshotStore.THROTTLE_STEP_BYTES
-                            > position / SnapshotStore.THROTTLE_STEP_BYTES) {
-                        throttle.stepDone();
-                    }
-                    destination.write(chunk, position);
-                },
-                meta);
+        ChunkWriter chunks = new ChunkWriter(ChunkWriter.throttled(destination, throttle), meta);
         archive.copyTo(chunks::appendState, archive.bytes());
         return chunks.end();
     }

@@ -99,4 +99,15 @@ final class ChunkWriter {
         writeChunk();
         return new SnapshotId(slot, position, checksum);
     }
+
+    /** Returns a destination that reports each step of {@link SnapshotStore#THROTTLE_STEP_BYTES} to the throttle. */
+    static Destination throttled(Destination destination, WriteThrottle throttle) {
+        return (chunk, position) -> {
+            long stepBytes = SnapshotStore.THROTTLE_STEP_BYTES;
+            if ((position + chunk.remaining()) / stepBytes > position / stepBytes) {
+                throttle.stepDone();
+            }
+            destination.write(chunk, position);
+        };
+    }
 }

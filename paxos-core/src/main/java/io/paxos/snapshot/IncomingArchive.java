@@ -156,13 +156,13 @@ final class IncomingArchive {
     }
 
     /** After the last byte, forces the files, reads them back, and passes them to {@link ReceivedStores}. */
-    void finish() throws SnapshotException {
+    void finish(WriteThrottle throttle) throws SnapshotException {
         if (!assembler.chunks().isAtEnd()) {
             throw mismatch("its last chunk goes beyond the end, " + id.bytes());
         }
         try {
             unpacker.finish();
-            SnapshotId stored = readBack();
+            SnapshotId stored = readBack(throttle);
             checkIo(stored.equals(id), "the files read back as " + stored + ", not " + id);
             stores.completeTransfer(id, meta);
         } catch (IOException failed) {
@@ -170,8 +170,8 @@ final class IncomingArchive {
         }
     }
 
-    private SnapshotId readBack() throws IOException {
-        ChunkWriter chunks = new ChunkWriter((chunk, position) -> {}, meta);
+    private SnapshotId readBack(WriteThrottle throttle) throws IOException {
+        ChunkWriter chunks = new ChunkWriter(ChunkWriter.throttled((chunk, position) -> {}, throttle), meta);
         chunks.append(SnapshotLayout.KIND_SESSIONS, sections, 0, sections.length);
         ArchiveView files = ArchiveView.of(stores.tree(), ReceivedStores.INCOMING);
         files.copyTo(chunks::appendState, files.bytes());

@@ -228,13 +228,18 @@ public final class IncomingSnapshot implements Closeable {
      *     kind, the file is deleted and the other snapshots remain
      */
     public SnapshotId finish() throws SnapshotException {
+        return finish(WriteThrottle.NONE);
+    }
+
+    /** Like {@link #finish()}, and throttles the reading. */
+    public SnapshotId finish(WriteThrottle throttle) throws SnapshotException {
         requireOpen();
         if (offset < id.bytes()) {
             throw outOfOrder(offset, (id.bytes() - offset) + " bytes are still missing");
         }
         if (archive != null) {
             try {
-                archive.finish();
+                archive.finish(throttle);
                 return id;
             } finally {
                 abandon(); // after a success, only the partial file is left to delete
@@ -251,7 +256,7 @@ public final class IncomingSnapshot implements Closeable {
         }
         isOpen = false;
         file.close();
-        parts.publish(id);
+        parts.publish(id, throttle);
         return id;
     }
 

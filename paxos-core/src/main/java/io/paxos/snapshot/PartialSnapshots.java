@@ -62,8 +62,8 @@ final class PartialSnapshots {
     }
 
     /** Turns a complete, forced partial file into a snapshot. */
-    void publish(SnapshotId id) throws SnapshotException {
-        store.publish(id, SnapshotFileNames.part(id), WriteThrottle.NONE);
+    void publish(SnapshotId id, WriteThrottle throttle) throws SnapshotException {
+        store.publish(id, SnapshotFileNames.part(id), throttle);
     }
 
     /** Returns the newest partial snapshot above the slot, or null. */

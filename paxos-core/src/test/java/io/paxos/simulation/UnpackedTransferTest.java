@@ -46,6 +46,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,6 +175,17 @@ class UnpackedTransferTest {
         assertReceived(SIZES);
         assertEquals(List.of(), disk.list());
         assertEquals(List.of("received"), disk.stores().directories());
+    }
+
+    @Test
+    void readingTheFilesBackIsThrottledAfterEachMebibyte() throws IOException {
+        id = offer(21, Map.of("a", 5 << 19));
+        var steps = new AtomicInteger();
+        try (IncomingSnapshot transfer = snapshots.receive(id)) {
+            send(transfer, id.bytes(), 1 << 20);
+            transfer.finish(steps::incrementAndGet);
+        }
+        assertEquals(2, steps.get());
     }
 
     @Test

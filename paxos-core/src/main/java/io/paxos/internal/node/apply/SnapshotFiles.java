@@ -228,12 +228,12 @@ public final class SnapshotFiles {
     }
 
     /** Verifies the received snapshot and makes it durable. Returns false if its transfer has ended. */
-    public boolean finish(SnapshotId id) throws IOException {
+    public boolean finish(SnapshotId id, WriteThrottle throttle) throws IOException {
         IncomingSnapshot transfer = incoming;
         if (transfer == null || !transfer.id().equals(id)) {
             return false;
         }
-        transfer.finish();
+        transfer.finish(throttle);
         incoming = null;
         return true;
     }

@@ -6,15 +6,21 @@ import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.node.driver.JournalRead;
+import io.paxos.internal.node.runtime.report.NodeInstruments;
 import io.paxos.internal.node.work.FileTask;
 import io.paxos.internal.node.work.JournalTasks;
 import io.paxos.internal.node.work.SnapshotTasks;
 import io.paxos.journal.UnknownSlotsException;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the read thread, which reads the log and snapshots so that the {@link CoreLoop} never waits for a read. */
+/**
+ * Runs the read thread, which reads the log and snapshots so that the {@link CoreLoop} never waits for a read. Reads of
+ * the log overtake the waiting pieces of snapshots, also while a {@link TransferThrottle} delays those.
+ */
 final class DiskReader implements SerialTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskReader.class);
@@ -25,11 +31,20 @@ final class DiskReader implements SerialTask {
     private final StopSignal stop;
     private final TaskHealth health;
 
-    /** The first unreadable slot that the last warning was about. Only the read thread uses it. */
+    // Only the read thread uses these fields.
+    private final TransferThrottle throttle;
+
+    /** The driver bounds the number of pieces. */
+    private final Queue<SnapshotReadRequest> pieces = new ArrayDeque<>();
+
+    private long pauseEndNanos = System.nanoTime();
+
+    /** The first unreadable slot that the last warning was about. */
     private long lastWarnedSlot;
 
-    DiskReader(JournalTasks journal, SnapshotTasks snapshots, StopSignal stop, TaskHealth health) {
-        this.health = health;
+    DiskReader(JournalTasks journal, SnapshotTasks snapshots, StopSignal stop, NodeInstruments instruments) {
+        this.health = instruments.tasks();
+        this.throttle = new TransferThrottle(instruments.volume(), System::nanoTime, stop);
         this.journal = journal;
         this.snapshots = snapshots;
         this.stop = stop;
@@ -40,7 +55,7 @@ final class DiskReader implements SerialTask {
     }
 
     void serve(SnapshotReadRequest read) {
-        reads.put(() -> snapshots.serve(read));
+        reads.put(() -> pieces.add(read));
     }
 
     /** Wakes the read thread so that it can end. */
@@ -56,14 +71,23 @@ final class DiskReader implements SerialTask {
     @Override
     public long runOnce() throws IOException {
         for (FileTask read : reads.poll()) {
-            CallTimer.Calls calls = health.begin(MonitoredTask.FILE_READ);
-            try {
-                read.run();
-            } finally {
-                calls.end();
-            }
+            run(read);
         }
-        return UNTIL_WOKEN;
+        if (!pieces.isEmpty() && System.nanoTime() - pauseEndNanos >= 0) {
+            throttle.beginStep();
+            run(() -> snapshots.serve(pieces.remove()));
+            pauseEndNanos = System.nanoTime() + throttle.endStep();
+        }
+        return pieces.isEmpty() ? UNTIL_WOKEN : Math.max(0, pauseEndNanos - System.nanoTime());
+    }
+
+    private void run(FileTask read) throws IOException {
+        CallTimer.Calls calls = health.begin(MonitoredTask.FILE_READ);
+        try {
+            read.run();
+        } finally {
+            calls.end();
+        }
     }
 
     private void warnAboutLoss(UnknownSlotsException unknown) {

@@ -31,14 +31,7 @@ final class DutyCycleThrottle implements WriteThrottle {
 
     @Override
     public void stepDone() {
-        long pause = pauseNanos(workPercentMax, System.nanoTime() - stepStartNanos);
-        if (pause > 0) {
-            try {
-                boolean unused = stop.requestedLatch().await(pause, TimeUnit.NANOSECONDS);
-            } catch (InterruptedException ignored) {
-                // Do not restore the interrupt status. A FileChannel closes itself when an interrupted thread uses it.
-            }
-        }
+        stop.pause(pauseNanos(workPercentMax, System.nanoTime() - stepStartNanos));
         begin();
     }
 

@@ -173,6 +173,7 @@ public final class JournalWriter implements SerialTask, JournalTasks.Observer {
     public void afterAppend(List<DurableRecord> forced) {
         long nanos = System.nanoTime() - appendStartNanos;
         latency.record(nanos);
+        instruments.volume().onForce(nanos, appendStartNanos + nanos);
         if (!forced.isEmpty() && instruments.observers().isActive()) {
             instruments.observers().report(TimingObservers.Measurement.FORCED, nanos, bytesOf(forced));
         }
@@ -185,6 +186,7 @@ public final class JournalWriter implements SerialTask, JournalTasks.Observer {
 
     @Override
     public void onSharedForce(long nanos, long bytes) {
+        instruments.volume().onForce(nanos, System.nanoTime());
         if (instruments.observers().isActive()) {
             // An observer that hangs on this thread would stall all groups.
             inbox.put(driver -> instruments.observers().report(TimingObservers.Measurement.FORCED, nanos, bytes));

@@ -125,7 +125,8 @@ public final class NodeRuntime {
         this.node = components.name();
         NodeEnvironment environment = components.environment();
         long tickMillis = NodeTicks.intervalMillis(settings.options().timing().heartbeatMillis());
-        this.instruments = new NodeInstruments(node, new NodeClock(), tickMillis);
+        this.instruments = new NodeInstruments(
+                node, new NodeClock(), tickMillis, environment.limits().volumeUsage());
         this.limiter = new SubmissionLimiter(settings.submittedCommandsMax(), settings.submittedBytesMax());
         int resultsMax = settings.submittedCommandsMax() + settings.readsMax();
         this.callbacks = new CallbackExecutor(
@@ -156,10 +157,7 @@ public final class NodeRuntime {
                 new EventReporter(node, callbacks, transfers, membershipReporter, leaderReporter, environment.limits());
         this.clients = new ClientSessions(
                 node, applyWorker, inbox, stop, settings.submittedBytesMax(), instruments.commands());
-        var volume = new VolumeShare(
-                components.directory().totalBytes(),
-                this::diskFreeBytes,
-                environment.limits().volumeUsage());
+        var volume = new VolumeShare(components.directory().totalBytes(), this::diskFreeBytes, instruments.volume());
         CoreLoop loop = newCoreLoop(workers, volume, tickMillis);
         this.witnessLog = loop.witnessLog();
         this.failures = loop.failures();

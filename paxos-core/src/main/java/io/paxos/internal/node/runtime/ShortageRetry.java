@@ -37,15 +37,7 @@ final class ShortageRetry {
                     LOG.warn("a read waits until its file can be opened: {}. Check ulimit -n", failed.getMessage());
                 }
             }
-            pause(stop);
-        }
-    }
-
-    private static void pause(StopSignal stop) {
-        try {
-            stop.requestedLatch().await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException ignored) {
-            // Application code may have set the interrupt flag. Only the stop signal ends the node's own threads.
+            stop.pause(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
         }
     }
 }

@@ -47,6 +47,7 @@ final class SnapshotWorker implements SnapshotTasks.Owner {
     private final TaskHealth health;
     private final SharedLimits limits;
     private final DutyCycleThrottle throttle;
+    private final TransferThrottle receiveThrottle;
     private final BatchQueue<SnapshotTask> queue = new BatchQueue<>();
 
     /** Captures that wait for their task, in order. The thread that takes one from here must release it. */
@@ -77,7 +78,7 @@ final class SnapshotWorker implements SnapshotTasks.Owner {
     private FlightEvents.@Nullable SnapshotEvent writeEvent;
     private Runnable stepListener = () -> {};
 
-    /** @param throttle slows the writing of this node's own snapshots. Received ones have a separate rate limit */
+    /** @param throttle slows the writing of this node's own snapshots */
     SnapshotWorker(
             String node,
             CallbackExecutor callbacks,
@@ -92,6 +93,7 @@ final class SnapshotWorker implements SnapshotTasks.Owner {
         this.callers = new WaitingCallers<>(callbacks);
         this.stop = stop;
         this.throttle = throttle;
+        this.receiveThrottle = new TransferThrottle(instruments.volume(), System::nanoTime, stop);
     }
 
     BatchQueue<SnapshotTask> waitingTasks() {
@@ -106,6 +108,7 @@ final class SnapshotWorker implements SnapshotTasks.Owner {
     }
 
     void afterTask() {
+        stepListener = () -> {};
         if (step != null) {
             step.end();
             step = null;
@@ -264,6 +267,12 @@ final class SnapshotWorker implements SnapshotTasks.Owner {
         }
         unfinished = id;
         LOG.info("{}: receives snapshot {}, starting at byte {}", node, id, offset);
+    }
+
+    @Override
+    public WriteThrottle beforeReceiveStep() {
+        receiveThrottle.beginStep();
+        return receiveThrottle;
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.paxos.internal.node.failure.MissedSkipException;
 import io.paxos.internal.node.failure.RestartNeededException;
 import io.paxos.internal.protocol.InvariantViolation;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -137,6 +138,15 @@ public final class StopSignal {
     /** Returns the reason for the stop, or null while the node runs. */
     public @Nullable Stop reason() {
         return stop.get();
+    }
+
+    /** Waits for this long, or until the stop is requested. */
+    void pause(long nanos) {
+        try {
+            boolean unused = requestedLatch.await(nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException ignored) {
+            // Do not restore the interrupt status. A FileChannel closes itself when an interrupted thread uses it.
+        }
     }
 
     CountDownLatch requestedLatch() {

@@ -64,7 +64,7 @@ record WorkerThreads(
                 tasks,
                 new JournalWriter(tasks.journal(), inbox, stop, instruments, idleCheckMillis),
                 new ApplyWorker(node, tasks.applier(), appliesInline, stop, instruments),
-                new DiskReader(tasks.journal(), tasks.snapshots(), stop, instruments.tasks()),
+                new DiskReader(tasks.journal(), tasks.snapshots(), stop, instruments),
                 snapshots);
     }
 

@@ -30,12 +30,17 @@ public final class SnapshotTasks {
         /** Queues a task for {@link #run}. Called on the applying thread. */
         void queue(SnapshotTask task);
 
-        /** Returns the throttle for the write that begins. Received snapshots have a separate rate limit. */
+        /** Returns the throttle for the write that begins. */
         default WriteThrottle beforeWrite() {
             return WriteThrottle.NONE;
         }
 
-        /** The write or copy has made progress. */
+        /** Returns the throttle for storing a received piece, or for reading a received snapshot back. */
+        default WriteThrottle beforeReceiveStep() {
+            return WriteThrottle.NONE;
+        }
+
+        /** The write, the copy or the verification of a received snapshot has made progress. */
         default void onWriteStep() {}
 
         default void afterWrite(SnapshotId id) {}
@@ -227,13 +232,15 @@ public final class SnapshotTasks {
     private void store(SnapshotTask.Store task) throws IOException {
         SnapshotId id = task.id();
         long end = task.offset() + task.piece().length();
+        WriteThrottle throttle = owner.beforeReceiveStep();
         if (files.store(id, task.offset(), task.piece())) {
+            throttle.stepDone();
             inbox.put(driver -> driver.snapshots().onStored(id, end));
         }
     }
 
     private void finish(SnapshotId id, Consumer<ApplyTask> applyQueue) throws IOException {
-        if (files.finish(id)) {
+        if (files.finish(id, owner.beforeReceiveStep().observedBy(owner::onWriteStep))) {
             owner.onReceived(id);
             var install = new ApplyTask.Install(id, prepared);
             queuedInstall = install;

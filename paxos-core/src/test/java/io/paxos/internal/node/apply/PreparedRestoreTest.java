@@ -124,7 +124,7 @@ class PreparedRestoreTest {
     private PreparedRestore receiveAll() throws IOException {
         PreparedRestore restore = begin();
         store(0, file.length);
-        assertTrue(files.finish(id));
+        assertTrue(files.finish(id, WriteThrottle.NONE));
         return restore;
     }
 
@@ -158,7 +158,7 @@ class PreparedRestoreTest {
         thread.join();
         assertEquals(0, machine.state.length);
         assertEquals(1, released.getCount(), "the second state still counts");
-        assertTrue(files.finish(id));
+        assertTrue(files.finish(id, WriteThrottle.NONE));
         assertInstalls(restore);
         assertEquals(0, released.getCount());
     }
@@ -172,7 +172,7 @@ class PreparedRestoreTest {
         new Thread(restore).start();
         await(machine.hasReadFirstPart);
         store(offset, file.length);
-        assertTrue(files.finish(id));
+        assertTrue(files.finish(id, WriteThrottle.NONE));
         assertInstalls(restore);
     }
 

@@ -20,6 +20,7 @@ import io.paxos.internal.node.runtime.report.NodeInstruments;
 import io.paxos.internal.node.work.MemorySnapshotTasks;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.TaskApplier;
+import io.paxos.internal.node.work.VolumeShare;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
@@ -95,8 +96,12 @@ class ApplyWorkerTest {
         var snapshots = MemorySnapshotTasks.on(SnapshotStore.open(new MemoryStorage()), inbox, write -> {});
         var clock = new NodeClock();
         var applier = new TaskApplier(Appliers.of(machine, OWN, BOOT), snapshots, inbox, clock::nowMillis);
-        applyWorker =
-                new ApplyWorker("n1", applier, machine.appliesQuickly(), stop, new NodeInstruments("n1", clock, 20));
+        applyWorker = new ApplyWorker(
+                "n1",
+                applier,
+                machine.appliesQuickly(),
+                stop,
+                new NodeInstruments("n1", clock, 20, new VolumeShare.Usage()));
         applyThread = new Thread(() -> DedicatedThread.run("apply", applyWorker, stop));
         applyThread.start();
         // If the apply thread started late, it would take tasks that the calling thread should run.

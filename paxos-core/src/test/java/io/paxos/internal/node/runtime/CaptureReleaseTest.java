@@ -17,6 +17,7 @@ import io.paxos.internal.node.work.MemorySnapshotTasks;
 import io.paxos.internal.node.work.SharedLimits;
 import io.paxos.internal.node.work.SnapshotTask;
 import io.paxos.internal.node.work.StateWrite;
+import io.paxos.internal.node.work.VolumeShare;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -66,7 +67,7 @@ class CaptureReleaseTest {
                         new TaskHealth(System::nanoTime)),
                 stop,
                 new DutyCycleThrottle(100, stop),
-                new NodeInstruments("n1", new NodeClock(), 20),
+                new NodeInstruments("n1", new NodeClock(), 20, new VolumeShare.Usage()),
                 SharedLimits.NONE);
         store = SnapshotStore.open(new FileStorage(Files.createDirectory(directory.resolve("n1"))));
     }

@@ -20,6 +20,7 @@ import io.paxos.internal.node.work.JournalTasks;
 import io.paxos.internal.node.work.JournalWrite;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.ScriptedJournal;
+import io.paxos.internal.node.work.VolumeShare;
 import io.paxos.journal.Journal;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Ballot;
@@ -69,7 +70,7 @@ class JournalWriterTest {
             new JournalTasks(journal, new EventLog(new MemoryStorage()), inbox, clock::nowMillis),
             inbox,
             stop,
-            new NodeInstruments("n1", clock, 20),
+            new NodeInstruments("n1", clock, 20, new VolumeShare.Usage()),
             Journal.OWNERSHIP_CHECK_MILLIS);
     private final Thread thread = new Thread(() -> DedicatedThread.run("journal", writer, stop));
     private final CountDownLatch hangs = new CountDownLatch(1);

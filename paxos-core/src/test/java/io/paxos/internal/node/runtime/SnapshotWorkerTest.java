@@ -18,6 +18,7 @@ import io.paxos.internal.node.work.MemorySnapshotTasks;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.SharedLimits;
 import io.paxos.internal.node.work.SnapshotTask;
+import io.paxos.internal.node.work.VolumeShare;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
@@ -63,7 +64,11 @@ public class SnapshotWorkerTest {
                         .toList());
     }
 
-    private SnapshotWorker newWorker(StopSignal stop) {
+    private static SnapshotWorker newWorker(StopSignal stop) {
+        return newWorker(stop, new NodeInstruments("n7", new NodeClock(), 20, new VolumeShare.Usage()));
+    }
+
+    static SnapshotWorker newWorker(StopSignal stop, NodeInstruments instruments) {
         return new SnapshotWorker(
                 "n7",
                 new CallbackExecutor(
@@ -76,7 +81,7 @@ public class SnapshotWorkerTest {
                         new TaskHealth(System::nanoTime)),
                 stop,
                 new DutyCycleThrottle(100, stop),
-                new NodeInstruments("n7", new NodeClock(), 20),
+                instruments,
                 SharedLimits.NONE);
     }
 

@@ -12,6 +12,7 @@ import io.paxos.internal.node.work.JournalWrite;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.SoleVoter;
 import io.paxos.internal.node.work.TaskApplier;
+import io.paxos.internal.node.work.VolumeShare;
 import io.paxos.journal.Journal;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.NodeId;
@@ -30,7 +31,7 @@ class ThreadBodiesTest {
     private final StopSignal stop = new StopSignal();
     private final CoreInbox inbox =
             new CoreInbox(NodeEnvironment.alone(new NodeId(1)), 1_000, false, stop, message -> {});
-    private final NodeInstruments instruments = new NodeInstruments("n1", new NodeClock(), 20);
+    private final NodeInstruments instruments = new NodeInstruments("n1", new NodeClock(), 20, new VolumeShare.Usage());
 
     private static List<JournalWrite> write(long sequence) {
         return List.of(new JournalWrite(sequence, List.of(new DurableRecord.KnownChosen(sequence))));

@@ -200,7 +200,7 @@ public final class StoreRig {
                 source.files
                         .read(new SnapshotReadRequest(1, id, offset, 1 << 20))
                         .bytes());
-        files.finish(id);
+        files.finish(id, WriteThrottle.NONE);
     }
 
     /** Like {@link #receive}, while the store's volume is full. An archive then arrives as a snapshot file. */

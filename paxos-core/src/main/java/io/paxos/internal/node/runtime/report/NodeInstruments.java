@@ -4,6 +4,7 @@ package io.paxos.internal.node.runtime.report;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.node.runtime.ApplyWorker;
 import io.paxos.internal.node.runtime.report.TimingObservers.Measurement;
+import io.paxos.internal.node.work.VolumeShare;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Holds the clock, counters and timers that the threads of one node share. Thread-safe. */
@@ -16,11 +17,13 @@ public final class NodeInstruments {
     private final StallDetector stalls;
     private final CommandMeter commands;
     private final ProtocolMeter protocol;
+    private final VolumeShare.Usage volume;
     private final AtomicLong appliedCommands = new AtomicLong();
     private volatile long snapshotStoredAtMillis;
 
     /** @param tickMillis the interval at which the core publishes its status */
-    public NodeInstruments(String node, NodeClock clock, long tickMillis) {
+    public NodeInstruments(String node, NodeClock clock, long tickMillis, VolumeShare.Usage volume) {
+        this.volume = volume;
         this.clock = clock;
         this.tasks = new TaskHealth(clock::nowNanos);
         this.observers = new TimingObservers(node, tasks);
@@ -56,6 +59,11 @@ public final class NodeInstruments {
 
     public ProtocolMeter protocol() {
         return protocol;
+    }
+
+    /** Returns the logs with which the node shares its volume. Their clock is {@link System#nanoTime}. */
+    public VolumeShare.Usage volume() {
+        return volume;
     }
 
     public StallReport stallReport() {

@@ -15,6 +15,7 @@ import io.paxos.internal.node.runtime.ThreadSource;
 import io.paxos.internal.node.runtime.report.CommandMeter;
 import io.paxos.internal.node.runtime.report.NodeClock;
 import io.paxos.internal.node.runtime.report.NodeInstruments;
+import io.paxos.internal.node.work.VolumeShare;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -37,7 +38,7 @@ class OpenSubmissionsTest {
         var listener = new SnapshotWorkerTest.NodeListenerOfNothing();
         callbacks = new CallbackExecutor(
                 "n1", executor, 100, listener, new StopSignal(), ThreadSource.OWN, new TaskHealth(System::nanoTime));
-        CommandMeter meter = new NodeInstruments("n1", new NodeClock(), 20).commands();
+        CommandMeter meter = new NodeInstruments("n1", new NodeClock(), 20, new VolumeShare.Usage()).commands();
         submissions = new OpenSubmissions(callbacks, meter, () -> events.add("core"));
     }
 
