@@ -24,14 +24,9 @@ import picocli.CommandLine.ScopeType;
         sortOptions = false,
         description = "Lists, moves, splits or restores the groups of a cluster.",
         footer = {"", LayoutOptions.EXIT_CODES})
-public final class GroupCommand implements Runnable {
+public final class GroupCommand {
     @Mixin
     LayoutOptions options = new LayoutOptions();
-
-    @Override
-    public void run() {
-        throw new BadFlagException("a command is missing: list, move, unpin, split or restore");
-    }
 
     @Command(name = "list", description = "Prints the hash slots, hosts, size and load of each group.")
     void list() throws IOException {

@@ -22,14 +22,9 @@ import picocli.CommandLine.ScopeType;
         sortOptions = false,
         description = "Lists, adds, drains or replaces the hosts of a cluster with groups.",
         footer = {"", LayoutOptions.EXIT_CODES})
-public final class HostCommand implements Runnable {
+public final class HostCommand {
     @Mixin
     LayoutOptions options = new LayoutOptions();
-
-    @Override
-    public void run() {
-        throw new BadFlagException("a command is missing: list, add, drain or replace");
-    }
 
     @Command(name = "list", description = "Prints the hosts, and how many groups each holds and leads.")
     void list() throws IOException {

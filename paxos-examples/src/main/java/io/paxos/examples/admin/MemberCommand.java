@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
             "",
             "Exit codes: 0 done, 1 refused or not sent, 2 wrong arguments, 3 open (the change may still happen)."
         })
-public final class MemberCommand implements Runnable {
+public final class MemberCommand {
 
     /** The options of every change. */
     static final class ChangeOptions {
@@ -65,11 +65,6 @@ public final class MemberCommand implements Runnable {
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
-
-    @Override
-    public void run() {
-        throw new BadFlagException("a command is missing: list, add, remove, replace, promote, demote, set or quorums");
-    }
 
     @Command(name = "list", description = "Prints the members. Ask the leader to see the lag of all of them.")
     void list() throws IOException {

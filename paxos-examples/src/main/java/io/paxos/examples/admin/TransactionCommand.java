@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import io.paxos.examples.cli.BadFlagException;
 import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import java.io.IOException;
 import java.util.List;
@@ -18,14 +17,9 @@ import picocli.CommandLine.ScopeType;
         sortOptions = false,
         description = "Lists or resolves the transactions and messages across groups.",
         footer = {"", LayoutOptions.EXIT_CODES})
-public final class TransactionCommand implements Runnable {
+public final class TransactionCommand {
     @Mixin
     LayoutOptions options = new LayoutOptions();
-
-    @Override
-    public void run() {
-        throw new BadFlagException("a command is missing: list or resolve");
-    }
 
     @Command(
             name = "list",

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.consumer;
 
-import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.Subcommand;
 import picocli.CommandLine.Command;
 
@@ -13,10 +12,4 @@ import picocli.CommandLine.Command;
             "Reads the applied commands of a running cluster.",
             "The servers need --client-port and --log-reads."
         })
-public final class LogCommand extends Subcommand implements Runnable {
-
-    @Override
-    public void run() {
-        throw new BadFlagException("a command is missing: tail, copy or release");
-    }
-}
+public final class LogCommand extends Subcommand {}

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.journal;
 
-import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.Subcommand;
 import picocli.CommandLine.Command;
 
@@ -13,10 +12,4 @@ import picocli.CommandLine.Command;
             "Inspects the directory of a stopped node, or a copy of it. Only settle changes it.",
             "It runs the recovery code, and reports what a start would do."
         })
-public final class JournalCommand extends Subcommand implements Runnable {
-
-    @Override
-    public void run() {
-        throw new BadFlagException("a command is missing: inspect, verify or settle");
-    }
-}
+public final class JournalCommand extends Subcommand {}

@@ -12,6 +12,8 @@ import io.paxos.storage.PathCheck;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.connect.Address;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -41,6 +43,7 @@ public final class CommandSetup {
     }
 
     private static int execute(ParseResult parsed) {
+        requireSubcommand(parsed.asCommandLineList());
         try {
             return new CommandLine.RunLast().execute(parsed);
         } catch (CommandLine.ExecutionException failed) {
@@ -55,6 +58,17 @@ public final class CommandSetup {
     }
 
     /** Registers a parser. If it throws an {@link IllegalArgumentException}, the user sees only the message. */
+    /** A command that is no {@link Callable} only groups its subcommands. */
+    private static void requireSubcommand(List<CommandLine> named) {
+        CommandLine last = named.get(named.size() - 1);
+        boolean showsHelp =
+                named.stream().anyMatch(each -> each.isUsageHelpRequested() || each.isVersionHelpRequested());
+        if (!showsHelp && !last.getSubcommands().isEmpty() && !(last.getCommand() instanceof Callable)) {
+            String choices = String.join(", ", last.getSubcommands().keySet());
+            throw new ParameterException(last, "a command is missing: " + choices.replaceFirst("(.*), ", "$1 or "));
+        }
+    }
+
     private static <T> void register(CommandLine root, Class<T> type, Function<String, T> parser) {
         root.registerConverter(type, text -> {
             try {

@@ -12,7 +12,6 @@ import io.paxos.examples.admin.TransferCommand;
 import io.paxos.examples.backup.BackupCommand;
 import io.paxos.examples.backup.RestoreCommand;
 import io.paxos.examples.bench.BenchCommand;
-import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.consumer.LogCommand;
 import io.paxos.examples.demo.DemoCommand;
 import io.paxos.examples.journal.JournalCommand;
@@ -22,7 +21,6 @@ import io.paxos.examples.simulate.SimulateCommand;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -42,7 +40,7 @@ import picocli.CommandLine.ParameterException;
         versionProvider = Main.Version.class,
         description = "A replicated key-value store that speaks a subset of the Redis protocol. It is not Redis.",
         footer = {"", "Start with: java -jar paxos-kv.jar demo"})
-public final class Main implements Runnable {
+public final class Main {
 
     private static final List<Class<?>> COMMANDS = List.of(
             DemoCommand.class,
@@ -153,12 +151,6 @@ public final class Main implements Runnable {
         UsageMessageSpec usage = command.getCommandSpec().usageMessage();
         usage.footer(Stream.concat(Stream.of(usage.footer()), Stream.of("", ArgumentFiles.HELP))
                 .toArray(String[]::new));
-    }
-
-    @Override
-    public void run() {
-        throw new BadFlagException(
-                "a command is missing: " + COMMANDS.stream().map(Main::nameOf).collect(Collectors.joining(", ")));
     }
 
     private static String nameOf(Class<?> command) {

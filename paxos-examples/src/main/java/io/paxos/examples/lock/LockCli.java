@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
-import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.Subcommand;
 import picocli.CommandLine.Command;
 
@@ -19,10 +18,4 @@ import picocli.CommandLine.Command;
             "  TOKEN=$(paxos-kv lock acquire backup --servers 10.0.0.1:7301,10.0.0.2:7301 --lease-millis 60000)",
             "  paxos-kv lock release backup $TOKEN --servers 10.0.0.1:7301,10.0.0.2:7301"
         })
-public final class LockCli extends Subcommand implements Runnable {
-
-    @Override
-    public void run() {
-        throw new BadFlagException("a command is missing: serve, acquire, release or watch");
-    }
-}
+public final class LockCli extends Subcommand {}

@@ -34,17 +34,12 @@ import picocli.CommandLine.Parameters;
             "Example:",
             "  paxos-kv user add billing --right write --users users.txt --new-password-file billing.password"
         })
-public final class UserCommand extends Subcommand implements Runnable {
+public final class UserCommand extends Subcommand {
 
     /** The hash is fast, so only a long password resists guessing. */
     private static final int PASSWORD_CHARS_MIN = 24;
 
     private static final int RANDOM_BYTES = 20;
-
-    @Override
-    public void run() {
-        throw new BadFlagException("a command is missing: add");
-    }
 
     @Command(
             name = "add",
