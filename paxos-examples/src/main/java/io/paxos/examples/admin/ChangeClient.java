@@ -57,6 +57,7 @@ public final class ChangeClient {
             Set.of("NO_QUORUM", "UPGRADE_REQUIRED", "ALREADY_REMOVED", "STALE_VERSION");
 
     private static final Duration WAIT_DEFAULT = Duration.ofMinutes(10);
+    private static final Duration ADVICE_DELAY = Duration.ofSeconds(10);
     private static final int ATTEMPT_MILLIS = 1_000;
     private static final long RETRY_MILLIS = 100;
 
@@ -70,6 +71,8 @@ public final class ChangeClient {
     private final Set<ServerAddress> unusableServers = new HashSet<>();
     private String lastDecline = "";
     private String advice = "";
+    private String lastObstacle = "";
+    private long obstacleSinceNanos;
     private boolean isStored;
     private boolean mayTakeEffect;
     private int blockedReplies;
@@ -119,12 +122,23 @@ public final class ChangeClient {
                 mayTakeEffect |= kind == ChangeKind.MEMBERSHIP; // an earlier run may have sent the same change
                 return giveUp(obstacle + advice);
             }
-            if (!obstacle.equals(reported)) {
-                reported = obstacle;
-                progress.accept(obstacle);
+            String line = progressOf(reply, obstacle, System.nanoTime());
+            if (!line.equals(reported)) {
+                reported = line;
+                progress.accept(line);
             }
             Thread.sleep(RETRY_MILLIS);
         }
+    }
+
+    /** A pending goal usually needs no operator. So the advice after the semicolon appears only if the wait lasts. */
+    String progressOf(PortReply reply, String obstacle, long nowNanos) {
+        if (!obstacle.equals(lastObstacle)) {
+            lastObstacle = obstacle;
+            obstacleSinceNanos = nowNanos;
+        }
+        boolean isRecent = nowNanos - obstacleSinceNanos < ADVICE_DELAY.toNanos();
+        return isRecent && reply.is(Code.PENDING) ? obstacle.split("; ", 2)[0] : obstacle;
     }
 
     private static ChangeEnd endOf(PortReply reply) {
