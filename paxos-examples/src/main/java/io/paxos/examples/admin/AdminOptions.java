@@ -2,6 +2,7 @@
 package io.paxos.examples.admin;
 
 import static io.paxos.examples.cli.BadFlagException.checkFlag;
+import static io.paxos.examples.cli.BadFlagException.readFlags;
 
 import ch.qos.logback.classic.LoggerContext;
 import io.paxos.examples.cli.BadFlagException;
@@ -66,11 +67,8 @@ public final class AdminOptions {
         if (builder == null) {
             throw new BadFlagException("--admin-secret-file needs --admin-port");
         }
-        try {
-            builder.secret(SecretOption.read(file));
-        } catch (IllegalArgumentException unusable) {
-            throw new BadFlagException("--admin-secret-file: " + unusable.getMessage());
-        }
+        AdminServerBuilder admin = builder;
+        var unused = readFlags("--admin-secret-file: ", () -> admin.secret(SecretOption.read(file)));
     }
 
     /** Returns whether the server has an admin port. */

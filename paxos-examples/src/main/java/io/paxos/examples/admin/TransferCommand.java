@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
-import io.paxos.examples.cli.BadFlagException;
+import static io.paxos.examples.cli.BadFlagException.readFlags;
+
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.login.LoginOptions;
 import io.paxos.examples.login.ServerLogin;
@@ -42,14 +43,11 @@ public final class TransferCommand extends Subcommand implements Callable<Intege
 
     @Override
     public Integer call() throws IOException {
-        try {
-            List<ServerAddress> addresses = ServerAddress.parseList("--server", servers);
-            String body = successor == null ? "" : NodeId.parse(successor).toString();
-            out().println(askLeader(addresses, body, secret.value(), login.read()));
-            return 0;
-        } catch (IllegalArgumentException invalid) {
-            throw new BadFlagException(invalid.getMessage());
-        }
+        List<ServerAddress> addresses = readFlags(() -> ServerAddress.parseList("--server", servers));
+        String body =
+                readFlags(() -> successor == null ? "" : NodeId.parse(successor).toString());
+        out().println(askLeader(addresses, body, readFlags(secret::value), readFlags(login::read)));
+        return 0;
     }
 
     /**

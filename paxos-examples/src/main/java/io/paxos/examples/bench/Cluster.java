@@ -73,7 +73,7 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Starts all nodes, and waits until one leads and all are ready. */
-    static Cluster start(Settings settings, Leftovers leftovers) throws IOException {
+    static Cluster start(Settings settings, Leftovers leftovers) throws IOException, InterruptedException {
         Cluster cluster = new Cluster(settings, leftovers);
         try {
             for (NodeProcess node : cluster.nodes) {
@@ -82,14 +82,14 @@ final class Cluster implements AutoCloseable {
             }
             cluster.awaitLeader();
             return cluster;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | InterruptedException | RuntimeException e) {
             cluster.close();
             throw e;
         }
     }
 
     /** Waits until one node leads and all are ready. Returns the leader's index. */
-    int awaitLeader() throws IOException {
+    int awaitLeader() throws IOException, InterruptedException {
         long seconds = READY_TIMEOUT_SECONDS
                 + 2 * settings.options.protocol().electionTimeoutMax().toSeconds();
         for (long pollsLeft = TimeUnit.SECONDS.toMillis(seconds) / POLL_MILLIS; pollsLeft > 0; pollsLeft--) {
@@ -103,27 +103,18 @@ final class Cluster implements AutoCloseable {
             if (leader >= 0 && ready == nodes.size()) {
                 return leader;
             }
-            pause();
+            Thread.sleep(POLL_MILLIS);
         }
         throw new IOException("the nodes have no leader after " + seconds + " s");
     }
 
     /** Returns the index of a follower, or of the only node. */
-    int awaitFollower() throws IOException {
+    int awaitFollower() throws IOException, InterruptedException {
         return (awaitLeader() + 1) % nodes.size();
     }
 
-    private static void pause() throws IOException {
-        try {
-            Thread.sleep(POLL_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for the nodes", e);
-        }
-    }
-
     /** Returns the total JIT compilation time of all nodes. */
-    long compilationMillis() throws IOException {
+    long compilationMillis() throws IOException, InterruptedException {
         long sum = 0;
         for (NodeProcess node : nodes) {
             sum += node.compilationMillis();
@@ -165,7 +156,7 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Returns the number of commands that the leader has applied. */
-    long appliedCommands() throws IOException {
+    long appliedCommands() throws IOException, InterruptedException {
         return nodes.get(awaitLeader()).status().appliedCommands();
     }
 
@@ -174,7 +165,7 @@ final class Cluster implements AutoCloseable {
      *
      * @throws IOException after a timeout, or if the nodes' digests differ
      */
-    String awaitConvergence() throws IOException {
+    String awaitConvergence() throws IOException, InterruptedException {
         List<NodeProcess.Status> statuses = new ArrayList<>();
         for (long pollsLeft = 1_000 * CONVERGENCE_TIMEOUT_SECONDS / POLL_MILLIS; pollsLeft > 0; pollsLeft--) {
             statuses.clear();
@@ -187,7 +178,7 @@ final class Cluster implements AutoCloseable {
                 checkIo(areEqual, "the nodes applied different commands: " + statuses);
                 return "all nodes have applied the same " + first.appliedCommands() + " commands in the same order";
             }
-            pause();
+            Thread.sleep(POLL_MILLIS);
         }
         throw new IOException("the nodes have not applied the same commands after " + CONVERGENCE_TIMEOUT_SECONDS
                 + " s: " + statuses);

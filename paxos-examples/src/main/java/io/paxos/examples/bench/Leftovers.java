@@ -56,14 +56,10 @@ final class Leftovers implements AutoCloseable {
     private void onShutdown() {
         interrupted = true;
         try {
-            clear();
+            removeCluster(processes, home);
         } catch (IOException e) {
             System.err.println("paxos-kv bench: " + home + " cannot be deleted: " + e);
         }
-    }
-
-    private synchronized void clear() throws IOException {
-        clear(processes, home);
     }
 
     /** Deletes the empty parent directories that the constructor created. Call it after {@link #close}. */
@@ -71,25 +67,20 @@ final class Leftovers implements AutoCloseable {
         parents.deleteEmpty();
     }
 
-    /** Kills the processes and deletes the directory. */
-    private static void clear(List<NodeProcess> processes, Path directory) throws IOException {
-        processes.forEach(NodeProcess::kill);
-        for (NodeProcess process : processes) {
+    /** Kills the processes, and deletes the directory. */
+    synchronized void removeCluster(List<NodeProcess> clusterProcesses, Path directory) throws IOException {
+        clusterProcesses.forEach(NodeProcess::kill);
+        for (NodeProcess process : clusterProcesses) {
             process.awaitExit();
         }
         new FileTree(directory).delete("");
-    }
-
-    /** Removes one cluster's processes, and its directory below {@link #home}. */
-    synchronized void removeCluster(List<NodeProcess> clusterProcesses, Path directory) throws IOException {
-        clear(clusterProcesses, directory);
         processes.removeAll(clusterProcesses);
     }
 
     @Override
     public void close() throws IOException {
         if (!interrupted) {
-            clear();
+            removeCluster(processes, home);
             Runtime.getRuntime().removeShutdownHook(hook);
         }
     }

@@ -65,7 +65,7 @@ final class LoadSource implements AutoCloseable {
     }
 
     /** Returns the total JIT compilation time of the nodes, plus that of this JVM if it runs the client. */
-    long compilationMillis() throws IOException {
+    long compilationMillis() throws IOException, InterruptedException {
         return cluster.compilationMillis() + (place == LoadPlace.CLIENT ? BenchNode.compilationMillis() : 0);
     }
 

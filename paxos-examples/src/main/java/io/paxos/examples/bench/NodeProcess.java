@@ -118,22 +118,22 @@ final class NodeProcess {
     }
 
     /** @throws IOException if the node does not answer; if it has ended, the message includes the reason */
-    synchronized Status status() throws IOException {
+    synchronized Status status() throws IOException, InterruptedException {
         return Status.parse(ask(BenchNode.STATUS, ANSWER_TIMEOUT_SECONDS));
     }
 
     /** Returns the heap in use after a full garbage collection. */
-    synchronized long usedHeapBytes() throws IOException {
+    synchronized long usedHeapBytes() throws IOException, InterruptedException {
         return Long.parseLong(ask(BenchNode.HEAP, ANSWER_TIMEOUT_SECONDS));
     }
 
     /** Returns the node's total JIT compilation time. */
-    synchronized long compilationMillis() throws IOException {
+    synchronized long compilationMillis() throws IOException, InterruptedException {
         return Long.parseLong(ask(BenchNode.COMPILATION_TIME, ANSWER_TIMEOUT_SECONDS));
     }
 
     /** Runs a load inside the node, to its end. */
-    synchronized LoadResult runLoad(LoadSpec spec, LoadWatcher listener) throws IOException {
+    synchronized LoadResult runLoad(LoadSpec spec, LoadWatcher listener) throws IOException, InterruptedException {
         watcher = listener;
         try {
             long millis = spec.settleMillis() + spec.spanMillis();
@@ -145,7 +145,7 @@ final class NodeProcess {
         }
     }
 
-    private String ask(String request, long seconds) throws IOException {
+    private String ask(String request, long seconds) throws IOException, InterruptedException {
         Process current = requireProcess();
         Writer out = current.outputWriter(StandardCharsets.UTF_8);
         try {
@@ -163,9 +163,6 @@ final class NodeProcess {
                 }
             }
             throw new IOException(id + " does not answer '" + request + "' after " + seconds + " s");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for " + id, e);
         } catch (IOException e) {
             if (!current.isAlive()) {
                 throw new IOException(describeExit(), e);

@@ -4,7 +4,6 @@ package io.paxos.examples.bench;
 import io.paxos.examples.kv.ParallelTasks;
 import io.paxos.storage.DirectFile;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -12,9 +11,10 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.HdrHistogram.Histogram;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the time to make 256 bytes durable. The fastest method depends on file system and device, so it tries each
@@ -54,37 +54,22 @@ final class RawForces {
      * @param durationNanos the time per method, in nanoseconds
      * @return the latencies of the fastest method over all files, in nanoseconds
      */
-    static Histogram measure(Path directory, int files, long durationNanos) throws IOException {
-        Histogram best = measureConcurrently(directory, files, durationNanos, WriteMode.APPEND_AND_FORCE);
-        for (WriteMode mode : List.of(WriteMode.WRITE_OVER_AND_FORCE, WriteMode.WRITE_OVER_DIRECTLY)) {
-            Histogram next = measureIfSupported(directory, files, durationNanos, mode);
-            if (next != null && RawLimits.percentileMicros(next, 50) < RawLimits.percentileMicros(best, 50)) {
-                best = next;
+    static Histogram measure(Path directory, int files, long durationNanos) throws IOException, InterruptedException {
+        List<Histogram> results = new ArrayList<>();
+        results.add(measureConcurrently(directory, files, durationNanos, WriteMode.APPEND_AND_FORCE));
+        results.add(measureConcurrently(directory, files, durationNanos, WriteMode.WRITE_OVER_AND_FORCE));
+        if (ModuleLayer.boot().findModule("jdk.unsupported").isPresent()) {
+            try {
+                results.add(measureConcurrently(directory, files, durationNanos, WriteMode.WRITE_OVER_DIRECTLY));
+            } catch (IOException refused) {
+                // Not every file system has direct I/O.
             }
         }
-        return best;
-    }
-
-    private static @Nullable Histogram measureIfSupported(Path directory, int files, long durationNanos, WriteMode mode)
-            throws IOException {
-        if (mode == WriteMode.WRITE_OVER_DIRECTLY
-                && ModuleLayer.boot().findModule("jdk.unsupported").isEmpty()) {
-            return null;
-        }
-        try {
-            return measureConcurrently(directory, files, durationNanos, mode);
-        } catch (InterruptedIOException interrupted) {
-            throw interrupted;
-        } catch (IOException refused) {
-            if (mode == WriteMode.WRITE_OVER_DIRECTLY) {
-                return null;
-            }
-            throw refused;
-        }
+        return Collections.min(results, Comparator.comparingDouble(each -> RawLimits.percentileMicros(each, 50)));
     }
 
     private static Histogram measureConcurrently(Path directory, int files, long durationNanos, WriteMode mode)
-            throws IOException {
+            throws IOException, InterruptedException {
         List<Histogram> parts = new ArrayList<>();
         try (ParallelTasks tasks = new ParallelTasks("bench-force")) {
             for (int i = 0; i < files; i++) {
@@ -96,9 +81,6 @@ final class RawForces {
             tasks.awaitAll();
         } catch (IOException | UnsupportedOperationException e) {
             throw new IOException("forces cannot be measured in " + directory + ": " + e, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while forces were measured");
         }
         Histogram all = RawLimits.newHistogram();
         parts.forEach(all::add);

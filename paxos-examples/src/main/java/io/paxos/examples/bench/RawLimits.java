@@ -49,7 +49,7 @@ public record RawLimits(
      *
      * @param directory receives temporary files
      */
-    static RawLimits measure(Path directory, int files, long spanMillis) throws IOException {
+    static RawLimits measure(Path directory, int files, long spanMillis) throws IOException, InterruptedException {
         long spanNanos = TimeUnit.MILLISECONDS.toNanos(spanMillis);
         return new RawLimits(
                 measureRoundTrips(spanNanos),
@@ -119,9 +119,7 @@ public record RawLimits(
         long begin = System.nanoTime();
         for (long before = begin; before - begin < spanNanos; ) {
             buffer.clear();
-            while (buffer.hasRemaining()) {
-                channel.write(buffer);
-            }
+            channel.write(buffer); // A blocking socket takes all bytes.
             buffer.clear();
             while (buffer.hasRemaining()) {
                 checkIo(channel.read(buffer) >= 0, "the loopback connection that measures round trips was closed");
@@ -139,9 +137,7 @@ public record RawLimits(
             ByteBuffer buffer = ByteBuffer.allocateDirect(MESSAGE_BYTES);
             while (channel.read(buffer) >= 0) {
                 buffer.flip();
-                while (buffer.hasRemaining()) {
-                    channel.write(buffer);
-                }
+                channel.write(buffer); // A blocking socket takes all bytes.
                 buffer.clear();
             }
         } catch (IOException e) {

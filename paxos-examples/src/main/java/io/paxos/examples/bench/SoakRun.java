@@ -42,7 +42,8 @@ record SoakRun(BenchOptions options, Leftovers leftovers, Progress progress, Tsv
         return List.copyOf(results);
     }
 
-    private SoakMinute recordMinute(int number, LoadResult result, Cluster cluster) throws IOException {
+    private SoakMinute recordMinute(int number, LoadResult result, Cluster cluster)
+            throws IOException, InterruptedException {
         List<Double> heap = new ArrayList<>();
         List<Double> resident = new ArrayList<>();
         for (int i = 0; i < cluster.size(); i++) {
@@ -107,9 +108,6 @@ record SoakRun(BenchOptions options, Leftovers leftovers, Progress progress, Tsv
     /** Compares the first third of the run with the last third, by median throughput and each node's median memory. */
     static List<String> summary(List<SoakMinute> all) {
         List<String> lines = new ArrayList<>();
-        if (all.isEmpty()) {
-            return lines;
-        }
         lines.add("soak, " + all.size() + (all.size() == 1 ? " minute" : " minutes")
                 + ", median of the first third and of the last one:");
         lines.add("  throughput " + describeChange(all, SoakMinute::perSecond, 1, "ops/s"));

@@ -128,9 +128,7 @@ public final class CopyFile implements Closeable {
                 .getBytes(UTF_8);
         CRC32C checksum = new CRC32C();
         checksum.update(checked);
-        write(checked);
-        write((hexOf(checksum) + "\n").getBytes(UTF_8));
-        force(false);
+        writeDurably(false, checked, (hexOf(checksum) + "\n").getBytes(UTF_8));
         requireUnchanged();
         next = newNext;
     }
@@ -167,12 +165,11 @@ public final class CopyFile implements Closeable {
         if (header.equals(HEADER)) {
             long intactBytes = readBlocks(in);
             channel.truncate(intactBytes).position(intactBytes);
+            writeDurably(true); // A killed process may have left a complete block only in the page cache.
         } else {
             channel.position(0);
-            write(HEADER.getBytes(UTF_8));
+            writeDurably(true, HEADER.getBytes(UTF_8));
         }
-        // A killed process may have left a complete block, or the file itself, only in the page cache.
-        force(true);
         try (FileChannel directory = FileChannel.open(path.toRealPath().resolveSibling("."), READ)) {
             directory.force(true);
         }
@@ -213,28 +210,16 @@ public final class CopyFile implements Closeable {
         return line.toString();
     }
 
-    private void write(byte[] bytes) throws IOException {
-        ByteBuffer buffer = ByteBuffer.wrap(bytes);
+    private void writeDurably(boolean withMetadata, byte[]... parts) throws IOException {
         try {
-            while (buffer.hasRemaining()) {
-                channel.write(buffer);
+            for (byte[] part : parts) {
+                Channels.newOutputStream(channel).write(part);
             }
-        } catch (IOException failure) {
-            throw cannotWrite(failure);
-        }
-    }
-
-    private void force(boolean withMetadata) throws IOException {
-        try {
             channel.force(withMetadata);
         } catch (IOException failure) {
-            throw cannotWrite(failure);
+            throw new IOException(
+                    "cannot write " + path + ": " + Objects.requireNonNullElse(failure.getMessage(), failure), failure);
         }
-    }
-
-    private IOException cannotWrite(IOException failure) {
-        return new IOException(
-                "cannot write " + path + ": " + Objects.requireNonNullElse(failure.getMessage(), failure), failure);
     }
 
     private static String hexOf(CRC32C checksum) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One node of the demo: a child process with a data directory and a log file. */
@@ -80,14 +81,9 @@ final class DemoNode {
 
     /** Asks all running nodes to stop, and kills those that exceed the time limit. */
     static void stopAll(List<DemoNode> nodes) {
-        List<Process> running = new ArrayList<>();
-        for (DemoNode node : nodes) {
-            Process process = node.process;
-            if (process != null && process.isAlive()) {
-                process.destroy();
-                running.add(process);
-            }
-        }
+        List<Process> running =
+                nodes.stream().flatMap(node -> Stream.ofNullable(node.process)).toList();
+        running.forEach(Process::destroy);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_TIMEOUT_SECONDS);
         for (Process process : running) {
             try {

@@ -157,21 +157,17 @@ public final class KvServer implements AutoCloseable {
         return server;
     }
 
-    private static NettyTransportBuilder transportOf(Settings settings) throws OperatorException {
-        try {
-            NettyTransportBuilder builder =
-                    NettyTransport.builder().peers(settings.cluster().toString());
-            Address advertised = settings.advertisedAddress();
-            if (advertised != null) {
-                builder.advertise(advertised.host(), advertised.port());
-                if (!settings.cluster().addresses().containsKey(settings.id())) {
-                    builder.bind(advertised.host(), advertised.port());
-                }
+    private static NettyTransportBuilder transportOf(Settings settings) {
+        NettyTransportBuilder builder =
+                NettyTransport.builder().peers(settings.cluster().toString());
+        Address advertised = settings.advertisedAddress();
+        if (advertised != null) {
+            builder.advertise(advertised.host(), advertised.port());
+            if (!settings.cluster().addresses().containsKey(settings.id())) {
+                builder.bind(advertised.host(), advertised.port());
             }
-            return settings.deployment().applyTo(builder);
-        } catch (IllegalArgumentException invalid) {
-            throw new LastingFailure(String.valueOf(invalid.getMessage()));
         }
+        return settings.deployment().applyTo(builder);
     }
 
     private void listen() throws IOException {

@@ -39,18 +39,14 @@ final class TlsOptions {
     }
 
     /** Builds the transport with these options. This step reads the TLS files. */
-    NettyTransport build(NettyTransportBuilder builder) throws LastingFailure {
+    NettyTransport build(NettyTransportBuilder builder) {
         if (certificate != null && key != null && ca != null) {
             builder.tls(certificate, key, ca);
         }
         if (mode != null) {
             builder.tlsMode(mode);
         }
-        try {
-            return builder.build();
-        } catch (IllegalArgumentException unusable) {
-            throw new LastingFailure(String.valueOf(unusable.getMessage()));
-        }
+        return builder.build();
     }
 
     /** If the port is unprotected, logs which options to set. The transport's own warning names only Java methods. */

@@ -64,7 +64,7 @@ public final class ResultPage {
             writeList(out, summary);
             Chart heap = new Chart("Heap in use after a full collection, MiB", "minute", false, false);
             Chart resident = new Chart("Resident memory, MiB", "minute", false, false);
-            int nodes = all.isEmpty() ? 0 : all.get(0).heapBytes().size();
+            int nodes = all.get(0).heapBytes().size();
             for (int i = 0; i < nodes; i++) {
                 int node = i;
                 heap.add(lineOf("n" + (i + 1), all, each -> each.heapBytes().get(node) / Figure.MIB));
