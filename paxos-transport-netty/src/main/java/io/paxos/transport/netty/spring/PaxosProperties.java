@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.spring;
 
 import static io.paxos.internal.base.Checks.checkArgument;
+import static java.util.Map.entry;
 import static java.util.function.Function.identity;
 import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
 
@@ -10,20 +11,19 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.AddressList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
@@ -35,6 +35,23 @@ record PaxosProperties(Environment environment) {
             + ", tls-ca, tls-certificate, tls-key, tls-mode, admin-host, admin-port, admin-secret, on-failed-command"
             + ", automatic-release-max, exit-on-failure";
 
+    /** The properties, by the words with which the builders name their settings. */
+    private static final Map<String, String> NAME_BY_WORDS = Map.ofEntries(
+            entry("cluster:", "cluster"),
+            entry("node:", "node"),
+            entry("voters:", "voters"),
+            entry("hosts:", "voters"),
+            entry("groups:", "groups"),
+            entry("peers", "peers"),
+            entry("the transport cannot be opened", "peers"),
+            entry("directory", "directory"),
+            entry("formatIfEmpty", "format"),
+            entry("rejoin", "rejoin"),
+            entry("join", "join"),
+            entry("tls:", "tls-certificate, paxos.tls-key, paxos.tls-ca"),
+            entry("tlsMode", "tls-mode"),
+            entry("automaticReleaseMax", "automatic-release-max"));
+
     /** Needs an explicit setting, because an application may use the other properties to start its own node. */
     boolean startsServer() {
         Optional<Boolean> starts = find("auto-start", Boolean.class, identity());
@@ -45,56 +62,24 @@ record PaxosProperties(Environment environment) {
         return starts.orElse(false);
     }
 
+    /** Like Spring's own check, this skips the environment variables, because Kubernetes may use the prefix too. */
     void rejectUnknownNames() {
-        Stream<String> variables = ((ConfigurableEnvironment) environment)
-                .getPropertySources().stream()
-                        .flatMap(source -> source instanceof SystemEnvironmentPropertySource system
-                                ? Stream.of(system.getPropertyNames())
-                                : null);
-        Stream<String> misspelt = variables.filter(name -> isMisspelt(name) && !isInPlaceholder(name));
-        Stream.concat(writtenNames().filter(name -> !isKnown(name)), misspelt)
-                .findFirst()
-                .ifPresent(name -> {
-                    throw new PropertyException(name + ": unknown; the properties are " + NAMES, null);
-                });
-    }
-
-    /**
-     * Returns whether an environment variable begins like a property, but is none. Other programs may use the prefix
-     * too. For example, Kubernetes sets PAXOS_NODE_SERVICE_HOST for a service named paxos-node.
-     */
-    private static boolean isMisspelt(String variable) {
-        if (!variable.startsWith("PAXOS_") || variable.matches(".*_(SERVICE_(HOST|PORT.*)|PORT(_\\d.*)?)")) {
-            return false;
+        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+            if (source instanceof IterableConfigurationPropertySource names
+                    && !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
+                for (ConfigurationPropertyName name : names) {
+                    if (ConfigurationPropertyName.of("paxos").isAncestorOf(name) && !isKnown(name)) {
+                        throw new PropertyException(name + ": unknown; the properties are " + NAMES, null);
+                    }
+                }
+            }
         }
-        String letters =
-                variable.substring("PAXOS_".length()).replaceAll("[^A-Z]", "").toLowerCase(Locale.ROOT);
-        List<String> known = List.of(NAMES.replace("-", "").split(", "));
-        return !known.contains(letters) && known.stream().anyMatch(name -> letters.startsWith(name.substring(0, 3)));
-    }
-
-    /** Returns whether a property uses the variable, as in {@code paxos.node=${PAXOS_NODE_ID}}. */
-    private boolean isInPlaceholder(String variable) {
-        var unresolved = new Binder(ConfigurationPropertySources.get(environment));
-        return writtenNames()
-                .map(name -> String.valueOf(
-                        unresolved.bind(name.toString(), String.class).orElse("")))
-                .anyMatch(value -> value.contains("${" + variable));
     }
 
     private static boolean isKnown(ConfigurationPropertyName name) {
         Stream<String> known = Stream.of(NAMES.split(", ")).map(each -> "paxos." + each);
         return name.toString().matches("paxos\\.(voters|peers)\\[\\d+]")
                 || known.map(ConfigurationPropertyName::of).anyMatch(name::equals);
-    }
-
-    /** Leaves out the environment variables, because other programs may use the prefix too. */
-    private Stream<ConfigurationPropertyName> writtenNames() {
-        return StreamSupport.stream(
-                        ConfigurationPropertySources.get(environment).spliterator(), false)
-                .filter(source -> !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource))
-                .flatMap(source -> source instanceof IterableConfigurationPropertySource names ? names.stream() : null)
-                .filter(ConfigurationPropertyName.of("paxos")::isAncestorOf);
     }
 
     /** Passes the value, if there is one, to a parser or a setter. That may throw IllegalArgumentException. */
@@ -106,7 +91,8 @@ record PaxosProperties(Environment environment) {
             String problem = String.valueOf(getMostSpecificCause(wrong).getMessage());
             problem +=
                     type.isEnum() && wrong instanceof BindException ? "; use " + List.of(type.getEnumConstants()) : "";
-            throw new PropertyException("paxos." + name + ": " + problem.replaceFirst("^" + name + ": ", ""), wrong);
+            throw new PropertyException(
+                    "paxos." + (problem.startsWith(name + ": ") ? "" : name + ": ") + problem, wrong);
         }
     }
 
@@ -138,23 +124,19 @@ record PaxosProperties(Environment environment) {
         return found.get(0);
     }
 
-    /** Runs a builder's last step. If it blames a setting that has a property, the message names that property. */
+    /** Runs a builder's last step. If its message names settings that have properties, adds their names. */
     static <T> T explaining(Supplier<T> step) {
         try {
             return step.get();
         } catch (IllegalArgumentException | NodeStartException failed) {
-            String original = String.valueOf(failed.getMessage());
-            String message = original.replaceFirst("^(hosts|founding voters):", "voters:")
-                    .replaceFirst("^tlsMode:", "paxos.tls-mode:")
-                    .replace("automaticReleaseMax", "paxos.automatic-release-max")
-                    .replaceFirst("^tls:", "paxos.tls-certificate, paxos.tls-key or paxos.tls-ca:")
-                    .replaceFirst("^(cluster|node|voters|peers|directory|rejoin|join|groups)\\b", "paxos.$1")
-                    .replaceFirst("^the transport cannot be opened", "paxos.peers: $0")
-                    .replaceAll(
-                            "(call )?formatIfEmpty\\(true\\)( on the builder, or PaxosNode.format once)?",
-                            "set paxos.format=true")
-                    .replaceAll("(call )?\\b(rejoin|join)\\(true\\)", "set paxos.$2=true");
-            throw message.equals(original) ? failed : new PropertyException(message, failed);
+            String message = String.valueOf(failed.getMessage());
+            String names = NAME_BY_WORDS.entrySet().stream()
+                    .filter(words -> (" " + message).contains(" " + words.getKey()))
+                    .map(words -> "paxos." + words.getValue())
+                    .distinct()
+                    .sorted()
+                    .collect(Collectors.joining(", "));
+            throw names.isEmpty() ? failed : new PropertyException(message + ". See " + names, failed);
         }
     }
 }

@@ -28,8 +28,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
@@ -100,7 +102,9 @@ final class ServerBeans {
         }
         if (!ClassUtils.getUserClass(machine).equals(machine.getClass())) { // Its final methods would see empty fields.
             throw new PropertyException(
-                    "the StateMachine bean is a proxy; move @Async and its like to another bean", null);
+                    "the state machine is a Spring proxy; move the methods with annotations such as"
+                            + " @Async or @Transactional to another bean",
+                    null);
         }
         NodeBuilder node = PaxosNode.builder().stateMachine(machine);
         properties.require("cluster", String.class, node::cluster);
@@ -111,8 +115,12 @@ final class ServerBeans {
         return start(node::start);
     }
 
-    /** Keeps an application without a web server running, and reports a failure to its service manager. */
+    /**
+     * Keeps an application without a web server running, and reports a failure to its service manager. It runs first,
+     * because another runner may never return.
+     */
     @Bean
+    @Order(Ordered.HIGHEST_PRECEDENCE)
     ApplicationRunner paxosEndWatcher(PaxosServer server) {
         boolean exits =
                 properties.find("exit-on-failure", Boolean.class, identity()).orElse(true);

@@ -63,6 +63,8 @@ import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -73,6 +75,7 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
@@ -380,24 +383,24 @@ class PaxosAutoConfigurationTest {
             voters            |               | paxos.voters: missing
             peers             |               | paxos.peers: missing
             directory         |               | paxos.directory: missing
-            format            |               | paxos.directory .* set paxos.format=true.* set paxos.rejoin=true .*
+            format            |               | .*formatIfEmpty.* See paxos.directory, paxos.format, paxos.rejoin
             formt             | true          | paxos.formt: unknown; the properties are .*format.*
             admin.port        | 1             | paxos.admin.port: unknown.*
             auto-start        | flase         | paxos.auto-start: .*flase.*
             format            | perhaps       | paxos.format: .*perhaps.*
             cluster           | my bank       | paxos.cluster: .*my bank.*
             node              | orders-7      | paxos.node: 'orders-7' is no id.*
-            node              | n2            | paxos.\\w+: .*n2.*
+            node              | n2            | .*n2.* See paxos.\\w+
             voters            | n1,x          | paxos.voters: .*'x'.*
-            voters            | n1,n1         | paxos.voters: .*
+            voters            | n1,n1         | .*voters: .* See paxos.voters
             peers             | n1            | paxos.peers: .*n1.*
-            peers             | n2=127.0.0.1:1 | paxos.peers: .* do not include n1.*
-            directory         | ${NO_SUCH}/x  | paxos.directory: .*
+            peers             | n2=127.0.0.1:1 | .* do not include n1.* See paxos.peers
+            directory         | ${NO_SUCH}/x  | directory: .*NO_SUCH.* See paxos.directory
             groups            | 2             | paxos.groups: it needs a bean .*
             tls-key           | n1.key        | paxos.tls-certificate: missing
-            tls-mode          | required      | paxos.tls-mode: REQUIRED needs .*
+            tls-mode          | required      | tlsMode: REQUIRED needs .* See paxos.tls-mode
             on-failed-command | ignore        | paxos.on-failed-command: .*ignore; use .*WAIT.*
-            automatic-release-max | -1        | paxos.automatic-release-max: .*-1.*
+            automatic-release-max | -1        | automaticReleaseMax: .*-1.* See paxos.automatic-release-max
             admin-port        | 70000         | paxos.admin-port: .*70000.*
             """)
     void wrongPropertyStopsTheStartAndIsNamed(String name, String value, String message) {
@@ -409,19 +412,8 @@ class PaxosAutoConfigurationTest {
         assertTrue(description.matches(message), description);
     }
 
-    @ParameterizedTest
-    @CsvSource({"PAXOS_ADMIN_PROT", "PAXOS_TLS_CERT", "PAXOS_REJION"})
-    void misspeltEnvironmentVariableStopsTheStartAndIsNamed(String name) {
-        setVariables(Map.of(name, "1"));
-
-        Throwable failure = assertThrows(RuntimeException.class, () -> start(Accounts.class));
-
-        String description = new PropertyException.Analyzer().analyze(failure).getDescription();
-        assertTrue(description.startsWith(name + ": unknown; the properties are "), description);
-    }
-
     @Test
-    void variableThatAPropertyUsesIsNotMisspelt() {
+    void propertyMayUseAVariableWithTheSamePrefix() {
         properties.put("paxos.node", "${PAXOS_NODE_ID}");
         setVariables(Map.of("PAXOS_NODE_ID", "n1"));
         start(Accounts.class);
@@ -435,7 +427,37 @@ class PaxosAutoConfigurationTest {
         proxies.setProxyTargetClass(true);
         context.registerBean(StateMachine.class, () -> (StateMachine) proxies.getProxy());
 
-        assertEquals("the StateMachine bean is a proxy; move @Async and its like to another bean", failureOf());
+        assertEquals(
+                "the state machine is a Spring proxy; move the methods with annotations such as @Async or"
+                        + " @Transactional to another bean",
+                failureOf());
+    }
+
+    static final class OwnRunner {
+        @Bean
+        @Order(0)
+        ApplicationRunner work() {
+            return arguments -> {};
+        }
+    }
+
+    @Test
+    void endOfTheNodeIsWatchedBeforeTheApplicationsRunnersBlock() {
+        start(OwnRunner.class, Accounts.class);
+
+        assertEquals(
+                List.of(context.getBean("paxosEndWatcher"), context.getBean("work")),
+                context.getBeanProvider(ApplicationRunner.class).orderedStream().toList());
+    }
+
+    @Test
+    void twoOpenTelemetryBeansStopTheStart() {
+        context.registerBean("first", OpenTelemetry.class, () -> telemetry);
+        context.registerBean("second", OpenTelemetry.class, OpenTelemetry::noop);
+
+        BeansException failure = assertThrows(BeansException.class, () -> start(Accounts.class));
+
+        assertInstanceOf(NoUniqueBeanDefinitionException.class, failure.getMostSpecificCause());
     }
 
     static class Echo implements StateMachine {
@@ -456,7 +478,7 @@ class PaxosAutoConfigurationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, paxos.voters: .* too few .*", "-1, paxos.groups: .*"})
+    @CsvSource({"2, hosts: .* too few .* See paxos.voters", "-1, groups: .* See paxos.groups"})
     void wrongPropertyOfAHostIsNamed(String groups, String message) {
         properties.put("paxos.groups", groups);
 
