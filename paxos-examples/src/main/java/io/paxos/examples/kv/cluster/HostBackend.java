@@ -152,7 +152,7 @@ public final class HostBackend implements KvBackend {
         if (host == null) {
             return new ServerHealth(true, false, List.of("this host is reading its placement"));
         }
-        return ServerHealth.from(host.health());
+        return ServerHealth.of(host);
     }
 
     @Override

@@ -30,7 +30,7 @@ record AdminSettings(
 
     /** Returns the health without the application's checks. The subject is null while it starts. */
     static ServerHealth ownHealth(@Nullable AdminSubject subject) {
-        return subject == null ? ServerHealth.of(null) : subject.health();
+        return ServerHealth.of(subject == null ? null : subject.server());
     }
 
     private static List<String> reasonsOf(List<Supplier<List<String>>> checks) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.Metric;
 import io.paxos.PaxosNode;
+import io.paxos.PaxosServer;
 import io.paxos.transport.netty.internal.report.InfoWriter;
 import io.paxos.transport.netty.internal.report.ServerHealth;
 import java.util.List;
@@ -12,15 +12,12 @@ sealed interface AdminSubject permits AttachedNode, AttachedHost {
     /** Returns the node itself, or the node of group 0. */
     PaxosNode node();
 
-    /** Determines the health without waiting. */
-    ServerHealth health();
+    PaxosServer server();
 
     /** Returns why a disruption budget must not count this server, although it may be ready. */
     List<String> missingVotes();
 
     InfoWriter fields(ServerHealth health);
-
-    List<Metric> metrics();
 
     TimerHistograms timers();
 

@@ -3,10 +3,10 @@ package io.paxos.transport.netty.admin;
 
 import io.paxos.ClusterLayout;
 import io.paxos.HostMetrics;
-import io.paxos.Metric;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
+import io.paxos.PaxosServer;
 import io.paxos.TimerMetric;
 import io.paxos.transport.netty.internal.operator.LayoutService;
 import io.paxos.transport.netty.internal.report.HostFields;
@@ -40,8 +40,8 @@ record AttachedHost(
     }
 
     @Override
-    public ServerHealth health() {
-        return ServerHealth.from(host.health());
+    public PaxosServer server() {
+        return host;
     }
 
     /** A replica can lack its vote before the layout shows it, so the replicas are asked too. */
@@ -65,11 +65,6 @@ record AttachedHost(
     @Override
     public InfoWriter fields(ServerHealth health) {
         return HostFields.of(host, health);
-    }
-
-    @Override
-    public List<Metric> metrics() {
-        return host.metrics().all();
     }
 
     @Override

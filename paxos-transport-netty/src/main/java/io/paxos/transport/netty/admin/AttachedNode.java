@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.Metric;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
+import io.paxos.PaxosServer;
 import io.paxos.TimerMetric;
 import io.paxos.transport.netty.internal.operator.MemberService;
 import io.paxos.transport.netty.internal.report.InfoWriter;
@@ -31,8 +31,8 @@ record AttachedNode(
     }
 
     @Override
-    public ServerHealth health() {
-        return ServerHealth.of(node);
+    public PaxosServer server() {
+        return node;
     }
 
     @Override
@@ -44,11 +44,6 @@ record AttachedNode(
     @Override
     public InfoWriter fields(ServerHealth health) {
         return NodeFields.of(node, health);
-    }
-
-    @Override
-    public List<Metric> metrics() {
-        return node.metrics().all();
     }
 
     @Override

@@ -50,7 +50,7 @@ final class PrometheusText {
         if (ofApplication != null) {
             return out.text + ofApplication.get();
         }
-        out.writeMetrics(attached.metrics());
+        out.writeMetrics(attached.server().metrics().all());
         for (TimerMetric timer : TimerMetric.values()) {
             out.writeHistogram(timer, attached.timers());
         }

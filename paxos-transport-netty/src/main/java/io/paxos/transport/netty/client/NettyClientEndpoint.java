@@ -31,6 +31,7 @@ import io.paxos.transport.netty.internal.wire.TlsFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -66,11 +67,10 @@ public final class NettyClientEndpoint implements AutoCloseable {
     private final HandshakeExecutor handshakes;
     private final boolean tlsOptional;
     private final Channel server;
-    private final Runnable stopWatchingLeader;
-    private final Future<?> stallChecks;
-    private final Future<?> memoryChecks;
     private final @Nullable EndpointTls fileTls;
-    private final Runnable unregister;
+
+    /** End the registrations with the node, and the periodic tasks. */
+    private final List<Runnable> stops = new ArrayList<>();
 
     NettyClientEndpoint(
             Address address,
@@ -109,21 +109,22 @@ public final class NettyClientEndpoint implements AutoCloseable {
         } else {
             host.advertiseClientAddress(advertised);
         }
-        stopWatchingLeader = gateway.watchLeader(leader -> context.announceLeader(leader.orElse(null)));
+        stops.add(gateway.watchLeader(leader -> context.announceLeader(leader.orElse(null))));
         int seconds = EndpointLimits.STALL_CHECK_SECONDS;
-        stallChecks = server.eventLoop()
+        Future<?> stallChecks = server.eventLoop()
                 .scheduleWithFixedDelay(context::closeStalledConnections, seconds, seconds, TimeUnit.SECONDS);
-        memoryChecks = context.memory().startChecks(server.eventLoop());
+        Future<?> memoryChecks = context.memory().startChecks(server.eventLoop());
+        stops.add(() -> stallChecks.cancel(false));
+        stops.add(() -> memoryChecks.cancel(false));
         fileTls = tls instanceof EndpointTls fromFiles ? fromFiles : null;
         if (fileTls != null) {
             fileTls.start();
+            stops.add(gateway.register(fileTls));
+            stops.add(fileTls::close);
         }
-        Runnable unregisterTls = fileTls == null ? () -> {} : gateway.register(fileTls);
-        Runnable unregisterGuard = guard == null ? () -> {} : gateway.register(guard);
-        unregister = () -> {
-            unregisterTls.run();
-            unregisterGuard.run();
-        };
+        if (guard != null) {
+            stops.add(gateway.register(guard));
+        }
     }
 
     /**
@@ -237,13 +238,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
         if (!context.close()) {
             return;
         }
-        stopWatchingLeader.run();
-        unregister.run();
-        if (fileTls != null) {
-            fileTls.close();
-        }
-        stallChecks.cancel(false);
-        memoryChecks.cancel(false);
+        stops.forEach(Runnable::run);
         server.close();
         acceptedChannels.forEach(NettyClientEndpoint::sendClosing);
         EventLoops.awaitClosed(List.of(server), CLOSE_SECONDS_MAX);

@@ -16,6 +16,7 @@ import io.paxos.UnknownOutcomeException;
 import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.facade.PublicOutcomes;
 import io.paxos.internal.facade.ReleaseQuery;
+import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.TransactionBuilder;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.client.OutcomeQuery;
@@ -40,7 +41,6 @@ import io.paxos.transport.netty.internal.client.route.CallTarget;
 import io.paxos.transport.netty.internal.client.route.ClientViews;
 import io.paxos.transport.netty.internal.client.route.KeyFunctions;
 import io.paxos.transport.netty.internal.client.route.RouteTable;
-import io.paxos.transport.netty.internal.connect.SettingRange;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,8 +92,6 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     private static final Logger LOG = LoggerFactory.getLogger(PaxosClient.class);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration TIMEOUT_MIN = Duration.ofMillis(1);
-    private static final Duration TIMEOUT_MAX = Duration.ofDays(1);
     private static final String SATURATED_MESSAGE =
             "too many callbacks of this client are blocked; do not wait in callbacks";
 
@@ -276,7 +274,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      */
     @Override
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
-        long timeoutMillis = requireTimeout(timeout);
+        long timeoutMillis = Timeouts.millisOf(timeout);
         Outcome refusal = immediateRefusal(command);
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
@@ -297,7 +295,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      */
     @Override
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
-        long deadlineMillis = loop.nowMillis() + requireTimeout(timeout);
+        long deadlineMillis = loop.nowMillis() + Timeouts.millisOf(timeout);
         Outcome refusal = immediateRefusal(command);
         if (refusal != null) {
             return refusal;
@@ -363,7 +361,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      */
     @Override
     public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
-        requireTimeout(timeout);
+        Timeouts.require("timeout", timeout);
         // The copy rejects a null before any command is submitted.
         return List.copyOf(commands).stream()
                 .map(command -> submit(command, timeout))
@@ -391,7 +389,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     @Override
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
         Objects.requireNonNull(token, "token");
-        long timeoutMillis = requireTimeout(timeout);
+        long timeoutMillis = Timeouts.millisOf(timeout);
         InFlightLimiter limiter = loop.limiter(target);
         if (loop.isSaturated() || !limiter.reserveCommand(0)) {
             return CompletableFuture.completedFuture(RemoteOutcomes.unknown(token));
@@ -407,10 +405,6 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
 
     private void submitUnlimited(CallTarget log, Call request) {
         loop.submit(log, loop.limiter(log), request);
-    }
-
-    private static long requireTimeout(Duration timeout) {
-        return SettingRange.requireMillis("timeout", timeout, TIMEOUT_MIN, TIMEOUT_MAX);
     }
 
     private void prepareToWait() {
@@ -442,7 +436,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         Objects.requireNonNull(level, "level");
         Objects.requireNonNull(query, "query");
-        long timeoutMillis = requireTimeout(timeout);
+        long timeoutMillis = Timeouts.millisOf(timeout);
         CallTarget log = targetOf(query, true);
         InFlightLimiter limiter = loop.limiter(log);
         if (loop.isSaturated() || !limiter.reserveRead()) {
@@ -463,7 +457,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
             throws InterruptedException {
         Objects.requireNonNull(level, "level");
         Objects.requireNonNull(query, "query");
-        long deadlineMillis = loop.nowMillis() + requireTimeout(timeout);
+        long deadlineMillis = loop.nowMillis() + Timeouts.millisOf(timeout);
         if (loop.isSaturated()) {
             throw tooManyReads();
         }
@@ -582,7 +576,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      */
     @Override
     public void awaitReady(Duration timeout) {
-        ReadyWaiter waiter = new ReadyWaiter(loop.nowMillis() + requireTimeout(timeout), new CompletableFuture<>());
+        ReadyWaiter waiter = new ReadyWaiter(loop.nowMillis() + Timeouts.millisOf(timeout), new CompletableFuture<>());
         prepareToWait();
         submitUnlimited(target, waiter);
         waiter.await();

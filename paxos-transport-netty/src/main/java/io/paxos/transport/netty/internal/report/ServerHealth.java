@@ -2,7 +2,7 @@
 package io.paxos.transport.netty.internal.report;
 
 import io.paxos.NodeHealth;
-import io.paxos.PaxosNode;
+import io.paxos.PaxosServer;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -13,17 +13,13 @@ public record ServerHealth(boolean live, boolean ready, List<String> reasons) {
     /**
      * Determines the health without waiting for the node.
      *
-     * @param node null while the node starts
+     * @param server null while the node or host starts
      */
-    public static ServerHealth of(@Nullable PaxosNode node) {
-        if (node == null) {
+    public static ServerHealth of(@Nullable PaxosServer server) {
+        if (server == null) {
             return new ServerHealth(true, false, List.of("this node is reading its snapshot and log"));
         }
-        return from(node.health());
-    }
-
-    /** Returns the health of a started node or host. */
-    public static ServerHealth from(NodeHealth health) {
+        NodeHealth health = server.health();
         return new ServerHealth(health.isLive(), health.isReady(), health.reasons());
     }
 
