@@ -29,7 +29,8 @@ public final class NodeHealth {
     /**
      * Returns the reasons why the node is not live or not ready. A ready node also reports problems here: a slow disk
      * or link, a damaged log, a state that differs from another member's, a voter that is unreachable or has lost its
-     * vote, a mistake in the configured members, or a task that fails or hangs, such as a snapshot.
+     * vote, a mistake in the configured members, a stopped consumer, or a task that fails or hangs, such as a
+     * snapshot.
      */
     public List<String> reasons() {
         return reasons;

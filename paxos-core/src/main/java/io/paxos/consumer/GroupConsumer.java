@@ -50,6 +50,9 @@ final class GroupConsumer {
     /** After a split or a move, a healthy replica can miss holds for this long. It gets them when it starts. */
     private static final Duration REPLICA_START = Duration.ofSeconds(30);
 
+    /** A stopped log tries again after this time, because a member may return or an operator may have acted. */
+    private static final long PROBE_MILLIS = 5_000;
+
     /** The state of one attempt. A reader stays with one log, so the attempt checks the id only once. */
     private record LogCursor(LogReader reader, ConsumerPosition position) {
         LogCursor at(Position next) {
@@ -317,6 +320,20 @@ final class GroupConsumer {
         return failure instanceof LogTrimmedException || failure instanceof OtherLogException;
     }
 
+    static boolean mayBeOnAnotherMember(Throwable failure) {
+        return failure instanceof LogTrimmedException gap
+                && !gap.uncheckedMembers().isEmpty();
+    }
+
+    /** Reports the stop, logs it once, and tries again later. */
+    void stopAndProbe(Throwable failure, String advice) {
+        if (!status().isStopped()) {
+            LOG.error("{}: the consumer has stopped {}{}", label, describeStop(failure), advice);
+        }
+        onStopped(failure);
+        context.threads.schedule(PROBE_MILLIS, this::start);
+    }
+
     /** Reports a permanent failure in the status, while the deletion of the group may still explain it. */
     void onUnconfirmedFailure(Throwable failure) {
         progress.onFailed(failure, false);
@@ -338,6 +355,7 @@ final class GroupConsumer {
             return "until group " + start.stoppedParent() + " continues, from which it was split";
         }
         return stored.map(position -> "at " + position).orElse("without a stored position") + ": " + failure
+                + (mayBeOnAnotherMember(failure) ? ". To lose no entry, let it read from a member that has them" : "")
                 + (isGap(failure) ? ". To accept the gap, store a position of the current log" : "");
     }
 

@@ -28,9 +28,6 @@ final class GroupPoller {
     /** Each request wakes group 0. A new group has no hold until the next one. */
     private static final long POLL_MILLIS = 2_000;
 
-    /** A stopped group tries again after this time, because a member may return or an operator may have acted. */
-    private static final long PROBE_MILLIS = 5_000;
-
     private record ListRequest(BooleanSupplier isObsolete, Runnable action) {}
 
     private final ConsumerContext context;
@@ -168,15 +165,8 @@ final class GroupPoller {
         });
     }
 
-    private void stop(GroupConsumer consumer, Throwable failure) {
-        ConsumerStatus status = consumer.status();
-        if (!status.isStopped()) {
-            boolean hasRemedy = GroupConsumer.isGap(failure) || consumer.isStoppedByParent();
-            String description = consumer.describeStop(failure)
-                    + (hasRemedy ? "" : ". To omit this group, pass a selection to ofGroups");
-            LOG.error("{}, group {}: the consumer has stopped {}", context.name, status.group(), description);
-        }
-        consumer.onStopped(failure);
-        context.threads.schedule(PROBE_MILLIS, consumer::start);
+    private static void stop(GroupConsumer consumer, Throwable failure) {
+        boolean hasRemedy = GroupConsumer.isGap(failure) || consumer.isStoppedByParent();
+        consumer.stopAndProbe(failure, hasRemedy ? "" : ". To omit this group, pass a selection to ofGroups");
     }
 }

@@ -4,9 +4,9 @@ package io.paxos.consumer;
 import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
 import io.paxos.OtherLogException;
-import io.paxos.PaxosNode;
 import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
+import io.paxos.internal.facade.node.NodeLogReader;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.callback.ConsumerThreads;
 import io.paxos.model.HoldName;
@@ -38,6 +38,10 @@ import org.slf4j.LoggerFactory;
  * with a {@link LogTrimmedException}, or with an {@link OtherLogException} after a restore. To begin later, or to
  * accept a gap, store a {@link ConsumerPosition} yourself.
  *
+ * <p>A node that catches up from a snapshot has a gap, but other members may still have those entries. The consumer
+ * then checks every five seconds whether it can continue, unless {@link #ended} was called. It can once a consumer on
+ * another member has stored them. The health of a node names a stopped consumer of that node, until it is closed.
+ *
  * <p>A name belongs to one store. Consumers in several processes may share both; see {@link PageStore#store}. With
  * different stores, they would move each other's hold, and the slower one could stop at a gap.
  */
@@ -57,6 +61,7 @@ public final class LogConsumer implements AutoCloseable {
     private final Map<Object, CompletableFuture<Void>> openFutures = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CountDownLatch threadsEnded = new CountDownLatch(1);
+    private volatile Runnable endHealthReport = () -> {};
     private volatile boolean isEndObserved;
     /** The failure of all further futures. Null until the threads have ended. */
     private volatile @Nullable Throwable refusal;
@@ -79,14 +84,13 @@ public final class LogConsumer implements AutoCloseable {
      * @throws IllegalStateException if a consumer with this name already runs on the given object
      */
     public static LogConsumer ofLog(String name, ReplicatedLog log, PageStore store) {
-        return new LogConsumer(name, log.reader(), null, group -> true, store)
-                .startLog(log::reader, !(log instanceof PaxosNode));
+        return new LogConsumer(name, log.reader(), null, group -> true, store).startLog(log::reader);
     }
 
     /** Like {@link #ofLog(String, ReplicatedLog, PageStore)}, for the log of a reader. */
     public static LogConsumer ofLog(String name, LogReader reader, PageStore store) {
         return new LogConsumer(name, Objects.requireNonNull(reader, "reader"), null, group -> true, store)
-                .startLog(() -> reader, true);
+                .startLog(() -> reader);
     }
 
     /**
@@ -125,17 +129,24 @@ public final class LogConsumer implements AutoCloseable {
         return consumer;
     }
 
-    private LogConsumer startLog(Supplier<LogReader> readers, boolean warnsOfMissedHolds) {
-        GroupConsumer only = new GroupConsumer(
-                context,
-                0,
-                readers,
-                parent -> null,
-                warnsOfMissedHolds,
-                (stopped, failure) -> end(failure, stopped.describeStop(failure)));
+    private LogConsumer startLog(Supplier<LogReader> readers) {
+        boolean isRemote = !(source instanceof NodeLogReader);
+        GroupConsumer only = new GroupConsumer(context, 0, readers, parent -> null, isRemote, this::onLogFailed);
+        if (source instanceof NodeLogReader node) {
+            endHealthReport = node.monitor(name, () -> only.status().isStopped());
+        }
         consumers.put(0, only);
         threads.execute(only::start);
         return this;
+    }
+
+    /** An application that watches the end handles a gap itself, so it must learn of each one. */
+    private void onLogFailed(GroupConsumer consumer, Throwable failure) {
+        if (!isEndObserved && GroupConsumer.mayBeOnAnotherMember(failure)) {
+            consumer.stopAndProbe(failure, "");
+        } else {
+            end(failure, consumer.describeStop(failure));
+        }
     }
 
     /** Returns the progress and the failure of each log, ordered by group. Never blocks, and wakes no group. */
@@ -239,7 +250,7 @@ public final class LogConsumer implements AutoCloseable {
      *
      * <p>It fails if the consumer ends by itself. A consumer of one log does so at each permanent failure, such as a
      * gap. A consumer of groups does so only if it can never list them, as with a closed client. Unless this method was
-     * called, the consumer logs that failure.
+     * called, the consumer logs that failure. On a node, it always logs a gap.
      */
     public CompletableFuture<Void> ended() {
         isEndObserved = true;
@@ -252,6 +263,7 @@ public final class LogConsumer implements AutoCloseable {
      */
     @Override
     public void close() {
+        endHealthReport.run();
         end(null, "");
         if (threads.containsCurrentThread()) {
             return;
@@ -285,7 +297,7 @@ public final class LogConsumer implements AutoCloseable {
         Throwable reason = failure != null ? failure : new IllegalStateException("consumer " + name + " is closed");
         refusal = reason;
         RunningConsumers.release(source, name);
-        if (failure != null && !isEndObserved) {
+        if (failure != null && (!isEndObserved || (source instanceof NodeLogReader && GroupConsumer.isGap(failure)))) {
             LOG.error("{}: the consumer has stopped {}", name, description);
         }
         openFutures.values().forEach(future -> threads.complete(() -> future.completeExceptionally(reason)));

@@ -23,6 +23,8 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>{@code simulation} uses {@code typed}, because the default model needs only the codec of the commands.
  *   <li>{@code consumer} uses {@code node.callback} for its threads, so that a blocked store delays no node or client.
+ *   <li>{@code consumer} uses {@code facade} to recognize the reader of a node, and to report to its health.
+ *   <li>{@code opentelemetry} uses {@code facade} for the position of a command, which {@code submit} omits.
  *   <li>{@code consumer} and {@code host.backup} use {@code base.jvm} to unwrap the failures of futures.
  *   <li>{@code typed} uses {@code store} for the hash of a row, and {@code base.jvm} for the running check.
  *   <li>{@code store.rocksdb} uses {@code node.callback} for the thread that frees disk space after a split.
@@ -116,12 +118,12 @@ final class LayerTable {
 
         row("store", "base model storage");
         row("typed", API, "base base.jvm model store transaction");
-        row("consumer", API, "base base.jvm model node.callback");
+        row("consumer", API, "base base.jvm model node.callback facade");
         row("testing", API, "base base.jvm model storage transport facade");
 
         // No other row may use these, because their libraries can be absent at run time.
         row("micrometer", API, "model");
-        row("opentelemetry", API, "base.jvm model transaction");
+        row("opentelemetry", API, "base.jvm model transaction facade");
         row("sqlite", API, "base model typed store");
         row("store.rocksdb", "base model storage store node.callback");
         row("rocksdb", API, "base model typed store store.rocksdb");

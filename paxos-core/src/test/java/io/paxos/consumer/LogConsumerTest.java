@@ -10,6 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.opentelemetry.api.OpenTelemetry;
 import io.paxos.LogTrimmedException;
 import io.paxos.NoLeaderException;
 import io.paxos.NodeClosedException;
@@ -20,6 +25,7 @@ import io.paxos.StateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
+import io.paxos.opentelemetry.PaxosTracing;
 import io.paxos.testing.TestCluster;
 import java.io.DataInput;
 import java.time.Duration;
@@ -32,10 +38,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /** Consumers of one log, on real nodes. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LogConsumerTest {
+    private static final String STOPPED = "the consumer audit has stopped: its status() has the cause";
+
     private final MemoryPages pages = new MemoryPages();
 
     private static TestCluster<?> oneNode() {
@@ -198,6 +207,113 @@ class LogConsumerTest {
             consumeAll(node);
 
             assertEquals(numbers(4, 5), pages.texts(0));
+        }
+    }
+
+    private static TestCluster<?> threeNodes() {
+        return TestCluster.builder(LogConsumerTest::newMachine)
+                .configure(node -> node.heartbeat(Duration.ofMillis(20)))
+                .start();
+    }
+
+    /** Returns a follower that lacks the entry after the stored position. The leader's hold keeps that entry. */
+    private PaxosNode followerThatSkippedEntries(TestCluster<?> cluster) {
+        PaxosNode leader = cluster.leader();
+        write(leader, 1, 2);
+        consumeAll(leader);
+        write(leader, 3, 3);
+        PaxosNode follower = cluster.followers().get(0);
+        writeWithSnapshots(follower, 4);
+        long stored = pages.position(0).orElseThrow().next().slot();
+        eventually("the trimming", () -> follower.reader().first().join().slot() > stored);
+        return follower;
+    }
+
+    private static List<String> reasonsAboutConsumers(PaxosNode node) {
+        return node.health().reasons().stream()
+                .filter(reason -> reason.contains("consumer"))
+                .toList();
+    }
+
+    /** Returns the warnings and errors of the consumer "audit" during the action. */
+    private static List<String> logOf(Runnable action) {
+        Logger logger = (Logger) LoggerFactory.getLogger(LogConsumer.class);
+        Level level = logger.getLevel();
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        events.start();
+        logger.addAppender(events);
+        logger.setLevel(Level.WARN);
+        try {
+            action.run();
+        } finally {
+            logger.setLevel(level);
+            logger.detachAppender(events);
+        }
+        return events.list.stream()
+                .map(event -> event.getLevel() + " " + event.getFormattedMessage())
+                .filter(line -> line.contains(" audit: "))
+                .toList();
+    }
+
+    @Test
+    void aConsumerAtAGapOfItsNodeContinuesOnceAnotherMemberHasFilledIt() {
+        try (var cluster = threeNodes()) {
+            PaxosNode follower = followerThatSkippedEntries(cluster);
+            try (LogConsumer consumer = LogConsumer.ofLog("audit", follower, pages)) {
+                failureOf(LogTrimmedException.class, consumer.caughtUp());
+                assertEquals(List.of(STOPPED), reasonsAboutConsumers(follower));
+
+                consumeAll(cluster.leader());
+                write(cluster.leader(), 7, 8);
+
+                eventually(
+                        "the consumer continues",
+                        () -> !consumer.status().get(0).isStopped());
+                consumer.caughtUp().join();
+                assertEquals(numbers(1, 8), pages.texts(0));
+                assertEquals(List.of(), reasonsAboutConsumers(follower));
+            }
+        }
+    }
+
+    @Test
+    void aGapEndsAWatchedConsumerAndReachesTheLogAndTheHealth() {
+        try (var cluster = threeNodes()) {
+            PaxosNode follower = followerThatSkippedEntries(cluster);
+
+            List<String> lines = logOf(() -> {
+                try (LogConsumer consumer = LogConsumer.ofLog("audit", follower, pages)) {
+                    failureOf(LogTrimmedException.class, consumer.ended());
+                    assertEquals(List.of(STOPPED), reasonsAboutConsumers(follower));
+                }
+            });
+
+            String last = lines.get(lines.size() - 1);
+            assertTrue(
+                    last.matches("ERROR audit: the consumer has stopped .* To lose no entry, .* To accept the gap, .*"),
+                    last);
+            assertEquals(List.of(), reasonsAboutConsumers(follower));
+        }
+    }
+
+    @Test
+    void aConsumerOfOneNodeDoesNotWarnOfTheOtherMembers() {
+        try (var cluster = threeNodes()) {
+            PaxosNode node = cluster.leader();
+
+            List<String> lines = logOf(() -> {
+                try (var traced =
+                        LogConsumer.ofLog("audit", PaxosTracing.traceLog(node, OpenTelemetry.noop()), pages)) {
+                    traced.caughtUp().join();
+                }
+                try (var ofReader = LogConsumer.ofLog("audit", node.reader(), pages)) {
+                    ofReader.caughtUp().join();
+                }
+            });
+
+            assertEquals(
+                    List.of(),
+                    lines.stream().filter(line -> line.contains("hold")).toList());
         }
     }
 

@@ -22,6 +22,7 @@ public enum MonitoredTask {
     LISTENER("the NodeListener", Ends.SOON, 30, "it may miss events"),
     OBSERVER("a timing observer", Ends.AT_SUCCESS, 10, "its metrics are outdated until it is added again"),
     ENDPOINT("the guard of a client endpoint", Ends.SOON, 30, "clients cannot log in"),
+    CONSUMER("a LogConsumer", Ends.AT_SUCCESS, 30, "its store gets no entries"),
     LEADER_TASK("stopping a leader task", Ends.SOON, 30, "it may still be running"),
     STATE_SIZE("the function of stateBytesMax", Ends.AT_SUCCESS, 10, "moves ignore the size of this state"),
     ROUTING("the state machine's factory, keys() or release()", Ends.SOON, 10, "relayed commands may wait for it"),

@@ -12,6 +12,7 @@ import io.paxos.LogTrimmedException;
 import io.paxos.MemberStatus;
 import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
+import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.facade.PageReads;
 import io.paxos.internal.facade.routed.CallValues;
@@ -34,13 +35,16 @@ import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -61,6 +65,7 @@ public final class NodeLogReader implements LogReader {
     private final boolean completesInline;
     private final AtomicBoolean observesStop = new AtomicBoolean();
     private final AtomicBoolean hasWarnedOfEvents = new AtomicBoolean();
+    private final Map<String, BooleanSupplier> consumers = new ConcurrentSkipListMap<>();
     private final ReplicaReader reader = new ReplicaReader(new RunningReplica());
 
     /** Only the placement knows the origin, so a host supplies it for its replicas. */
@@ -72,6 +77,20 @@ public final class NodeLogReader implements LogReader {
         this.completesInline =
                 CallbackDispatcher.INLINE.equals(node.configuration().completionExecutor());
         this.followers = new LogFollowers((from, wait) -> startRead(from, wait, false), runtime::runCallback);
+        runtime.tasks().include(MonitoredTask.CONSUMER, this::stoppedConsumers);
+    }
+
+    /** Reports a consumer in the node's health while it is stopped. Returns the action that ends the report. */
+    public Runnable monitor(String consumer, BooleanSupplier isStopped) {
+        consumers.put(consumer, isStopped);
+        return () -> consumers.remove(consumer, isStopped);
+    }
+
+    private List<String> stoppedConsumers() {
+        return consumers.entrySet().stream()
+                .filter(each -> each.getValue().getAsBoolean())
+                .map(each -> "the consumer " + each.getKey() + " has stopped: its status() has the cause")
+                .toList();
     }
 
     @Override
