@@ -24,6 +24,11 @@ final class PackageAccess extends ApiAccess {
     }
 
     @Override
+    public LocalNode localOf(PaxosNode node) {
+        return node.local;
+    }
+
+    @Override
     public CheckedConfiguration check(NodeBuilder builder) {
         return NodeConfiguration.check(builder);
     }

@@ -115,7 +115,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      *
      * <p>The result needs no closing. For an unknown group, commands are refused as invalid, and reads fail with
      * {@link ReadRefusedException}. Timeouts, limits and the executor are those of {@link HostBuilder#eachReplica}.
-     * A host allows 65,536 open reads through these logs.
+     * A host allows 65,536 open reads through these logs. Blocking calls wait for capacity, as those of a node do.
      *
      * @throws IllegalArgumentException unless the number is from 1 to 1,000,000
      */

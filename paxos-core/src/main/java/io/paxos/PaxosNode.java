@@ -53,7 +53,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
         ApiAccess.install(new PackageAccess());
     }
 
-    private final LocalNode local;
+    final LocalNode local;
     private final NodeConfiguration configuration;
     private final Object metricsLock = new Object();
     private @Nullable NodeMetrics metrics;
@@ -201,7 +201,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public byte[] submitAndWait(byte[] command, Duration timeout) {
-        return local.submitAndWait(command, timeout);
+        return local.submitAndWait(command, timeout, NodeRuntime::submitWhenAdmitted);
     }
 
     /**
@@ -213,13 +213,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     @Override
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
         local.prepareToBlock();
-        Outcome outcome = LocalNode.await(local.submitter.execute(command, timeout, NodeRuntime::submitWhenAdmitted));
-        if (outcome instanceof Outcome.Refused refused
-                && refused.reason() == Outcome.Reason.OVERLOADED
-                && Thread.interrupted()) {
-            throw new InterruptedException("the caller was interrupted while it waited for capacity");
-        }
-        return outcome;
+        return LocalNode.awaitOutcome(local.submitter.execute(command, timeout, NodeRuntime::submitWhenAdmitted));
     }
 
     // ---- reads ----------------------------------------------------------------------------------------------

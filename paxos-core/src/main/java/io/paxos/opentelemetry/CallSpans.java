@@ -46,14 +46,20 @@ record CallSpans(Function<String, SpanBuilder> builders) {
     }
 
     <T, E extends Exception> T blocking(String name, BlockingCall<T, E> call) throws E {
-        Span span = start(name);
+        return blocking(start(name), call);
+    }
+
+    static <T, E extends Exception> T blocking(Span span, BlockingCall<T, E> call) throws E {
         T value = endingIfThrown(span, call);
         end(span, value, null);
         return value;
     }
 
     <T> CompletableFuture<T> async(String name, Supplier<CompletableFuture<T>> call) {
-        Span span = start(name);
+        return async(start(name), call);
+    }
+
+    static <T> CompletableFuture<T> async(Span span, Supplier<CompletableFuture<T>> call) {
         return follow(span, endingIfThrown(span, call::get));
     }
 
@@ -120,7 +126,7 @@ record CallSpans(Function<String, SpanBuilder> builders) {
         return cause instanceof CancellationException ? "cancelled" : "failed";
     }
 
-    private static void locate(Span span, Position position) {
+    static void locate(Span span, Position position) {
         span.setAttribute("paxos.position", position.toString()).setAttribute("paxos.slot", position.slot());
     }
 

@@ -25,8 +25,7 @@ import java.util.Objects;
  *       <td>Unless the outcome is {@code done}: the exception's class, the reason of the refusal, or else the outcome.
  *       The span's status is then an error</td></tr>
  *   <tr><td>{@code paxos.position}</td>
- *       <td>A command's place in the log, such as {@code 42:0}. Only {@code execute} and {@code executeAndWait} learn
- *       it</td></tr>
+ *       <td>A command's place in the log, such as {@code 42:0}. The spans of {@code submitAll} lack it</td></tr>
  *   <tr><td>{@code paxos.slot}</td><td>The slot of that position, or the last slot that a query saw</td></tr>
  *   <tr><td>{@code paxos.group}</td><td>The group, if the caller named it with {@link ReplicatedGroups#log}</td></tr>
  * </table>
@@ -35,7 +34,10 @@ public final class PaxosTracing {
 
     private PaxosTracing() {}
 
-    /** Returns a view of the log that creates spans. For typed commands, pass the view to {@code Codecs.on}. */
+    /**
+     * Returns a view of the log that creates spans. For typed commands, pass the view to {@code Codecs.on}.
+     * If you implement the log yourself, {@code submit} calls its {@code execute}, to learn the position.
+     */
     public static ReplicatedLog traceLog(ReplicatedLog log, OpenTelemetry telemetry) {
         return new TracedLog(Objects.requireNonNull(log, "log"), CallSpans.of(telemetry));
     }

@@ -12,6 +12,7 @@ import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.ReplicatedLog;
 import io.paxos.Watch;
+import io.paxos.internal.facade.LocatingSubmitter;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -21,17 +22,26 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Calls the same method of the log, because {@code submit} and {@code execute} differ in their failures. */
+/** Adds a span to each command and query of a log. */
 record TracedLog(ReplicatedLog log, CallSpans spans) implements ReplicatedLog {
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] command) {
-        return spans.async(SUBMIT, () -> log.submit(command));
+        return submit(command, Optional.empty());
     }
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        return spans.async(SUBMIT, () -> log.submit(command, timeout));
+        return submit(command, Optional.of(timeout));
+    }
+
+    private CompletableFuture<byte[]> submit(byte[] command, Optional<Duration> timeout) {
+        Span span = spans.start(SUBMIT);
+        return CallSpans.async(span, () -> submitterFor(span).submit(command, timeout));
+    }
+
+    private LocatingSubmitter submitterFor(Span span) {
+        return new LocatingSubmitter(log, position -> CallSpans.locate(span, position));
     }
 
     @Override
@@ -61,7 +71,8 @@ record TracedLog(ReplicatedLog log, CallSpans spans) implements ReplicatedLog {
 
     @Override
     public byte[] submitAndWait(byte[] command, Duration timeout) {
-        return spans.blocking(SUBMIT, () -> log.submitAndWait(command, timeout));
+        Span span = spans.start(SUBMIT);
+        return CallSpans.blocking(span, () -> submitterFor(span).submitAndWait(command, timeout));
     }
 
     @Override

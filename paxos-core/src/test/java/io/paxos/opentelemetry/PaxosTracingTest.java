@@ -22,6 +22,7 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.paxos.Accounts;
 import io.paxos.InvalidCommandException;
+import io.paxos.LogPage;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.ReplicatedGroups;
@@ -31,6 +32,7 @@ import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.transaction.TransactionOutcome;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +73,22 @@ class PaxosTracingTest {
     }
 
     private static String doneAt(Outcome outcome) {
-        Position position = assertInstanceOf(Outcome.Done.class, outcome).position();
+        return doneAt(assertInstanceOf(Outcome.Done.class, outcome).position());
+    }
+
+    /** Returns the spans that the entries of a log must have. */
+    private static List<String> spansOf(ReplicatedLog log) {
+        List<String> spans = new ArrayList<>();
+        Position end = log.reader().end().join();
+        for (Position next = Position.FIRST; next.compareTo(end) < 0; ) {
+            LogPage page = log.reader().read(next, Duration.ofMillis(100)).join();
+            page.entries().forEach(entry -> spans.add(doneAt(entry.position())));
+            next = page.next();
+        }
+        return spans;
+    }
+
+    private static String doneAt(Position position) {
         return "paxos.submit {paxos.outcome=done, paxos.position=" + position + ", paxos.slot=" + position.slot() + "}";
     }
 
@@ -82,8 +99,9 @@ class PaxosTracingTest {
 
             assertEquals(5, Accounts.balanceIn(log.submit(DEPOSIT).join()));
             assertEquals(10, Accounts.balanceIn(log.submitAndWait(DEPOSIT, TIMEOUT)));
+            assertEquals(spansOf(log), takeSpans());
             log.submitAll(List.of(DEPOSIT, DEPOSIT)).forEach(CompletableFuture::join);
-            assertEquals(Collections.nCopies(4, DONE), takeSpans());
+            assertEquals(Collections.nCopies(2, DONE), takeSpans());
 
             assertEquals(
                     List.of(doneAt(log.execute(DEPOSIT).join()), doneAt(log.executeAndWait(DEPOSIT, TIMEOUT))),
@@ -116,8 +134,9 @@ class PaxosTracingTest {
             ReplicatedGroups groups = PaxosTracing.traceGroups(cluster.host(1), telemetry);
             Span request = telemetry.getTracer("test").spanBuilder("request").startSpan();
             try (Scope unused = request.makeCurrent()) {
-                groups.forKey("ann").submitAndWait(DEPOSIT, TIMEOUT);
+                groups.forKey("ann").submit(DEPOSIT).join();
                 groups.log(cluster.host(1).groupOf("ann")).submitAndWait(DEPOSIT, TIMEOUT);
+                List<String> submitted = spansOf(groups.forKey("ann"));
                 assertTrue(groups.transaction()
                         .add(DEPOSIT)
                         .add(Accounts.add("bob", 1))
@@ -132,8 +151,13 @@ class PaxosTracingTest {
                 groups.queryAll(Accounts.sum(), TIMEOUT).join();
                 assertEquals(
                         List.of(
-                                DONE,
-                                "paxos.submit {paxos.group=" + cluster.host(1).groupOf("ann") + ", paxos.outcome=done}",
+                                submitted.get(0),
+                                submitted
+                                        .get(1)
+                                        .replace(
+                                                "{",
+                                                "{paxos.group="
+                                                        + cluster.host(1).groupOf("ann") + ", "),
                                 "paxos.transaction {paxos.outcome=done}",
                                 "paxos.transaction {error.type=CHECK, paxos.outcome=refused}",
                                 "paxos.query {paxos.outcome=done}"),
@@ -153,6 +177,30 @@ class PaxosTracingTest {
                     exporter.getFinishedSpanItems().stream()
                             .map(SpanData::getParentSpanContext)
                             .collect(Collectors.toSet()));
+        }
+    }
+
+    @Test
+    void submitKeepsTheCauseOfARefusal() {
+        try (var cluster = TestCluster.of(1, Accounts::new)) {
+            ReplicatedLog log = PaxosTracing.traceLog(cluster.leader(), telemetry);
+
+            Throwable refusal = assertThrows(InvalidCommandException.class, () -> log.submitAndWait(INVALID, TIMEOUT));
+
+            assertInstanceOf(IllegalArgumentException.class, refusal.getCause());
+        }
+    }
+
+    @Test
+    void submitOfAnotherKindOfLogLearnsThePositionFromExecute() {
+        try (var cluster = TestCluster.of(1, Accounts::new)) {
+            ReplicatedLog other = PaxosTracing.traceLog(cluster.leader(), OpenTelemetry.noop());
+            ReplicatedLog log = PaxosTracing.traceLog(other, telemetry);
+
+            log.submit(DEPOSIT).join();
+            log.submit(DEPOSIT, TIMEOUT).join();
+
+            assertEquals(spansOf(log), takeSpans());
         }
     }
 

@@ -52,6 +52,8 @@ public abstract class ApiAccess {
 
     public abstract PaxosNode export(LocalNode node);
 
+    public abstract LocalNode localOf(PaxosNode node);
+
     public abstract CheckedConfiguration check(NodeBuilder builder);
 
     public abstract MembershipEdits editsOf(MembershipChange change, Transport transport);

@@ -47,12 +47,15 @@ public final class PublicOutcomes {
 
     /** Implements {@link ReplicatedLog#submitAndWait}. For an interrupted caller, the outcome is unknown. */
     public static byte[] awaitResult(ReplicatedLog log, byte[] command, Duration timeout) {
+        return awaitOutcome(log, command, timeout).resultOrThrow();
+    }
+
+    static Outcome awaitOutcome(ReplicatedLog log, byte[] command, Duration timeout) {
         try {
-            return log.executeAndWait(command, timeout).resultOrThrow();
+            return log.executeAndWait(command, timeout);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            return new Outcome.Unknown(Optional.empty(), "the caller was interrupted while it waited for the result")
-                    .resultOrThrow();
+            return new Outcome.Unknown(Optional.empty(), "the caller was interrupted while it waited for the result");
         }
     }
 }

@@ -15,6 +15,7 @@ import io.paxos.NodeFailedException;
 import io.paxos.NodeHealth;
 import io.paxos.NodeStatus;
 import io.paxos.NodeTimings;
+import io.paxos.Outcome;
 import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
@@ -110,12 +111,10 @@ public final class LocalNode {
 
     // ---- commands and reads ----
 
-    public byte[] submitAndWait(byte[] command, Duration timeout) {
+    public byte[] submitAndWait(byte[] command, Duration timeout, CommandSubmitter.Intake intake) {
         prepareToBlock();
         try {
-            return submitter
-                    .submit(command, timeout, NodeRuntime::submitWhenAdmitted)
-                    .get();
+            return submitter.submit(command, timeout, intake).get();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             NodeStatus status = status();
@@ -136,6 +135,17 @@ public final class LocalNode {
                     + " the future, or do not use completeInline()");
         }
         CallbackDispatcher.beforeBlocking();
+    }
+
+    /** Waits for the outcome of a command that may have waited for capacity. */
+    public static Outcome awaitOutcome(CompletableFuture<Outcome> future) throws InterruptedException {
+        Outcome outcome = await(future);
+        if (outcome instanceof Outcome.Refused refused
+                && refused.reason() == Outcome.Reason.OVERLOADED
+                && Thread.interrupted()) {
+            throw new InterruptedException("the caller was interrupted while it waited for capacity");
+        }
+        return outcome;
     }
 
     public static <T> T await(CompletableFuture<T> future) throws InterruptedException {

@@ -13,6 +13,7 @@ import io.paxos.ReadResult;
 import io.paxos.Watch;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.host.runtime.RelayThread;
+import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.runtime.request.RetryTimer;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
@@ -46,13 +47,8 @@ public final class HashSlotLog extends RoutedLog {
     }
 
     @Override
-    public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        return owner().submit(this, command, timeout);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
-        return owner().execute(this, command, timeout);
+    void send(byte[] command, Duration timeout, boolean waits, Consumer<CommandOutcome> completion) {
+        owner().send(this, command, timeout, waits, completion);
     }
 
     @Override

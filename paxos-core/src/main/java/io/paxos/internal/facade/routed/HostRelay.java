@@ -125,8 +125,21 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
 
     // ---- commands ----
 
+    boolean reserveCommand(SubmissionLimiter ofGroup, int bytes) {
+        return reserve(ofGroup, allCommands, bytes);
+    }
+
+    /** Callbacks that wait for capacity would take the last threads of a saturated pool, which deliver results. */
+    boolean refusesWaiting() {
+        return host.end() != null || callbacks.isSaturated();
+    }
+
+    CommandOutcome refusalOfCommand(int group) {
+        return new CommandOutcome.Refused(CommandOutcome.Reason.OVERLOADED, overloadOf("commands", group));
+    }
+
     /**
-     * Submits a command, and passes its outcome to the completion on the executor. The array must not change.
+     * Submits a reserved command, and passes its outcome to the completion on the executor. The array must not change.
      *
      * @param hashSlot the command follows this hash slot through splits; -1 if it must stay in the group
      */
@@ -135,15 +148,10 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
             int hashSlot,
             SubmissionLimiter ofGroup,
             byte[] command,
-            long timeoutMillis,
+            long deadlineMillis,
             Consumer<CommandOutcome> completion) {
-        if (!reserve(ofGroup, allCommands, command.length)) {
-            completion.accept(
-                    new CommandOutcome.Refused(CommandOutcome.Reason.OVERLOADED, overloadOf("commands", group)));
-            return;
-        }
         long nowMillis = RelayThread.nowMillis();
-        var pending = new PendingCommand(command, nowMillis + timeoutMillis, outcome -> {
+        var pending = new PendingCommand(command, deadlineMillis, outcome -> {
             if (outcome instanceof CommandOutcome.Unknown unknown) {
                 timedOut.add(group, unknown, command.length);
             }

@@ -7,17 +7,14 @@ import io.paxos.CommandToken;
 import io.paxos.LogReader;
 import io.paxos.Outcome;
 import io.paxos.OverloadedException;
-import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.ReadTimedOutException;
 import io.paxos.Watch;
 import io.paxos.internal.base.GroupRange;
-import io.paxos.internal.facade.PublicOutcomes;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.node.LocalNode;
-import io.paxos.internal.facade.node.OutcomeMapper;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.relay.QueryRun;
 import io.paxos.internal.host.relay.RelaySettings;
@@ -28,6 +25,7 @@ import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.client.ClientRefusals;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
+import io.paxos.internal.node.runtime.request.CapacityQueue;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -37,6 +35,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +52,7 @@ public final class RelayedLog extends RoutedLog {
     private final SubmissionLimiter commands;
     final SubmissionLimiter calls;
     private final int bytesMax;
-    private final OutcomeMapper mapper;
+    private final CapacityQueue capacity;
 
     /** The highest slot of a result that this host's callers have received. */
     private final AtomicLong writtenSlot = new AtomicLong();
@@ -65,7 +64,7 @@ public final class RelayedLog extends RoutedLog {
         super(relay);
         RelaySettings settings = relay.host.configuration.relaySettings();
         this.group = group;
-        this.mapper = new OutcomeMapper(relay.host.placementNode::health);
+        this.capacity = new CapacityQueue(relay::refusesWaiting);
         this.bytesMax = settings.bytesMax();
         this.commands = new SubmissionLimiter(settings.commandsMax(), bytesMax);
         this.calls = new SubmissionLimiter(CALLS_MAX, relay.host.configuration.backlogBytesMax());
@@ -80,29 +79,17 @@ public final class RelayedLog extends RoutedLog {
     // ---- commands ----
 
     @Override
-    public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        return submit(null, command, timeout);
+    void send(byte[] command, Duration timeout, boolean waits, Consumer<CommandOutcome> completion) {
+        send(null, command, timeout, waits, completion);
     }
 
     /** @param keys the command follows this hash slot through splits; null if it must stay in the group */
-    CompletableFuture<byte[]> submit(@Nullable HashSlotLog keys, byte[] command, Duration timeout) {
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
-        send(keys, command, timeout, outcome -> {
-            if (outcome instanceof CommandOutcome.Refused refused && refused.move() != null) {
-                result.completeExceptionally(mapper.exceptionOf(refused, true));
-                return;
-            }
-            try {
-                result.complete(outcomeOf(outcome).resultOrThrow());
-            } catch (PaxosException failure) {
-                result.completeExceptionally(failure);
-            }
-        });
-        return result;
-    }
-
-    private void send(
-            @Nullable HashSlotLog keys, byte[] command, Duration timeout, Consumer<CommandOutcome> completion) {
+    void send(
+            @Nullable HashSlotLog keys,
+            byte[] command,
+            Duration timeout,
+            boolean waits,
+            Consumer<CommandOutcome> completion) {
         long timeoutMillis = Timeouts.millisOf(timeout);
         if (command.length > bytesMax - Command.OVERHEAD_BYTES) {
             completion.accept(ClientRefusals.tooLarge(command.length, bytesMax - Command.OVERHEAD_BYTES));
@@ -111,12 +98,19 @@ public final class RelayedLog extends RoutedLog {
         GroupRange excluding = keys == null ? rangeThatExcludes(command) : null;
         if (excluding != null) {
             completion.accept(new CommandOutcome.Move(excluding, true).toRefusal());
+            return;
+        }
+        byte[] copy = command.clone();
+        long deadlineMillis = RelayThread.nowMillis() + timeoutMillis;
+        BooleanSupplier reserve = () -> relay.reserveCommand(commands, copy.length);
+        if (waits ? capacity.await(reserve, 3 * timeoutMillis / 4) : reserve.getAsBoolean()) {
+            relay.submit(
+                    group, keys == null ? NO_HASH_SLOT : keys.hashSlot, commands, copy, deadlineMillis, outcome -> {
+                        (keys == null ? this : keys.owner()).recordSlotOf(outcome);
+                        completion.accept(outcome);
+                    });
         } else {
-            int hashSlot = keys == null ? NO_HASH_SLOT : keys.hashSlot;
-            relay.submit(group, hashSlot, commands, command.clone(), timeoutMillis, outcome -> {
-                (keys == null ? this : keys.owner()).recordSlotOf(outcome);
-                completion.accept(outcome);
-            });
+            completion.accept(relay.refusalOfCommand(group));
         }
     }
 
@@ -140,23 +134,6 @@ public final class RelayedLog extends RoutedLog {
             return null;
         }
         return range.serves(relay.host.relayMachineOf(group).keysOf(command)) ? null : range;
-    }
-
-    private Outcome outcomeOf(CommandOutcome outcome) {
-        return outcome instanceof CommandOutcome.Refused
-                ? PublicOutcomes.of(outcome, null)
-                : mapper.outcomeOf(outcome, true);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
-        return execute(null, command, timeout);
-    }
-
-    CompletableFuture<Outcome> execute(@Nullable HashSlotLog keys, byte[] command, Duration timeout) {
-        CompletableFuture<Outcome> result = new CompletableFuture<>();
-        send(keys, command, timeout, outcome -> result.complete(outcomeOf(outcome)));
-        return result;
     }
 
     @Override

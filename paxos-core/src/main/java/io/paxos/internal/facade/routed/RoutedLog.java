@@ -2,30 +2,69 @@
 package io.paxos.internal.facade.routed;
 
 import io.paxos.Outcome;
+import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.ReplicatedLog;
 import io.paxos.internal.facade.PublicOutcomes;
 import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.OutcomeMapper;
 import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.node.client.CommandOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** A log that a host reaches through its relay. Derives the blocking calls, and those without a timeout. */
-abstract class RoutedLog implements ReplicatedLog {
+public abstract class RoutedLog implements ReplicatedLog {
 
     final HostRelay relay;
-    final Duration defaultTimeout;
+    public final Duration defaultTimeout;
 
     RoutedLog(HostRelay relay) {
         this.relay = relay;
         this.defaultTimeout = relay.host.configuration.submitTimeout();
     }
 
+    /** @param waits whether the caller waits for capacity, for up to three quarters of the timeout */
+    abstract void send(byte[] command, Duration timeout, boolean waits, Consumer<CommandOutcome> completion);
+
     @Override
     public CompletableFuture<byte[]> submit(byte[] command) {
         return submit(command, defaultTimeout);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
+        return submit(command, timeout, outcome -> {});
+    }
+
+    /** @param observer gets the outcome before the future does */
+    public CompletableFuture<byte[]> submit(byte[] command, Duration timeout, Consumer<CommandOutcome> observer) {
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        send(command, timeout, false, observer.andThen(outcome -> {
+            if (outcome instanceof CommandOutcome.Refused refused && refused.move() != null) {
+                result.completeExceptionally(mapper().exceptionOf(refused, true));
+                return;
+            }
+            try {
+                result.complete(outcomeOf(outcome).resultOrThrow());
+            } catch (PaxosException failure) {
+                result.completeExceptionally(failure);
+            }
+        }));
+        return result;
+    }
+
+    Outcome outcomeOf(CommandOutcome outcome) {
+        return outcome instanceof CommandOutcome.Refused
+                ? PublicOutcomes.of(outcome, null)
+                : mapper().outcomeOf(outcome, true);
+    }
+
+    private OutcomeMapper mapper() {
+        return new OutcomeMapper(relay.host.placementNode::health);
     }
 
     @Override
@@ -50,9 +89,20 @@ abstract class RoutedLog implements ReplicatedLog {
     }
 
     @Override
+    public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
+        return execute(command, timeout, false);
+    }
+
+    private CompletableFuture<Outcome> execute(byte[] command, Duration timeout, boolean waits) {
+        CompletableFuture<Outcome> result = new CompletableFuture<>();
+        send(command, timeout, waits, outcome -> result.complete(outcomeOf(outcome)));
+        return result;
+    }
+
+    @Override
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
         CallbackDispatcher.beforeBlocking();
-        return LocalNode.await(execute(command, timeout));
+        return LocalNode.awaitOutcome(execute(command, timeout, true));
     }
 
     @Override
