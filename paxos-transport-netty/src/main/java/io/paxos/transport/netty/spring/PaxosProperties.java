@@ -16,24 +16,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
-import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Reads the {@code paxos.*} properties. Each failure is a {@link PropertyException}. */
 record PaxosProperties(Environment environment) {
-
-    /** {@code META-INF/spring-configuration-metadata.json} describes each of them. */
-    static final String NAMES = "auto-start, cluster, node, voters, peers, directory, format, rejoin, join, groups"
-            + ", tls-ca, tls-certificate, tls-key, tls-mode, admin-host, admin-port, admin-secret, on-failed-command"
-            + ", automatic-release-max, exit-on-failure";
 
     /** The properties, by the words with which the builders name their settings. */
     private static final Map<String, String> NAME_BY_WORDS = Map.ofEntries(
@@ -60,26 +49,6 @@ record PaxosProperties(Environment environment) {
                     .warn("paxos.auto-start: missing, so no node starts. Set it to false if your own code starts one");
         }
         return starts.orElse(false);
-    }
-
-    /** Like Spring's own check, this skips the environment variables, because Kubernetes may use the prefix too. */
-    void rejectUnknownNames() {
-        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-            if (source instanceof IterableConfigurationPropertySource names
-                    && !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
-                for (ConfigurationPropertyName name : names) {
-                    if (ConfigurationPropertyName.of("paxos").isAncestorOf(name) && !isKnown(name)) {
-                        throw new PropertyException(name + ": unknown; the properties are " + NAMES, null);
-                    }
-                }
-            }
-        }
-    }
-
-    private static boolean isKnown(ConfigurationPropertyName name) {
-        Stream<String> known = Stream.of(NAMES.split(", ")).map(each -> "paxos." + each);
-        return name.toString().matches("paxos\\.(voters|peers)\\[\\d+]")
-                || known.map(ConfigurationPropertyName::of).anyMatch(name::equals);
     }
 
     /** Passes the value, if there is one, to a parser or a setter. That may throw IllegalArgumentException. */

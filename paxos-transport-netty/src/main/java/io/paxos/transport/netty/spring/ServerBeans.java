@@ -53,7 +53,7 @@ final class ServerBeans {
         this.properties = new PaxosProperties(environment);
         this.customizers = customizers.orderedStream().toList();
         this.beans = beans;
-        properties.rejectUnknownNames();
+        new PropertyNames(environment).rejectUnknown();
     }
 
     @Bean(ADMIN_BEAN)

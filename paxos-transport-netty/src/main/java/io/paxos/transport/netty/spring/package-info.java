@@ -12,8 +12,9 @@
  *       function gets a group's number, and returns a new state machine each time.
  * </ul>
  *
- * <p>It adds no bean at all if the application declares its own node or host. Unknown properties stop the start,
- * but unknown environment variables are ignored.
+ * <p>It adds no bean at all if the application declares its own node or host. Unknown properties stop the start.
+ * So does an environment variable that begins like a property, such as {@code PAXOS_ADMIN_PROT}. Exempt are the
+ * variables that Kubernetes adds for a service, and those that a {@code paxos.*} property uses in a placeholder.
  *
  * <p>If the application has an {@code OpenTelemetry} bean, the injected {@link io.paxos.ReplicatedLog} or
  * {@link io.paxos.ReplicatedGroups} creates {@linkplain io.paxos.opentelemetry.PaxosTracing spans}. That bean is

@@ -412,6 +412,17 @@ class PaxosAutoConfigurationTest {
         assertTrue(description.matches(message), description);
     }
 
+    @ParameterizedTest
+    @CsvSource({"PAXOS_ADMIN_PROT", "PAXOS_TLS_CERT", "PAXOS_REJION"})
+    void misspeltEnvironmentVariableStopsTheStartAndIsNamed(String name) {
+        setVariables(Map.of(name, "1"));
+
+        Throwable failure = assertThrows(RuntimeException.class, () -> start(Accounts.class));
+
+        String description = new PropertyException.Analyzer().analyze(failure).getDescription();
+        assertTrue(description.startsWith(name + ": unknown; the properties are "), description);
+    }
+
     @Test
     void propertyMayUseAVariableWithTheSamePrefix() {
         properties.put("paxos.node", "${PAXOS_NODE_ID}");
@@ -546,7 +557,7 @@ class PaxosAutoConfigurationTest {
         String metadata = Files.readString(Path.of("src/main/resources/META-INF/spring-configuration-metadata.json"));
 
         assertEquals(
-                Set.of(PaxosProperties.NAMES.split(", ", -1)),
+                Set.of(PropertyNames.ALL.split(", ", -1)),
                 Pattern.compile("\"name\": \"paxos\\.(.*)\"")
                         .matcher(metadata)
                         .results()
