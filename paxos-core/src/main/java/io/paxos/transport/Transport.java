@@ -14,13 +14,18 @@ import java.util.Set;
 
 /**
  * Carries frames between members. A transport may lose, delay, duplicate and reorder frames. It must not corrupt them
- * or misreport their sender. {@code TransportContract} in this module's test jar checks an implementation.
+ * or misreport their sender.
  *
  * <p>The node calls {@link #start} once, then {@link #send} and {@link #flush} repeatedly, and finally {@link #close}.
  *
  * <p>Override {@link #frameVersion}, because its default disables membership changes and the comparison of state. For
  * slow links, return at least 4 there, and implement {@link #backloggedPeers} and {@link #congestedPeers}. A transport
  * that wraps another must forward every method.
+ *
+ * <p>To test an implementation, extend {@code TransportContract}. It needs JUnit Jupiter, and a Maven dependency on
+ * {@code paxos-core} with the type {@code test-jar}. If your project is a module, set {@code useModulePath} to false
+ * in the compiler plugin and in Surefire, because that jar shares packages with the library. The same jar has a
+ * {@code StateMachineContract}.
  */
 public interface Transport extends AutoCloseable {
 

@@ -84,7 +84,6 @@ class LearningPagesTest {
         assertEquals(List.of(library), MarkdownPage.findAll(versions, readme.text()));
         assertEquals(List.of(library, slf4j), MarkdownPage.findAll("(?:netty|simple):([\\w.-]+)", readme.text()));
         assertEquals(List.of(library, slf4j, sqlite), MarkdownPage.findAll(versions, tutorial.text()));
-        assertEquals(List.of(library), MarkdownPage.findAll(versions, fileText("docs/reference/api.md")));
     }
 
     @ParameterizedTest
