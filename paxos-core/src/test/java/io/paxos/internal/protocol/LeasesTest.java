@@ -109,6 +109,18 @@ class LeasesTest {
     }
 
     @Test
+    void fastRoundsAskAllVotersForALease() {
+        Stepper a = leader();
+        Ballot[] mine = new Ballot[1];
+        granted(a, mine);
+        for (int number = 2; number <= 12; number++) {
+            ReadRound round = new ReadRound(mine[0], number, 300);
+            wanted().now(B, round).now(C, round).of(a.step(new ReadPointWanted(9, false)));
+            a.hear(B, new ReadRoundAnswer(mine[0], number, true));
+        }
+    }
+
+    @Test
     void withoutAGrantThereIsNoLeaseThoughTheRoundIsConfirmed() {
         Stepper a = leader();
         a.at(0);

@@ -60,6 +60,9 @@ public final class ReadRounds {
     /** After this many fast rounds in a row, a round asks only a quorum. */
     private static final int FAST_ROUNDS_MIN = 8;
 
+    /** One in this many fast rounds asks all voters. Otherwise a slower member that has won once would stay. */
+    private static final int FAST_ROUNDS_PER_COMPARISON = 32;
+
     private final Timing timing;
     private final LeaseTerms terms;
     private final Memberships memberships;
@@ -276,6 +279,7 @@ public final class ReadRounds {
         // A crowded host ticks too rarely to ask the others in time.
         if (previous != null
                 && fastRounds >= FAST_ROUNDS_MIN
+                && fastRounds % FAST_ROUNDS_PER_COMPARISON != 0
                 && !mayLease()
                 && !peers.load().isCrowded()) {
             round.asked = previous.answered;

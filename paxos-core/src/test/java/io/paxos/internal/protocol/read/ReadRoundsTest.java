@@ -13,8 +13,10 @@ import static io.paxos.internal.protocol.Wanted.wanted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.protocol.Effects;
+import io.paxos.internal.protocol.Event.HostViewChanged;
 import io.paxos.internal.protocol.Event.ReadPointWanted;
 import io.paxos.internal.protocol.Given;
+import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.Notice.ReadPointReady;
 import io.paxos.internal.protocol.Stepper;
 import io.paxos.internal.protocol.Timing;
@@ -27,6 +29,7 @@ import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.QuorumSystem;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -152,6 +155,32 @@ class ReadRoundsTest {
             wanted().now(C, new ReadRound(mine[0], number, 0)).of(a.step(WANTED));
             wanted().notice(new ReadPointReady(71, 1, 0)).of(a.hear(C, yes(mine[0], number)));
         }
+    }
+
+    @Test
+    void fasterMemberReplacesOneThatIsNeverLate() {
+        Ballot[] mine = new Ballot[1];
+        Stepper a = recovered(mine);
+        confirmRounds(a, mine[0], 8, 0);
+        for (int number = 9; number <= 32; number++) {
+            wanted().now(C, new ReadRound(mine[0], number, 0)).of(a.step(WANTED));
+            a.later(4);
+            a.hear(C, yes(mine[0], number));
+        }
+        ReadRound comparison = new ReadRound(mine[0], 33, 0);
+        wanted().now(B, comparison).now(C, comparison).of(a.step(WANTED));
+        a.hear(B, yes(mine[0], 33));
+
+        wanted().now(B, new ReadRound(mine[0], 34, 0)).of(a.step(WANTED));
+    }
+
+    @Test
+    void crowdedHostAlwaysAsksAllVoters() {
+        Ballot[] mine = new Ballot[1];
+        Stepper a = recovered(mine);
+        var crowded = new HostView.Load(true, false);
+        a.step(new HostViewChanged(new HostView(new TreeMap<>(), false, crowded, List.of(), true, 60_000, null)));
+        confirmRounds(a, mine[0], 12, 0);
     }
 
     @Test
