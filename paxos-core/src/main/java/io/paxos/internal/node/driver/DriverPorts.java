@@ -23,7 +23,7 @@ public interface DriverPorts {
     /** Sends the frame, without a delivery guarantee. */
     void send(NodeId to, Frame frame);
 
-    /** The highest frame version that can be sent to the node.  */
+    /** The highest frame version that can be sent to the node. */
     int frameVersion(NodeId node);
 
     /** Whether the transport seems to reach the node. Otherwise its {@link #frameVersion} is the last one, or 1. */

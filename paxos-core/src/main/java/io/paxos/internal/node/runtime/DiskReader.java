@@ -55,7 +55,9 @@ final class DiskReader implements SerialTask {
     }
 
     void serve(SnapshotReadRequest read) {
-        reads.put(() -> pieces.add(read));
+        // A first request and a probe name no real snapshot. Behind another member's pieces, they would time out.
+        boolean isUrgent = read.wanted().bytes() <= 1;
+        reads.put(isUrgent ? () -> snapshots.serve(read) : () -> pieces.add(read));
     }
 
     /** Wakes the read thread so that it can end. */

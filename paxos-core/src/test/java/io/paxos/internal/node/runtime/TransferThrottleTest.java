@@ -49,6 +49,16 @@ class TransferThrottleTest {
     }
 
     @Test
+    void eachStepOfAReadBackCountsOnce() {
+        throttle.beginStep();
+        nowNanos += 40 * MILLI;
+        throttle.stepDone();
+        volume.onForce(11 * MILLI, nowNanos);
+        nowNanos += 10 * MILLI;
+        assertEquals(30 * MILLI, throttle.endStep());
+    }
+
+    @Test
     void pauseStaysBelowTheReceiversTimeout() {
         volume.onForce(11 * MILLI, nowNanos);
         assertEquals(250, pauseMillisAfterStep(900));

@@ -31,13 +31,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the journal, the sender and the receiver of a snapshot are connected to the {@link TransferThrottle}. */
 class YieldingTransferTest {
 
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(90);
-    private static final SnapshotReadRequest PIECE = new SnapshotReadRequest(1, SnapshotId.NONE, 0, 100);
+    private static final SnapshotReadRequest PIECE = new SnapshotReadRequest(1, new SnapshotId(9, 500, 7), 0, 100);
 
     private final SoleVoter node = new SoleVoter();
     private final StopSignal stop = new StopSignal();
@@ -87,6 +88,17 @@ class YieldingTransferTest {
         assertEquals(List.of("piece", "log", "piece"), reads);
     }
 
+    @Test
+    void firstRequestAndProbeOfAnotherMemberOvertakeWaitingPieces() throws IOException {
+        DiskReader reader = readerWhosePiecesRun(() -> {});
+        reader.serve(PIECE);
+        reader.serve(new SnapshotReadRequest(2, SnapshotId.NONE, 0, 100));
+        reader.serve(new SnapshotReadRequest(3, new SnapshotId(1, 1, 0), 0, 1));
+        reader.enqueue(() -> reads.add("log"));
+        reader.runOnce();
+        assertEquals(List.of("piece", "piece", "log", "piece"), reads);
+    }
+
     /** The pause lasts 250 ms. The time of the second piece is a lower bound, so a busy machine cannot fail it. */
     @Test
     void senderDelaysTheNextPieceAfterASlowForce() throws IOException {
@@ -102,6 +114,51 @@ class YieldingTransferTest {
             stop.pause(1_000_000);
         }
         assertTrue(startNanos.get(1) - startNanos.get(0) >= 3 * SLOW_NANOS);
+    }
+
+    @Test
+    void pausedSenderAsksToRunAgainWhenThePauseEnds() throws IOException {
+        volume.onForce(SLOW_NANOS, System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+        DiskReader reader = readerWhosePiecesRun(() -> stop.pause(SLOW_NANOS));
+        reader.serve(PIECE);
+        reader.serve(PIECE);
+        long beforeNanos = System.nanoTime();
+        long waitNanos = reader.runOnce();
+        assertTrue(waitNanos <= 3 * SLOW_NANOS);
+        assertTrue(System.nanoTime() - beforeNanos + waitNanos >= 3 * SLOW_NANOS);
+    }
+
+    @Test
+    void idleTimeOfTheSenderCausesNoPause() throws IOException {
+        volume.onForce(SLOW_NANOS, System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+        DiskReader reader = readerWhosePiecesRun(() -> {});
+        reader.serve(PIECE);
+        reader.serve(PIECE);
+        long beforeNanos = System.nanoTime();
+        assertTrue(reader.runOnce() <= 3 * (System.nanoTime() - beforeNanos));
+    }
+
+    /** A busy machine can delay some attempts. If the idle time counted, each of them would pause for 250 ms. */
+    @Test
+    void idleTimeOfTheReceiverCausesNoPause() {
+        volume.onForce(SLOW_NANOS, System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+        SnapshotWorker worker = SnapshotWorkerTest.newWorker(stop, instruments);
+        assertTrue(IntStream.range(0, 10).anyMatch(attempt -> {
+            stop.pause(SLOW_NANOS);
+            long beforeNanos = System.nanoTime();
+            worker.beforeReceiveStep().stepDone();
+            return System.nanoTime() - beforeNanos < 2 * SLOW_NANOS;
+        }));
+    }
+
+    @Test
+    void readBackReportsNoStepToThePermitOfAnEarlierWrite() {
+        SnapshotWorker worker = SnapshotWorkerTest.newWorker(stop, instruments);
+        AtomicInteger steps = new AtomicInteger();
+        worker.setStepListener(steps::incrementAndGet);
+        worker.afterTask();
+        worker.onWriteStep();
+        assertEquals(0, steps.get());
     }
 
     @Test
@@ -124,9 +181,15 @@ class YieldingTransferTest {
             id = writer.finish();
         }
         AtomicInteger steps = new AtomicInteger();
+        AtomicInteger progressReports = new AtomicInteger();
         SnapshotTasks.Owner owner = new SnapshotTasks.Owner() {
             @Override
             public void queue(SnapshotTask task) {}
+
+            @Override
+            public void onWriteStep() {
+                progressReports.incrementAndGet();
+            }
 
             @Override
             public WriteThrottle beforeReceiveStep() {
@@ -141,5 +204,6 @@ class YieldingTransferTest {
         assertEquals(3, steps.getAndSet(0));
         tasks.run(new SnapshotTask.Finish(id), install -> {});
         assertEquals(2, steps.get());
+        assertEquals(2, progressReports.get(), "without them, a long read-back would count as a hang");
     }
 }
