@@ -41,6 +41,8 @@ public interface KeyedStateMachine extends StateMachine {
      * the apply thread, just before {@link #query}. Default: false.
      *
      * <p>Return false if the answer can change with time alone, as for a key that expires. Every command advances time.
+     *
+     * <p>The slot of such a read holds only for its keys. Other keys may still have their values from before that slot.
      */
     default boolean dependsOnlyOnKeys(byte[] query) {
         return false;

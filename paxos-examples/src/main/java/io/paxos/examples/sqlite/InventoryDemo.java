@@ -6,7 +6,10 @@ import io.paxos.ReadLevel;
 import io.paxos.testing.TestCluster;
 import java.util.List;
 
-/** Runs three nodes with SQLite in one JVM. It writes, restarts a node, and reads from each. */
+/**
+ * Runs three nodes with SQLite in one JVM. It writes, restarts a node, and reads from each. After the build, its class
+ * path is {@code paxos-kv.jar} and {@code sqlite-jdbc.jar} in {@code paxos-examples/target}.
+ */
 public final class InventoryDemo {
 
     private InventoryDemo() {}

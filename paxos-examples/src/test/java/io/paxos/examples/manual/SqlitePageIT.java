@@ -5,22 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the command of the page with the packaged jars. */
+/** Runs the demo that the page links to, with the packaged jars. */
 class SqlitePageIT {
 
     @Test
-    void theCommandPrintsTheOutputOfThePage(@TempDir Path temporary) throws Exception {
-        MarkdownPage page = MarkdownPage.read("docs/one-log/sqlite.md");
-        List<String> command =
-                new ArrayList<>(List.of(page.codeBlocks("sh").get(0).strip().split(" ", -1)));
-        command.set(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(1, List.of("-Djava.io.tmpdir=" + temporary, "-XX:TieredStopAtLevel=1"));
+    void theDemoRefusesANegativeStockAndSurvivesARestart(@TempDir Path temporary) throws Exception {
+        List<String> command = List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Djava.io.tmpdir=" + temporary,
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                "paxos-examples/target/paxos-kv.jar:paxos-examples/target/sqlite-jdbc.jar",
+                "io.paxos.examples.sqlite.InventoryDemo");
         Path out = temporary.resolve("out");
         Path err = temporary.resolve("err");
 
@@ -36,6 +37,16 @@ class SqlitePageIT {
         }
 
         assertEquals(0, process.exitValue(), () -> MarkdownPage.contentOf(err));
-        assertEquals(page.codeBlocks("text").get(0), MarkdownPage.contentOf(out));
+        assertEquals("""
+                5 tea: 5 in stock
+                -2 tea: 3 in stock
+                -4 tea: refused
+                n3 is down
+                10 tea: 13 in stock
+                n3 has reopened its database
+                n1 has 13 tea
+                n2 has 13 tea
+                n3 has 13 tea
+                """, MarkdownPage.contentOf(out));
     }
 }
