@@ -147,7 +147,8 @@ class HostPlansTest {
             hosts.stop(hosts.host(3));
 
             assertEquals(
-                    "more than 4096 groups need this release on all hosts; start or upgrade [n3]",
+                    "more than 4096 groups need this release on all hosts; start or upgrade [n3]."
+                            + " Drain a lost host with --force",
                     assertThrows(CompletionException.class, host.createGroup(5_000, TIMEOUT)::join)
                             .getCause()
                             .getMessage());

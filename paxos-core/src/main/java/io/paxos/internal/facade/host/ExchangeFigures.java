@@ -5,6 +5,7 @@ import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.group.exchange.Exchange;
 import io.paxos.internal.group.exchange.ExchangeStatus;
 import io.paxos.internal.group.exchange.SlotLocks;
+import io.paxos.internal.host.placement.Placement;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +108,7 @@ record ExchangeFigures(
             reasons.add("the outbox is full, so commands are refused" + ADVICE);
         }
         if (messages > 0 && !olderHosts.isEmpty()) {
-            reasons.add("the first message needs this release on all hosts; start or upgrade " + olderHosts);
+            reasons.add("the first message needs " + Placement.describeUpgrade(olderHosts));
         } else if (messageAgeMillis >= STUCK_MILLIS) {
             reasons.add("a message is stuck in the outbox" + ADVICE);
         }

@@ -78,7 +78,7 @@ public record PlanSubmitter(LocalNode node, PlacementMachine machine, Predicate<
             String subject = plan.isLarge()
                     ? "more than " + PlacementSettings.LEVEL_1_GROUPS_MAX + " groups need"
                     : "the first " + (plan.concernsSplits() ? "split" : "witness") + " needs";
-            throw new IllegalArgumentException(subject + " this release on all hosts; start or upgrade " + unsure);
+            throw new IllegalArgumentException(subject + " " + Placement.describeUpgrade(unsure));
         }
     }
 }

@@ -64,7 +64,7 @@ final class AgentPlans {
             if (placement.needsLevel2() || unsure.isEmpty()) {
                 return plan;
             }
-            reportWrongRole("the first witness needs this release on all hosts; start or upgrade " + unsure);
+            reportWrongRole("the first witness needs " + Placement.describeUpgrade(unsure));
         } catch (IllegalArgumentException refused) {
             reportWrongRole(String.valueOf(refused.getMessage()));
         }

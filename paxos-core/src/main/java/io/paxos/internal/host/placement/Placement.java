@@ -160,6 +160,11 @@ public record Placement(
                 .toList();
     }
 
+    /** Names the remedies for {@linkplain #hostsFailing hosts} that may run an earlier release. */
+    public static String describeUpgrade(List<NodeId> hosts) {
+        return "this release on all hosts; start or upgrade " + hosts + ". Drain a lost host with --force";
+    }
+
     /** Returns whether an operator has allowed the host's new directories to vote. */
     public boolean isBeingReplaced(NodeId host) {
         HostRecord found = hosts.get(host);

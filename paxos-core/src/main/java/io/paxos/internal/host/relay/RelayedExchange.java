@@ -290,7 +290,7 @@ public final class RelayedExchange {
             } else if (nowMillis >= deadlineMillis) {
                 String detail = unsure.isEmpty()
                         ? "the placement did not answer in time"
-                        : "the first transaction needs this release on all hosts; start or upgrade " + unsure;
+                        : "the first transaction needs " + Placement.describeUpgrade(unsure);
                 onFailed.accept(new CommandOutcome.Refused(CommandOutcome.Reason.NO_LEADER, detail));
             } else if (ports.placement().hasExchange()) {
                 confirm(isConfirmed -> schedule(

@@ -315,7 +315,7 @@ public final class HostOperator {
             addFirst(host -> !host.equals(victim.id()) && !others.contains(host));
         } else if (latest().isServing(victim.id())) {
             plan(planner -> planner.drainHost(victim.id(), forces));
-        } else if (!latest().isAbandoned(victim.id()) && blocksRestore(victim.id())) {
+        } else if (!latest().isAbandoned(victim.id()) && (blocksRestore(victim.id()) || blocksWitness())) {
             plan(planner -> planner.drainHost(victim.id(), true));
         } else if (restoresAfterLoss && latest().isAbandoned(victim.id())) {
             restoresAfterLoss = false;
@@ -328,6 +328,11 @@ public final class HostOperator {
         return latest().groups().values().stream()
                 .filter(GroupRecord::isStopped)
                 .anyMatch(group -> group.replicas().containsKey(dead));
+    }
+
+    /** The first witness gets its role only when every host has stated its release, or is drained by force. */
+    private boolean blocksWitness() {
+        return !latest().needsLevel2() && servingHosts().stream().anyMatch(cluster::isWitness);
     }
 
     /** Moves damaged directories away, and lets the new ones vote. The host itself replaces refused directories. */

@@ -46,7 +46,7 @@ class AgentPlansTest implements PlainHostPorts {
         assertEquals(
                 List.of(
                         "n3 runs as a witness, but is planned as a full host: the first witness needs this release"
-                                + " on all hosts; start or upgrade [n2]",
+                                + " on all hosts; start or upgrade [n2]. Drain a lost host with --force",
                         ""),
                 problems);
     }
