@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  */
 public record LocatingSubmitter(ReplicatedLog log, Consumer<Position> onApplied) {
 
-    /** @param timeout empty for the default of the log */
+    /** Submits the command. An empty timeout selects the default of the log. */
     public CompletableFuture<byte[]> submit(byte[] command, Optional<Duration> timeout) {
         if (log instanceof PaxosNode node) {
             LocalNode local = api().localOf(node);

@@ -14,14 +14,17 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Measures a restart and a join of a server process, as multiples of a plain forced write of the state. Three servers
- * with the default settings take 200 writes per second meanwhile. Each time includes the start of the JVM.
+ * Measures a restart and a join of a server process, as multiples of their <em>floor</em>. That is the sum of a
+ * restart without a state, a forced write of the state's size, and filling that much new memory. Three servers with
+ * the default settings take 200 writes per second meanwhile. Each time includes the start of the JVM.
  *
  * <p>The arguments are a new directory, the size of the state in MiB, and the number of rounds. With another
  * {@code paxos-kv.jar} as the fourth argument, each round also measures a join of that server.
@@ -47,16 +50,25 @@ final class JoinBenchmark {
         int mebibytes = Integer.parseInt(arguments[1]);
         try (KvCluster cluster = new KvCluster(home, List.of("-Xmx" + Math.max(512, 3 * mebibytes) + "m"))) {
             var benchmark = new JoinBenchmark(home, cluster, mebibytes);
+            double emptySeconds = benchmark.timeEmptyRestart();
             benchmark.fill();
             for (int round = 0; round < Integer.parseInt(arguments[2]); round++) {
                 double copySeconds = benchmark.timeForcedWrite();
                 double tcpSeconds = benchmark.timeTcpCopy();
-                System.out.printf(Locale.ROOT, "forced write %.2f s; TCP copy %.2f s%n", copySeconds, tcpSeconds);
-                benchmark.join("join", CurrentServer.program(), copySeconds);
+                double memorySeconds = benchmark.timeNewMemory();
+                double floorSeconds = emptySeconds + copySeconds + memorySeconds;
+                System.out.printf(
+                        Locale.ROOT,
+                        "empty restart %.2f s; forced write %.2f s; new memory %.2f s; TCP copy %.2f s%n",
+                        emptySeconds,
+                        copySeconds,
+                        memorySeconds,
+                        tcpSeconds);
+                benchmark.join("join", CurrentServer.program(), floorSeconds);
                 if (arguments.length > 3) {
-                    benchmark.join("join of the other jar", List.of("-jar", arguments[3]), copySeconds);
+                    benchmark.join("join of the other jar", List.of("-jar", arguments[3]), floorSeconds);
                 }
-                benchmark.restart(copySeconds);
+                benchmark.restart(floorSeconds);
             }
         }
     }
@@ -65,9 +77,34 @@ final class JoinBenchmark {
         return mebibytes * 1_024;
     }
 
+    /** Starts the cluster, and returns the median of three restarts. */
+    private double timeEmptyRestart() {
+        cluster.restartStopped(List.of());
+        double[] seconds = new double[3];
+        for (int i = 0; i < seconds.length; i++) {
+            int follower = (cluster.awaitLeader() + 1) % KvCluster.NODES;
+            cluster.kill(follower);
+            long startNanos = System.nanoTime();
+            cluster.start(follower);
+            cluster.awaitReady(follower);
+            seconds[i] = secondsSince(startNanos);
+        }
+        Arrays.sort(seconds);
+        return seconds[1];
+    }
+
+    /** Uses memory outside the heap, because this JVM may have touched its heap already. */
+    private double timeNewMemory() {
+        long startNanos = System.nanoTime();
+        List<ByteBuffer> blocks = new ArrayList<>();
+        while (blocks.size() < mebibytes) {
+            blocks.add(ByteBuffer.allocateDirect(mebibyte.length).put(mebibyte));
+        }
+        return secondsSince(startNanos);
+    }
+
     /** Ends with a snapshot on each server, so that a restart and a join replay little log. */
     private void fill() throws InterruptedException {
-        cluster.restartStopped(List.of());
         long failed = KvLoad.fill(cluster.port(cluster.awaitLeader()), keys());
         System.out.println("state: " + keys() + " values of 1 KiB; " + failed + " writes failed");
         try (KvClient client = new KvClient()) {
@@ -124,10 +161,10 @@ final class JoinBenchmark {
         }
     }
 
-    private void join(String name, List<String> program, double copySeconds) throws IOException, InterruptedException {
+    private void join(String name, List<String> program, double floorSeconds) throws IOException, InterruptedException {
         int leader = cluster.awaitLeader();
         cluster.member(leader, "list"); // loads the command's classes before the measurement
-        measure(name, copySeconds, () -> {
+        measure(name, floorSeconds, () -> {
             cluster.start(JOINING, program, cluster.joinOptions(JOINING));
             cluster.member(leader, "add n4 " + cluster.memberAddress(JOINING) + " --wait 600")
                     .assertSucceeded();
@@ -143,23 +180,23 @@ final class JoinBenchmark {
         cluster.wipe(JOINING);
     }
 
-    private void restart(double copySeconds) throws InterruptedException {
+    private void restart(double floorSeconds) throws InterruptedException {
         int follower = (cluster.awaitLeader() + 1) % KvCluster.NODES;
         cluster.kill(follower);
-        measure("restart", copySeconds, () -> {
+        measure("restart", floorSeconds, () -> {
             cluster.start(follower);
             cluster.awaitReady(follower);
         });
     }
 
-    private void measure(String name, double copySeconds, Runnable action) throws InterruptedException {
+    private void measure(String name, double floorSeconds, Runnable action) throws InterruptedException {
         KvLoad load = KvLoad.random(cluster.port(cluster.awaitLeader()), WRITES_PER_SECOND, keys());
         long startNanos = System.nanoTime();
         action.run();
         double seconds = secondsSince(startNanos);
         load.stop();
         System.out.printf(
-                Locale.ROOT, "%s %.1f s = %.1f x the forced write; %s%n", name, seconds, seconds / copySeconds, load);
+                Locale.ROOT, "%s %.1f s = %.1f x the floor; %s%n", name, seconds, seconds / floorSeconds, load);
     }
 
     private static double secondsSince(long nanos) {

@@ -31,6 +31,7 @@ final class LargeStoreBenchmark {
     private static final int ROUNDS = 3;
     private static final int WRITES_PER_SECOND = 1_000;
     private static final long LOAD_MILLIS = 6_000;
+    private static final long BASELINE_MILLIS = 30_000;
 
     private final Path home;
     private final KvCluster cluster;
@@ -88,6 +89,12 @@ final class LargeStoreBenchmark {
     private void join(int node, int writesPerSecond) throws Exception {
         awaitEndOfCompactions();
         double copySeconds = writesPerSecond == 0 ? timePlainCopy() : 0;
+        if (writesPerSecond > 0) {
+            KvLoad alone = KvLoad.random(cluster.port(0), writesPerSecond, keys);
+            KvCluster.pause(BASELINE_MILLIS);
+            alone.stop();
+            print("without a join: %s", alone);
+        }
         cluster.start(node, optionsOf(node));
         KvCluster.await("the new server", () -> !cluster.info(node, "role").isEmpty());
         KvLoad load = writesPerSecond == 0 ? null : KvLoad.random(cluster.port(0), writesPerSecond, keys);

@@ -40,7 +40,7 @@ public abstract class RoutedLog implements ReplicatedLog {
         return submit(command, timeout, outcome -> {});
     }
 
-    /** @param observer gets the outcome before the future does */
+    /** Submits the command, and passes its outcome to the observer before the future completes. */
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout, Consumer<CommandOutcome> observer) {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         send(command, timeout, false, observer.andThen(outcome -> {
