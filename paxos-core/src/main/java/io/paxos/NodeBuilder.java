@@ -298,7 +298,7 @@ public final class NodeBuilder {
      *
      * <p>The node applies the log and accepts commands. It must not vote, because it has forgotten its promises. The
      * directory records this, so later starts do not need the setting. {@link MembershipChange#replace(NodeId)} gives
-     * the vote to the new directory.
+     * the vote to the new directory. For a member that was added after the founding, this implies {@link #join}.
      * <ul>
      *   <li>If the directory is missing or has no journal, the node formats it.
      *   <li>If the directory was formatted by mistake and has never voted, the node marks it as non-voting.

@@ -64,12 +64,13 @@ public final class NodeConfiguration {
     static CheckedConfiguration check(NodeBuilder builder) {
         ClusterId cluster = requirePresent("cluster", builder.cluster);
         NodeId node = requirePresent("node", builder.node);
-        boolean join = builder.join;
+        List<NodeId> voters = requirePresent("voters", builder.voters);
+        // A member that was added later returns as it came, by asking the members that it lists.
+        boolean join = builder.join || (builder.rejoin && !voters.contains(node) && !builder.learners.contains(node));
         AllowedRange.require("founding learners", builder.learners.size(), 0, builder.foundingLearnersMax);
         // A joining node may list only some of the voters, so the cluster's quorums may be invalid for its list.
         QuorumSystem quorums = join ? new QuorumSystem.Majority() : builder.quorums;
-        FoundingPlan plan =
-                new FoundingPlan(requirePresent("voters", builder.voters), builder.learners, quorums, builder.alpha);
+        FoundingPlan plan = new FoundingPlan(voters, builder.learners, quorums, builder.alpha);
         Path directory = requirePresent("directory", builder.directory);
         String pathProblem = PathCheck.problemOf(directory);
         if (pathProblem != null) {

@@ -233,9 +233,8 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
         kill(node);
         directories.delete(id);
         boolean votes = leader().status().membership().voters().contains(id);
-        boolean joins = !votes || !voters.contains(id);
         PaxosNode replacement =
-                start(id.number(), builder -> builder.join(joins).rejoin(votes));
+                start(id.number(), builder -> builder.join(!votes).rejoin(votes));
         if (votes) {
             changeMembers(change -> change.replace(id));
         }
