@@ -2,6 +2,7 @@
 package io.paxos.internal.simulation.host;
 
 import io.paxos.hostlog.HostLogScan;
+import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.simulation.fault.FaultScheduler;
 import io.paxos.internal.simulation.node.SimulatedNode;
@@ -61,6 +62,8 @@ final class ReplicaFailures {
 
     /** Leaves the leader's host down. */
     void loseIdleLeader() {
+        // The placement can name a former leader for a while, so a planned transfer may still follow.
+        require("GroupsReachTheirTargets", SETTLE_ELECTION_TIMEOUTS, this::haveTargetLeaders, "a leader is off target");
         groups.forEach(each -> each.setIdle(true));
         groups.forEach(each -> each.clients().silenceIdleSessions());
         boolean sleeps = !cluster.hasOldHost();
@@ -85,6 +88,15 @@ final class ReplicaFailures {
         if (sleeps) {
             requireSleep();
         }
+    }
+
+    private boolean haveTargetLeaders() {
+        return groups.stream().allMatch(each -> {
+            SimulatedNode leader = each.cluster().leaderExcept(null);
+            GroupRecord planned = cluster.checks().latest().groups().get(each.group());
+            return planned == null
+                    || (leader != null && leader.id().equals(planned.target().get(0)));
+        });
     }
 
     /** On crowded hosts, the groups elect in turn. */
