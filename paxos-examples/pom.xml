@@ -381,7 +381,8 @@
   </build>
 
   <profiles>
-    <!-- Runs the JMH benchmarks that match -Dbenchmarks. See docs/reference/performance.md. -->
+    <!-- Runs the JMH benchmarks that match -Dbenchmarks:
+         mvn -Pbenchmarks -pl paxos-examples -am process-test-classes -->
     <profile>
       <id>benchmarks</id>
       <properties>

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-/** Determines whether connections between members use TLS. See {@code docs/one-log/security.md}. */
+/**
+ * Determines whether connections between members use TLS. See {@code docs/one-log/security.md}. For TLS, a runtime that
+ * {@code jlink} has built from Java 17 needs the module {@code jdk.crypto.ec}.
+ */
 public enum TlsMode {
     /** Uses plain TCP only. Any process that reaches the port can act as a member. */
     OFF,
