@@ -193,7 +193,7 @@ class FailedCommandsPageTest {
     @Test
     void badArgumentsAndSilentServersHaveTheirExitCodes() throws Exception {
         port = Ports.free();
-        run("command").assertFailed(2, "subcommand");
+        run("command").assertFailed(2, "a command is missing: show or skip");
         run("command show").assertFailed(2, "name either --server or --data");
         run("command show", "--data=" + root).assertFailed(1, "holds no log of a node");
         run("command skip 5:0 0ba972b8").assertFailed(2, "--server: name one admin port");
