@@ -15,6 +15,8 @@ import java.util.List;
  *
  * <p>jgroups-raft has no remote client, so its load runs inside the leader. It is compared with {@code paxos-local},
  * which does the same.
+ *
+ * <p>A row with a {@code jit_pct} above 10 is not warm, so it is no fair comparison.
  */
 final class PeerRounds {
     static final String LOCAL = "paxos-local";

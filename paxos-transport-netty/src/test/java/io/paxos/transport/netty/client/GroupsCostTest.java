@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bounds the forces, frames and slots of three hosts with 64 busy groups.  */
+/** Bounds the forces, frames and slots of three hosts with 64 busy groups. */
 class GroupsCostTest {
     private static final int HOSTS = 3;
     private static final int GROUPS = 64;
