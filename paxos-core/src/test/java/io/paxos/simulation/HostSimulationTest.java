@@ -27,8 +27,8 @@ class HostSimulationTest {
      * In seed 59, a write waits for a permit, and a group is restored with data. Seed 74 restores one after the loss of
      * a host. In seed 133, the bound passes the stored slot of a restored hold. In seed 244, a crowded group loses its
      * leader after its voters have started under different targets. In seed 2626, a voter returns to a sleeping group
-     * whose other voters were replaced. In seed 5845, a host is lost before the first witness has learned its release. In
-     * seed 8137, the placement learns late of a leader that is not the planned one.
+     * whose other voters were replaced. In seed 5845, a host is lost before the first witness has learned its release.
+     * In seed 8137, the placement learns late of a leader that is not the planned one.
      */
     @ParameterizedTest
     @MethodSource("seeds")
