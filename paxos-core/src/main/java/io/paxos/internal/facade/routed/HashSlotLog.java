@@ -91,7 +91,7 @@ public final class HashSlotLog extends RoutedLog {
     @Override
     public Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
         byte[] copy = query.clone();
-        return owner().watch(new RelayedWatch.Target(this::owner, thrown -> hasMoved(copy, thrown)), copy, listener);
+        return new RelayedWatch(this::owner, thrown -> hasMoved(copy, thrown), copy, listener).start();
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.paxos.internal.facade.host.GroupSplits;
 import io.paxos.internal.facade.host.HostConfiguration;
 import io.paxos.internal.facade.host.HostRuntime;
 import io.paxos.internal.facade.node.NodeWatch;
+import io.paxos.internal.facade.node.OutcomeMapper;
 import io.paxos.internal.group.sender.TransactionPort;
 import io.paxos.internal.group.sender.TransactionRun;
 import io.paxos.internal.host.agent.HostedNode;
@@ -54,6 +55,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
 
     final HostRuntime<?> host;
     final Semaphore watchCapacity = new Semaphore(NodeWatch.WATCHES_MAX);
+    final OutcomeMapper outcomes;
 
     private final RelayThread thread;
     private final CallbackDispatcher callbacks;
@@ -72,6 +74,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
 
     public HostRelay(HostRuntime<?> host, HostConfiguration<?> configuration) {
         this.host = host;
+        this.outcomes = new OutcomeMapper(() -> host.placementNode.health());
         this.thread = new RelayThread(configuration.node().toString(), this);
         this.callbacks = new CallbackDispatcher(
                 "paxos-" + configuration.node() + "-relay", configuration.relayExecutor(), this::onFailure);

@@ -6,7 +6,6 @@ import static io.paxos.internal.facade.ApiAccess.api;
 import io.paxos.PaxosHost;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.FieldBuffer;
-import io.paxos.internal.facade.node.OutcomeMapper;
 import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand;
 import io.paxos.internal.host.placement.PlacementSettings;
@@ -65,8 +64,7 @@ public record LockResolution(HostRelay relay, int group, int coordinator, Durati
             } else if (outcome instanceof CommandOutcome.Refused refused) {
                 count.completeExceptionally(api().noLeader("no lock was removed: " + refused.detail()));
             } else {
-                count.completeExceptionally(
-                        new OutcomeMapper(relay.host.placementNode::health).exceptionOf(outcome, true));
+                count.completeExceptionally(relay.outcomes.exceptionOf(outcome, true));
             }
         });
     }

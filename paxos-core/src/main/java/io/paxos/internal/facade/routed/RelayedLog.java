@@ -31,7 +31,6 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -180,12 +179,7 @@ public final class RelayedLog extends RoutedLog {
 
     @Override
     public Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        return watch(new RelayedWatch.Target(() -> this, thrown -> false), query, listener);
-    }
-
-    Watch watch(RelayedWatch.Target owner, byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        return new RelayedWatch(owner, relay.watchCapacity, query.clone(), Objects.requireNonNull(listener, "listener"))
-                .start();
+        return new RelayedWatch(() -> this, thrown -> false, query.clone(), listener).start();
     }
 
     /** Returns a new reader after a restore, because the earlier one stays with its log. */

@@ -14,6 +14,7 @@ import io.paxos.internal.node.callback.WatchDelivery;
 import io.paxos.internal.node.runtime.request.RetryTimer;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,25 +31,29 @@ final class RelayedWatch extends WatchDelivery<ReadResult<byte[]>> implements Wa
 
     private static final long RETRY_MILLIS = 100;
 
-    /**
-     * What a watch observes.
-     *
-     * @param log returns the log that has the query's keys now
-     * @param follows whether the watch continues after this refusal, because the keys have moved
-     */
-    record Target(Supplier<RelayedLog> log, Predicate<Throwable> follows) {}
-
-    private final Target target;
+    private final Supplier<RelayedLog> owner;
+    private final Predicate<Throwable> follows;
     private final Semaphore capacity;
     private final byte[] query;
     private final AtomicBoolean hasCapacity = new AtomicBoolean();
     private volatile @Nullable CompletableFuture<?> openCall;
     private volatile boolean isConnected;
 
-    RelayedWatch(Target target, Semaphore capacity, byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        super(ReadResult::value, listener);
-        this.target = target;
-        this.capacity = capacity;
+    /**
+     * Creates a watch that begins with {@link #start}.
+     *
+     * @param owner returns the log that has the query's keys now
+     * @param follows whether the watch continues after this refusal, because the keys have moved
+     */
+    RelayedWatch(
+            Supplier<RelayedLog> owner,
+            Predicate<Throwable> follows,
+            byte[] query,
+            Consumer<ReadResult<byte[]>> listener) {
+        super(ReadResult::value, Objects.requireNonNull(listener, "listener"));
+        this.owner = owner;
+        this.follows = follows;
+        this.capacity = owner.get().relay.watchCapacity;
         this.query = query;
     }
 
@@ -70,7 +75,7 @@ final class RelayedWatch extends WatchDelivery<ReadResult<byte[]>> implements Wa
         ReplicaCall<ReplicaCall.QueryAnswer> call = known == null
                 ? ReplicaCall.query(CallValues.toCall(ReadLevel.LINEARIZABLE), query)
                 : ReplicaCall.awaitChange(query, known, WAIT_MILLIS);
-        RelayedLog log = target.log.get();
+        RelayedLog log = owner.get();
         CompletableFuture<ReadResult<byte[]>> answer =
                 log.call(FoundingId.NONE, NodeId.NONE, call.map(CallValues::resultOf), log.defaultTimeout);
         openCall = answer;
@@ -85,10 +90,10 @@ final class RelayedWatch extends WatchDelivery<ReadResult<byte[]>> implements Wa
         if (result != null) {
             byte[] known = result.value().clone(); // The listener owns the original.
             if (offer(result)) {
-                target.log.get().relay.runCallback(this::deliver);
+                owner.get().relay.runCallback(this::deliver);
             }
             call(known);
-        } else if (thrown != null && (LogReader.canRetry(thrown) || target.follows.test(thrown))) {
+        } else if (thrown != null && (LogReader.canRetry(thrown) || follows.test(thrown))) {
             RetryTimer.schedule(RETRY_MILLIS, RetryTimer.POOL, () -> call(null));
         } else {
             end(thrown instanceof NodeClosedException ? null : thrown);
@@ -108,6 +113,6 @@ final class RelayedWatch extends WatchDelivery<ReadResult<byte[]>> implements Wa
 
     @Override
     public boolean isConnected() {
-        return isConnected && !isClosed() && target.log.get().seemsConnected();
+        return isConnected && !isClosed() && owner.get().seemsConnected();
     }
 }

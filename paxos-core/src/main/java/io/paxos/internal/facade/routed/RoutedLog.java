@@ -8,7 +8,6 @@ import io.paxos.ReadResult;
 import io.paxos.ReplicatedLog;
 import io.paxos.internal.facade.PublicOutcomes;
 import io.paxos.internal.facade.node.LocalNode;
-import io.paxos.internal.facade.node.OutcomeMapper;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.client.CommandOutcome;
 import java.time.Duration;
@@ -45,7 +44,7 @@ public abstract class RoutedLog implements ReplicatedLog {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         send(command, timeout, false, observer.andThen(outcome -> {
             if (outcome instanceof CommandOutcome.Refused refused && refused.move() != null) {
-                result.completeExceptionally(mapper().exceptionOf(refused, true));
+                result.completeExceptionally(relay.outcomes.exceptionOf(refused, true));
                 return;
             }
             try {
@@ -60,11 +59,7 @@ public abstract class RoutedLog implements ReplicatedLog {
     Outcome outcomeOf(CommandOutcome outcome) {
         return outcome instanceof CommandOutcome.Refused
                 ? PublicOutcomes.of(outcome, null)
-                : mapper().outcomeOf(outcome, true);
-    }
-
-    private OutcomeMapper mapper() {
-        return new OutcomeMapper(relay.host.placementNode::health);
+                : relay.outcomes.outcomeOf(outcome, true);
     }
 
     @Override

@@ -3,11 +3,12 @@ package io.paxos.internal.host.agent;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 import static io.paxos.internal.base.Checks.checkIo;
+import static io.paxos.internal.host.placement.PlacementFields.getBallot;
+import static io.paxos.internal.host.placement.PlacementFields.putBallot;
 
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.message.Claim;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.model.Ballot;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -67,12 +68,10 @@ public record DormantTable(long boot, long clockMillis, List<Row> rows) {
 
         private void writeTo(FieldBuffer out) {
             out.putInt(group).putLong(assignment).putInt(hashSlotGroups).putInt(release);
-            out.putLong(rangeVersion)
-                    .putLong(sinceMillis)
-                    .putLong(claim.incarnation().bits());
-            out.putLong(claim.ballot().round()).putInt(leader().node().number());
-            out.putLong(leader().incarnation().bits()).putLong(claim.knownChosen());
-            out.putList(peers, peer -> out.putInt(peer.number()));
+            out.putLong(rangeVersion).putLong(sinceMillis);
+            out.putLong(claim.incarnation().bits());
+            putBallot(out, claim.ballot());
+            out.putLong(claim.knownChosen()).putList(peers, out::putNode);
         }
 
         private static Row readFrom(FieldBuffer in) {
@@ -83,12 +82,8 @@ public record DormantTable(long boot, long clockMillis, List<Row> rows) {
                     in.getInt(),
                     in.getLong(),
                     in.getLong(),
-                    new Claim(Claim.State.IDLE, new Incarnation(in.getLong()), readBallot(in), in.getLong()),
-                    List.copyOf(in.getList(() -> new NodeId(in.getInt()))));
-        }
-
-        private static Ballot readBallot(FieldBuffer in) {
-            return new Ballot(in.getLong(), new MemberId(new NodeId(in.getInt()), new Incarnation(in.getLong())));
+                    new Claim(Claim.State.IDLE, new Incarnation(in.getLong()), getBallot(in), in.getLong()),
+                    List.copyOf(in.getList(in::getNode)));
         }
     }
 

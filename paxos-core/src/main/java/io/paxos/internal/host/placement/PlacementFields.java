@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Writes and reads the values that occur in several parts of {@link PlacementCodec}. All texts are ASCII. */
-final class PlacementFields {
+public final class PlacementFields {
     private PlacementFields() {}
 
     static <K extends Comparable<K>, V> SortedMap<K, V> getMap(FieldBuffer in, Supplier<Map.Entry<K, V>> reader) {
@@ -88,14 +88,14 @@ final class PlacementFields {
         return new Founding(in.getFounding(), in.getMembership());
     }
 
-    static void putBallot(FieldBuffer out, Ballot ballot) {
+    public static void putBallot(FieldBuffer out, Ballot ballot) {
         MemberId owner = ballot.owner();
         out.putLong(ballot.round())
                 .putNode(owner.node())
                 .putLong(owner.incarnation().bits());
     }
 
-    static Ballot getBallot(FieldBuffer in) {
+    public static Ballot getBallot(FieldBuffer in) {
         return new Ballot(in.getLong(), new MemberId(in.getNode(), new Incarnation(in.getLong())));
     }
 

@@ -7,7 +7,6 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Value;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.random.RandomGenerator;
 
 /** The serving ends of the streams from other hosts. Each host has at most one, so a new stream ends its old one. */
 final class CallingHosts {
@@ -25,9 +24,9 @@ final class CallingHosts {
     private final class CallingHost {
         private final NodeId host;
         private final long callerEnd;
-        private final long serverEnd = random.nextLong(1, Long.MAX_VALUE);
-        private final RelayStream stream = new RelayStream(settings);
-        private final RelayServer server = new RelayServer(ports, this::answer);
+        private final long serverEnd = parts.random().nextLong(1, Long.MAX_VALUE);
+        private final RelayStream stream = new RelayStream(parts.settings());
+        private final RelayServer server = new RelayServer(parts.ports(), this::answer);
 
         CallingHost(NodeId host, long callerEnd) {
             this.host = host;
@@ -47,19 +46,15 @@ final class CallingHosts {
         }
 
         void send(long offset, long acknowledged, Value chunk) {
-            ports.send(host, new Message.Relayed(true, callerEnd, serverEnd, offset, acknowledged, chunk));
+            parts.ports().send(host, new Message.Relayed(true, callerEnd, serverEnd, offset, acknowledged, chunk));
         }
     }
 
-    private final RelaySettings settings;
-    private final RelayPorts ports;
-    private final RandomGenerator random;
+    private final RelayParts parts;
     private final TreeMap<NodeId, CallingHost> hosts = new TreeMap<>();
 
-    CallingHosts(RelaySettings settings, RelayPorts ports, RandomGenerator random) {
-        this.settings = settings;
-        this.ports = ports;
-        this.random = random;
+    CallingHosts(RelayParts parts) {
+        this.parts = parts;
     }
 
     void onFrame(NodeId from, Message.Relayed frame, long nowMillis) {
@@ -99,7 +94,7 @@ final class CallingHosts {
     }
 
     private void reset(NodeId host, long callerEnd) {
-        ports.send(host, new Message.Relayed(true, callerEnd, 0, 0, 0, NO_BYTES));
+        parts.ports().send(host, new Message.Relayed(true, callerEnd, 0, 0, 0, NO_BYTES));
     }
 
     /** Sends what is due, and returns when to call this method again. */

@@ -26,15 +26,6 @@ public final class PartReleases {
     private static final Objection ASKING =
             new Objection(Objection.Cause.UNDECIDED, "a group has not confirmed the release that its part needs");
 
-    /** Sends calls to other groups. Any thread may use it. */
-    interface Calls {
-        /** Passes on why the group lacks the release, the empty string if it has it, or null after a timeout. */
-        void ask(int group, int release, Consumer<@Nullable String> completion);
-
-        /** Runs the action after a timeout. */
-        void runLater(Runnable action);
-    }
-
     private record Question(int group, int release) implements Comparable<Question> {
         @Override
         public int compareTo(Question other) {
@@ -43,16 +34,16 @@ public final class PartReleases {
     }
 
     private final RelayParts parts;
-    private final Calls calls;
+    private final RelayedExchange exchange;
 
     // Guarded by this object.
     private final Map<Integer, Integer> ownReleases = new TreeMap<>();
     private final Map<Integer, Integer> confirmed = new TreeMap<>();
     private final Map<Question, Objection> objections = new TreeMap<>();
 
-    PartReleases(RelayParts parts, Calls calls) {
+    PartReleases(RelayParts parts, RelayedExchange exchange) {
         this.parts = parts;
-        this.calls = calls;
+        this.exchange = exchange;
     }
 
     /** Returns whether the groups of all parts but the first can apply every command that this host knows. */
@@ -135,14 +126,34 @@ public final class PartReleases {
                 return known;
             }
         }
-        calls.ask(question.group, question.release, reason -> onAnswer(question, reason));
+        exchange.post(() -> send(question));
         return ASKING;
+    }
+
+    /** Learns why the group lacks the release. The reason is empty if the group has it, and null after a timeout. */
+    private void send(Question question) {
+        Consumer<@Nullable String> completion = reason -> onAnswer(question, reason);
+        long nowMillis = exchange.transactions().nowMillis();
+        GroupRecord listed =
+                exchange.isClosed() ? null : parts.ports().placement().groups().get(question.group);
+        GroupRecord.Log log = listed == null ? null : listed.log();
+        if (listed != null && log != null && ReleaseSurvey.isNeededFor(listed, parts)) {
+            new ReleaseSurvey(exchange, parts, question.release, completion).begin(listed, log, nowMillis);
+        } else {
+            byte[] request = FieldBuffer.empty()
+                    .putByte(ASK_RELEASE)
+                    .putInt(question.release)
+                    .toArray();
+            long deadlineMillis = nowMillis + parts.settings().answerMillis();
+            exchange.call(question.group, request, deadlineMillis, answer -> completion.accept(reasonIn(answer)));
+        }
     }
 
     private synchronized void onAnswer(Question question, @Nullable String reason) {
         if (reason != null && !reason.isEmpty()) {
             objections.put(question, new Objection(Objection.Cause.BLOCKED, reason));
-            calls.runLater(() -> forget(question));
+            long timeoutMillis = parts.settings().timeoutMillis();
+            exchange.post(() -> exchange.transactions().schedule(timeoutMillis, () -> forget(question)));
             return;
         }
         if (reason != null) {
@@ -155,11 +166,7 @@ public final class PartReleases {
         objections.remove(question);
     }
 
-    static byte[] requestFor(int release) {
-        return FieldBuffer.empty().putByte(ASK_RELEASE).putInt(release).toArray();
-    }
-
-    static @Nullable String reasonIn(byte @Nullable [] answer) {
+    private static @Nullable String reasonIn(byte @Nullable [] answer) {
         return answer == null ? null : FieldBuffer.read(ByteBuffer.wrap(answer), FieldBuffer::getText);
     }
 

@@ -73,7 +73,7 @@ public final class Relay {
         this.ports = ports;
         this.parts = new RelayParts(
                 self, settings, ports, new CalledHosts(self, settings, ports, random, ownRequests::add), random);
-        this.callers = new CallingHosts(settings, ports, random);
+        this.callers = new CallingHosts(parts);
         this.ownServer = new RelayServer(ports, ownAnswers::add);
         this.calls = new OpenCalls(parts);
         this.unlisted = new UnlistedGroups(ports);
@@ -103,7 +103,7 @@ public final class Relay {
 
     /** Submits a command of a courier, in a session of its own. */
     void submitApart(int group, PendingCommand command, long nowMillis) {
-        accept(requestFor(group, true, command), nowMillis);
+        accept(group, command.deadlineMillis(), requestFor(group, true, command), nowMillis);
     }
 
     /** Returns the group that owns the hash slot, or 0 if that is unknown. */
@@ -127,7 +127,7 @@ public final class Relay {
     }
 
     public void call(RelayCall call, long nowMillis) {
-        accept(requestFor(call), nowMillis);
+        accept(call.group(), call.deadlineMillis(), requestFor(call), nowMillis);
     }
 
     /** Ends a call early. It then needs no result. */
@@ -143,13 +143,13 @@ public final class Relay {
         }
     }
 
-    private void accept(UnlistedGroups.Request request, long nowMillis) {
+    private void accept(int group, long deadlineMillis, UnlistedGroups.Request request, long nowMillis) {
         Placement placement = ports.placement();
-        GroupRecord listed = placement.groups().get(request.group());
+        GroupRecord listed = placement.groups().get(group);
         if (isClosed) {
             request.refuse(CLOSED);
         } else if (listed == null) {
-            unlisted.add(request);
+            unlisted.add(group, deadlineMillis, request);
         } else {
             if (!unlisted.isEmpty()) {
                 unlisted.release(placement, nowMillis); // Earlier commands for this group may wait there.
@@ -184,21 +184,12 @@ public final class Relay {
 
         @Override
         public void send(int group, PendingCommand command, long nowMillis) {
-            accept(requestFor(group, false, command), nowMillis);
+            accept(group, command.deadlineMillis(), requestFor(group, false, command), nowMillis);
         }
     }
 
     private UnlistedGroups.Request requestFor(int group, boolean isApart, PendingCommand command) {
         return new UnlistedGroups.Request() {
-            @Override
-            public int group() {
-                return group;
-            }
-
-            @Override
-            public long deadlineMillis() {
-                return command.deadlineMillis();
-            }
 
             @Override
             public void proceed(GroupRecord listed, long nowMillis) {
@@ -220,15 +211,6 @@ public final class Relay {
 
     private UnlistedGroups.Request requestFor(RelayCall call) {
         return new UnlistedGroups.Request() {
-            @Override
-            public int group() {
-                return call.group();
-            }
-
-            @Override
-            public long deadlineMillis() {
-                return call.deadlineMillis();
-            }
 
             @Override
             public void proceed(GroupRecord listed, long nowMillis) {

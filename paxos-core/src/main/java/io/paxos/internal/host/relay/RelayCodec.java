@@ -17,7 +17,6 @@ import io.paxos.internal.host.relay.RelayMessage.Rejected;
 import io.paxos.internal.host.relay.RelayMessage.Results;
 import io.paxos.internal.host.relay.RelayMessage.Submit;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.model.Position;
 import io.paxos.session.SessionResult;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -86,12 +85,8 @@ final class RelayCodec {
     }
 
     private static void encode(SessionResult result, FieldBuffer out) {
-        Position position = result.position();
-        out.putLong(result.sequence()).putByte(result.status().code()).putBoolean(position != null);
-        if (position != null) {
-            out.putPosition(position);
-        }
-        out.putBytes(result.result());
+        out.putLong(result.sequence()).putByte(result.status().code());
+        out.putOptional(result.position(), out::putPosition).putBytes(result.result());
     }
 
     /** @throws MalformedFrameException if the bytes are not exactly one message */
@@ -123,7 +118,7 @@ final class RelayCodec {
         return new SessionResult(
                 in.getLong(),
                 SessionResult.Status.ofCode((byte) in.getByte()),
-                in.getBoolean() ? in.getPosition() : null,
+                in.getOptional(in::getPosition),
                 in.getBytes());
     }
 }

@@ -62,7 +62,7 @@ public final class RelayedExchange {
         this.parts = parts;
         this.ports = parts.ports();
         this.couriers = new Couriers(new OfCouriers(), parts.settings().timeoutMillis());
-        this.releases = new PartReleases(parts, new CallsForReleases());
+        this.releases = new PartReleases(parts, this);
         this.marks = new SubmissionMarks(parts.self(), ports);
     }
 
@@ -91,6 +91,11 @@ public final class RelayedExchange {
         if (isClosed) {
             runReady();
         }
+    }
+
+    /** Like {@link #execute}, but any thread may call it. */
+    void post(Runnable action) {
+        ports.execute(() -> execute(action));
     }
 
     /** See {@link CourierPorts#submit}. */
@@ -173,7 +178,7 @@ public final class RelayedExchange {
     }
 
     private void confirm(Consumer<Boolean> result) {
-        ports.confirmPlacement(isConfirmed -> ports.execute(() -> execute(() -> result.accept(isConfirmed))));
+        ports.confirmPlacement(isConfirmed -> post(() -> result.accept(isConfirmed)));
     }
 
     private final class OfCouriers implements CourierPorts {
@@ -221,39 +226,12 @@ public final class RelayedExchange {
     }
 
     /** Passes on a replica's answer, or null if none comes by the deadline. */
-    private void call(int group, byte[] request, long deadlineMillis, Consumer<byte @Nullable []> completion) {
+    void call(int group, byte[] request, long deadlineMillis, Consumer<byte @Nullable []> completion) {
         Consumer<RelayCall.Result> decoder = result -> execute(
                 () -> completion.accept(result instanceof RelayCall.Answered answered ? answered.answer() : null));
         relay.call(
                 new RelayCall(- ++lastNumber, group, FoundingId.NONE, NodeId.NONE, request, 0, deadlineMillis, decoder),
                 nowMillis);
-    }
-
-    private final class CallsForReleases implements PartReleases.Calls {
-        @Override
-        public void ask(int group, int release, Consumer<@Nullable String> completion) {
-            ports.execute(() -> execute(() -> askNow(group, release, completion)));
-        }
-
-        private void askNow(int group, int release, Consumer<@Nullable String> completion) {
-            GroupRecord listed = isClosed ? null : ports.placement().groups().get(group);
-            GroupRecord.Log log = listed == null ? null : listed.log();
-            if (listed != null && log != null && ReleaseSurvey.isNeededFor(listed, parts)) {
-                new ReleaseSurvey(RelayedExchange.this, parts, release, completion).begin(listed, log, nowMillis);
-            } else {
-                call(
-                        group,
-                        PartReleases.requestFor(release),
-                        nowMillis + parts.settings().answerMillis(),
-                        answer -> completion.accept(PartReleases.reasonIn(answer)));
-            }
-        }
-
-        @Override
-        public void runLater(Runnable action) {
-            ports.execute(
-                    () -> execute(() -> transactions.schedule(parts.settings().timeoutMillis(), action)));
-        }
     }
 
     private final class Transactions implements TransactionPort, TransactionPort.Routes {

@@ -46,10 +46,7 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
     /** A longer message is split, so that no message can exceed the stream's limit. */
     private static final int SUBMIT_BYTES = 1 << 20;
 
-    private final NodeId self;
-    private final RelaySettings settings;
-    private final RelayPorts ports;
-    private final CalledHosts hosts;
+    private final RelayParts parts;
     private final ReplicaChoice choice;
     private final ClientSession session;
     private final Runnable onChanged;
@@ -74,10 +71,8 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
 
     /** @param onChanged asks for a {@link #flush} */
     RelayedSession(RelayParts parts, GroupRecord group, ReplicaChoice choice, Runnable onChanged, long nowMillis) {
-        this.self = parts.self();
-        this.settings = parts.settings();
-        this.ports = parts.ports();
-        this.hosts = parts.hosts();
+        RelaySettings settings = parts.settings();
+        this.parts = parts;
         this.group = group;
         this.choice = choice;
         this.onChanged = onChanged;
@@ -137,10 +132,10 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
     /** Moves an idle session to this host's own replica, if it has got one. Call it before a submission. */
     void preferOwnReplica(long atMillis) {
         if (!home.isNone()
-                && !home.equals(self)
-                && group.replicas().containsKey(self)
+                && !home.equals(parts.self())
+                && group.replicas().containsKey(parts.self())
                 && !session.isBusy()
-                && choice.choose(group, atMillis).equals(self)) {
+                && choice.choose(group, atMillis).equals(parts.self())) {
             dropHome();
         }
     }
@@ -165,15 +160,15 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
     private void join(NodeId host) {
         if (!host.isNone()) {
             home = host;
-            linkId = hosts.register(host, this, nowMillis);
-            joinDeadlineMillis = nowMillis + settings.answerMillis();
-            hosts.send(host, new Join(linkId, group.number(), founding));
+            linkId = parts.hosts().register(host, this, nowMillis);
+            joinDeadlineMillis = nowMillis + parts.settings().answerMillis();
+            parts.hosts().send(host, new Join(linkId, group.number(), founding));
         }
     }
 
     private void dropHome() {
         if (!home.isNone()) {
-            hosts.leave(home, linkId);
+            parts.hosts().leave(home, linkId);
             home = NodeId.NONE;
             joinDeadlineMillis = Long.MAX_VALUE;
             hasJoined = false;
@@ -186,7 +181,7 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
 
     private void onJoined(Joined joined) {
         hasJoined = true;
-        if (home.equals(self)) {
+        if (home.equals(parts.self())) {
             onLinked(joined, joined.release());
             return;
         }
@@ -203,6 +198,7 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
     private void onLinked(Joined joined, int ownRelease) {
         joinDeadlineMillis = Long.MAX_VALUE;
         isHomeOlder = joined.release() < ownRelease;
+        RelaySettings settings = parts.settings();
         session.onHomeConnected(
                 new NodeLimits(settings.commandsMax(), settings.bytesMax(), 0, joined.commandBytesMax(), 0), nowMillis);
     }
@@ -217,11 +213,11 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
      * space is lost like a message, so a timeout repeats it.
      */
     private void check(long bytes, Function<RelayMachine, Runnable> check) {
-        RelayMachine machine = ports.machine(group.number());
+        RelayMachine machine = parts.ports().machine(group.number());
         long checkedGeneration = generation;
         machine.checks().tryExecute(bytes, () -> {
             Runnable action = check.apply(machine);
-            ports.execute(() -> {
+            parts.ports().execute(() -> {
                 if (generation == checkedGeneration) {
                     action.run();
                     onChanged.run();
@@ -240,10 +236,10 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
                 List<Integer> required = commands.stream()
                         .map(each -> RelayAdmission.requiredRelease(machine, each))
                         .toList();
-                return () -> hosts.send(home, new Submit(linkId, commands, required));
+                return () -> parts.hosts().send(home, new Submit(linkId, commands, required));
             });
         } else {
-            hosts.send(home, new Submit(linkId, commands, List.of()));
+            parts.hosts().send(home, new Submit(linkId, commands, List.of()));
         }
         unsent = new ArrayList<>();
         unsentBytes = 0;
@@ -253,7 +249,7 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
     public void attach(SessionId id, long boot) {
         sendCommands();
         generation++;
-        hosts.send(home, new Attach(linkId, id));
+        parts.hosts().send(home, new Attach(linkId, id));
     }
 
     /** The next attachment, or the end of the link, ends the subscription. */

@@ -55,7 +55,7 @@ final class ReleaseCheck {
 
     private void check() {
         Objection objection = exchange.releases().objectionTo(parts);
-        relay.ports().execute(() -> exchange.execute(() -> onChecked(objection)));
+        exchange.post(() -> onChecked(objection));
     }
 
     private void onChecked(@Nullable Objection objection) {

@@ -17,10 +17,6 @@ final class UnlistedGroups {
     /** A command or a call. */
     interface Request {
 
-        int group();
-
-        long deadlineMillis();
-
         /** Continues, because the placement now lists the group. */
         void proceed(GroupRecord listed, long nowMillis);
 
@@ -28,7 +24,7 @@ final class UnlistedGroups {
         void refuse(CommandOutcome.Refused refusal);
     }
 
-    private record Waiting(Request request, long lastConfirmation) {}
+    private record Waiting(int group, long deadlineMillis, Request request, long lastConfirmation) {}
 
     private final RelayPorts ports;
     private final List<Waiting> waiting = new ArrayList<>();
@@ -44,14 +40,14 @@ final class UnlistedGroups {
         return waiting.isEmpty();
     }
 
-    void add(Request request) {
-        waiting.add(new Waiting(request, lastBegunConfirmation));
+    void add(int group, long deadlineMillis, Request request) {
+        waiting.add(new Waiting(group, deadlineMillis, request, lastBegunConfirmation));
     }
 
     /** Passes on the requests whose groups are listed by now, in their order. */
     void release(Placement placement, long nowMillis) {
         sweep(each -> {
-            GroupRecord listed = placement.groups().get(each.request.group());
+            GroupRecord listed = placement.groups().get(each.group);
             if (listed != null) {
                 each.request.proceed(listed, nowMillis);
             }
@@ -75,11 +71,11 @@ final class UnlistedGroups {
     }
 
     private boolean refuseIfDecided(Waiting each, boolean hasPlan, long nowMillis) {
-        String group = "group " + each.request.group();
+        String group = "group " + each.group;
         if (hasPlan && each.lastConfirmation < lastSuccessfulConfirmation) {
             each.request.refuse(new CommandOutcome.Refused(
                     CommandOutcome.Reason.INVALID, group + " does not exist; it was deleted, or never created"));
-        } else if (nowMillis >= each.request.deadlineMillis()) {
+        } else if (nowMillis >= each.deadlineMillis) {
             each.request.refuse(new CommandOutcome.Refused(
                     CommandOutcome.Reason.NO_LEADER,
                     group + " is unknown to this host, and the placement did not answer in time"));
